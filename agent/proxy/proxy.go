@@ -214,6 +214,7 @@ func (o Options) forward(server *url.URL) *httputil.ReverseProxy {
 		Rewrite: func(r *httputil.ProxyRequest) {
 			r.SetURL(server)
 			r.Out.Host = server.Host
+			r.Out.URL.RawQuery = r.In.URL.RawQuery // ReverseProxy drops parameters that contain a semicolon
 			r.Out.Header.Del("Authorization")
 			r.Out.Header.Del("Accept-Encoding") // answers are read: the transport asks for gzip itself, and unpacks it
 			r.Out.Header.Del("Upgrade")         // to HTTP/2, which Java's client asks for with each request

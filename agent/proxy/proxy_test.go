@@ -113,8 +113,8 @@ func TestAProgramGoesOn(t *testing.T) {
 		w.Header().Set("Content-Type", "application/vnd.oracle.adf.resourcecollection+json")
 		fmt.Fprintf(w, `{"items":[%q],"links":[{"href":"%s/next?page=2"}]}`, r.URL.RequestURI(), s.pod.URL)
 	}, nil)
-	status, _, body := s.ask(t, "GET", "/fscmRestApi/resources/latest/ledgersLOV?q=a%20b&limit=1", nil, "Authorization", "Basic b2xkOm9sZA==", "Accept-Encoding", "br")
-	want := fmt.Sprintf(`{"items":["/fscmRestApi/resources/latest/ledgersLOV?q=a%%20b&limit=1"],"links":[{"href":"%s/next?page=2"}]}`, s.proxy.URL)
+	status, _, body := s.ask(t, "GET", "/fscmRestApi/resources/latest/ledgersLOV?q=a%20b;c=d&limit=1", nil, "Authorization", "Basic b2xkOm9sZA==", "Accept-Encoding", "br")
+	want := fmt.Sprintf(`{"items":["/fscmRestApi/resources/latest/ledgersLOV?q=a%%20b;c=d&limit=1"],"links":[{"href":"%s/next?page=2"}]}`, s.proxy.URL)
 	if status != 200 || body != want {
 		t.Errorf("%d %s\nwant %s", status, body, want)
 	}
