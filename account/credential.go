@@ -79,6 +79,7 @@ type Credential struct {
 	DirectoryLogin oracle.Directory
 	Endpoint       oracle.Endpoint
 	ServerURL      string
+	Announce       bool // a proxy may be using the password, so a change waits for RotationNotice
 	// PasswordRules is what the directory said of new passwords when this rotation asked it; nil: it did not yet, or says
 	// nothing of them.
 	PasswordRules *oracle.PasswordRules

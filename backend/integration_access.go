@@ -1,10 +1,7 @@
 package backend
 
 import (
-	"crypto/rand"
 	"fmt"
-	"net/url"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -35,29 +32,10 @@ func mergeAccess(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f
 		m.Verification = false
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource, m.AgeAssumed = time.Time{}, "", false
 	}
-	if err := mergeProxy(m, f); err != nil {
+	if err := mergeProxy(m, old, f); err != nil {
 		return err
 	}
 	m.TokenVerification = m.Entry.Signer != "" && (!found || m.Entry.Signer != old.Signer || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
 		!sameModules(m.Entry.Modules, old.Modules) || fmt.Sprint(m.Entry.Probes) != fmt.Sprint(old.Probes))
-	return nil
-}
-
-// mergeProxy reads where the integration's proxy listens. Whoever reads connector/ then gets that address, and a password of the
-// engine's that opens the proxy and nothing else.
-func mergeProxy(m *rotation.IntegrationChange, f fields) error {
-	set(f, "proxy_url", &m.Entry.ProxyURL, "")
-	if m.Entry.ProxyURL == "" {
-		m.Entry.ProxyPassword = ""
-		return nil
-	}
-	address, err := url.Parse(m.Entry.ProxyURL)
-	if err != nil || address.Scheme != "http" && address.Scheme != "https" || address.Host == "" || address.User != nil || strings.Trim(address.Path, "/") != "" || address.RawQuery != "" || address.Fragment != "" {
-		return usererror.BadRequest("proxy_url must be the address at which programs reach the integration's proxy: scheme, host and port, such as http://127.0.0.1:9721")
-	}
-	m.Entry.ProxyURL = address.Scheme + "://" + address.Host
-	if m.Entry.ProxyPassword == "" {
-		m.Entry.ProxyPassword = rand.Text()
-	}
 	return nil
 }

@@ -10,7 +10,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -27,15 +26,25 @@ func (b *backend) pathCreds() *framework.Path {
 		"modules":             {Type: framework.TypeStringSlice, Required: true, Description: "The selected finance modules."},
 		"credential_version":  {Type: framework.TypeInt, Required: true, Description: "Starts at 1 and grows by 1 with every new password."},
 		"last_vault_rotation": {Type: framework.TypeString, Required: true, Description: "Time at which this user name and password became current (RFC 3339)."},
+		"password_state":      {Type: framework.TypeString, Description: "Only with watch: usable, verified, rotating, replaced or refused. Send the password only in the first two states."},
 	}
 	maps.Copy(content, rotationSchema())
-	return b.readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
+	path := b.readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
 The engine returns the credential in every state, without a lease. The other fields tell the
 application how to call the REST API.
 
     vault read oracle-financials/creds/gl-prod
     vault read -field=password oracle-financials/creds/gl-prod
 `)
+	path.Fields["watch"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Query: true,
+		Description: "Also return password_state. A rotation does not change a usable password within the next two seconds.",
+	}
+	path.Fields["refused_version"] = &framework.FieldSchema{
+		Type: framework.TypeInt, Query: true,
+		Description: "With watch: the credential_version that Oracle has just refused. The engine checks it within its login budget, and answers verified if it logs in.",
+	}
+	return path
 }
 
 // readPath is a read-only path with a name.
@@ -79,30 +88,37 @@ works only there.
 `)
 }
 
-// readCredential reads what is served, and notes who read it.
-func (b *backend) readCredential(ctx context.Context, req request) (rotation.IntegrationEntry, oracle.Login, error) {
-	entry, err := b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
-	if err != nil {
-		return rotation.IntegrationEntry{}, oracle.Login{}, err
+// readCredential returns an integration with its password, and records the reader. The state is empty unless the request
+// asks for it.
+func (b *backend) readCredential(ctx context.Context, req request) (entry rotation.IntegrationEntry, state account.PasswordState, err error) {
+	entry, err = b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
+	if err == nil && !entry.NoPassword {
+		b.engine.Usage.Read(req.name, req.EntityID, req.DisplayName, time.Now())
+		if get(req.fields, "watch", false) {
+			entry, state, err = b.engine.WatchPassword(ctx, req.name, actorOf(req.Request), get(req.fields, "refused_version", 0))
+		}
 	}
-	if entry.NoPassword {
-		return rotation.IntegrationEntry{}, oracle.Login{}, usererror.BadRequest("this integration has no password: read token/%s instead", req.name)
+	if err == nil && entry.NoPassword {
+		err = usererror.BadRequest("this integration has no password: read token/%s instead", req.name)
 	}
-	b.engine.Usage.Read(req.name, req.EntityID, req.DisplayName, time.Now())
-	return entry, entry.Login(), nil
+	return entry, state, err
 }
 
 func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, login, err := b.readCredential(ctx, req)
+	entry, state, err := b.readCredential(ctx, req)
 	if err != nil {
 		return nil, err
 	}
+	login := entry.Login()
 	data := map[string]any{
 		"server_url": entry.ServerURL, "rest_api_url": oracle.RESTAPIURL(entry.ServerURL),
 		"username": login.Username, "password": login.Password.Reveal(),
 		"timeout": seconds(entry.Timeout), "retry_attempts": entry.RetryAttempts,
 		"modules": moduleCodes(entry.Modules), "credential_version": entry.CredentialVersion,
 		"last_vault_rotation": clock.Stamp(entry.BecameCurrent),
+	}
+	if state != "" {
+		data["password_state"] = string(state)
 	}
 	b.addSchedule(ctx, req.name, entry, data)
 	return &logical.Response{Data: data}, nil
@@ -126,12 +142,12 @@ func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Resp
 	if err != nil {
 		return nil, err
 	}
-	server, login := entry.ProxyURL, oracle.Login{Username: entry.Username, Password: secret.New(entry.ProxyPassword)}
+	server, login := entry.ProxyURL, entry.ProxyLogin()
 	if server == "" {
-		server = entry.ServerURL
-		if entry, login, err = b.readCredential(ctx, req); err != nil {
+		if entry, _, err = b.readCredential(ctx, req); err != nil {
 			return nil, err
 		}
+		server, login = entry.ServerURL, entry.Login()
 	}
 	return &logical.Response{Data: map[string]any{
 		"oracle-financials-server-url": server, "oracle-financials-username": login.Username,

@@ -64,6 +64,9 @@ func integrationFields() map[string]*framework.FieldSchema {
 	all["cas"] = &framework.FieldSchema{
 		Type: framework.TypeInt, Description: "Write only if this equals the current credential_version. 0 only creates. With cas, the engine also accepts a password that a rotation has replaced. Not stored.",
 	}
+	all["rotate_proxy_password"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "Replace the password that connector/ shows for the proxy (default false). Proxies refuse the old one within 30 seconds. Not stored.",
+	}
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "For a delete: delete the integration even if a rotation is not finished (default false).",

@@ -123,7 +123,11 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	if err != nil {
 		return nil, err
 	}
-	return b.signerRead(ctx, req)
+	answer, err := b.signerRead(ctx, req)
+	if err != nil {
+		return nil, err
+	}
+	return withWarnings(answer, b.signerWarnings(req.name)), nil
 }
 
 // signerOf reads a signer that has to be there.

@@ -50,7 +50,13 @@ func (b *backend) statusOf(name string) (*logical.Response, error) {
 		return nil, usererror.UnknownIntegration(name)
 	}
 	entry, _ := b.engine.EntryOf(name)
-	return &logical.Response{Data: b.status(snapshot, entry, time.Now())}, nil
+	answer := &logical.Response{Data: b.status(snapshot, entry, time.Now())}
+	if entry.ProxyURL != "" { // an earlier release may have stored it under looser rules
+		if _, err := parseProxyURL(entry.ProxyURL, entry.ServerURL); err != nil {
+			answer.AddWarning(err.Error())
+		}
+	}
+	return answer, nil
 }
 
 func (b *backend) statusList(ctx context.Context, _ request) (*logical.Response, error) {

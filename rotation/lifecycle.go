@@ -335,7 +335,7 @@ func (e *Engine) Detached(ctx context.Context, work func(context.Context) (Outco
 		defer cancel()
 		outcome, err := work(detached)
 		if err != nil && !errors.Is(err, ErrRunning) && !usererror.Is(err) {
-			e.vault.Logger().Error("a rotation could not go on", "error", err)
+			e.vault.Logger().Error("a rotation or check could not go on", "error", err)
 		}
 		done <- ended{outcome, err}
 	}()

@@ -135,6 +135,9 @@ func (r *Rotator) sendOnce(ctx context.Context, h account.Credential, view oracl
 		return Outcome{}, err
 	}
 	stored := clock.Now()
+	if sent.Announce && sent.Progress.Sends == 1 && !pause(ctx, account.RotationNotice) {
+		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: "the engine stopped before it sent the password"})
+	}
 	setting, err := r.set(ctx, sent)
 	if err != nil && isPermission(err) {
 		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: err.Error()})

@@ -1,6 +1,7 @@
 package rotation
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -87,6 +88,7 @@ type IntegrationEntry struct {
 	NoPassword        bool              `json:"no_password,omitempty"`
 	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
 	ProxyPassword     string            `json:"connector_password,omitempty"` // opens the proxy and nothing else
+	ProxyUsername     string            `json:"connector_username,omitempty"` // the user name before a pair first swapped; empty: Username
 	SelfManaged       bool              `json:"self_managed,omitempty"`
 	CACert            string            `json:"ca_cert,omitempty"`
 	PausedUntil       time.Time         `json:"paused_until,omitzero"`
@@ -152,6 +154,11 @@ func (e *IntegrationEntry) firstVersion() int {
 // Login is the stored user name and password.
 func (e IntegrationEntry) Login() oracle.Login {
 	return oracle.Login{Username: e.Username, Password: secret.New(e.Password)}
+}
+
+// ProxyLogin returns the login that the integration's proxy accepts. Rotations do not change it.
+func (e IntegrationEntry) ProxyLogin() oracle.Login {
+	return oracle.Login{Username: cmp.Or(e.ProxyUsername, e.Username), Password: secret.New(e.ProxyPassword)}
 }
 
 // Account names the account that applications log in as.

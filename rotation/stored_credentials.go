@@ -58,6 +58,8 @@ func (e *Engine) credentialOf(owner account.Owner, entry IntegrationEntry) accou
 	h.Endpoint = e.endpointOf(entry).Endpoint
 	h.Shared = e.shared(entry.Accounts()...)
 	h.SetBy = entry.ServerURL
+	// proxy_url counts too, because this node does not see the reads that a standby serves.
+	h.Announce = entry.ProxyURL != "" || e.Usage.watched(owner.Name, time.Now())
 	if directory, found := e.Directory(entry.Directory); found {
 		h.SetBy = directory.Entry.ID + " " + directory.Entry.URL
 	}
@@ -126,6 +128,9 @@ func (e IntegrationEntry) withPasswords(h account.Credential, now time.Time) Int
 	next := e.Clone()
 	if next.Standby != nil && next.Username != h.Current.Username {
 		next.PasswordsEntry, *next.Standby = *next.Standby, next.PasswordsEntry
+		if e.ProxyURL != "" {
+			next.ProxyUsername = e.ProxyLogin().Username
+		}
 	}
 	next.PasswordsEntry = next.with(h.Current)
 	if next.Standby != nil && h.Standby != nil {

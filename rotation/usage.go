@@ -3,6 +3,8 @@ package rotation
 import (
 	"sync"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
 )
 
 const (
@@ -22,6 +24,7 @@ type usage struct {
 
 type reads struct {
 	last    time.Time
+	watched time.Time     // the last read that asked for the password state
 	hours   []hourOfReads // those with reads, in no order, at most usageHours: most names are read in few
 	readers []Reader      // the last, in no order
 }
@@ -57,6 +60,23 @@ func (u *usage) Read(name, entity, shown string, now time.Time) {
 	if len(slot.readers) < maxReaders {
 		slot.readers[entity] = true
 	}
+}
+
+// recordWatch records that a reader of the password asked for its state.
+func (u *usage) recordWatch(name string, now time.Time) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found {
+		r.watched = now
+	}
+}
+
+// watched reports whether a reader may still rely on a password state that it read.
+func (u *usage) watched(name string, now time.Time) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r, found := u.byName[name]
+	return found && now.Sub(r.watched) < account.RotationNotice
 }
 
 // in is the place of an hour: its own, that of one which is past, or a new one.

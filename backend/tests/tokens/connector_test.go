@@ -3,6 +3,7 @@ package tokens_test
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -15,8 +16,8 @@ func TestTheConnectorOfAProxy(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	const address, server, password = "http://127.0.0.1:9721", "oracle-financials-server-url", "oracle-financials-password"
-	for _, wrong := range []string{"127.0.0.1:9721", "ftp://a", "http://a/b", "http://user:x@a", "http://"} {
-		if said := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": wrong}); !strings.Contains(said, "proxy_url must be") {
+	for _, wrong := range []string{"127.0.0.1:9721", "ftp://a", "http://a/b", "http://user:x@a", "http://", "http://$(id);x:1", "http://a:99999", "http://" + strings.Repeat("a.", 200) + "a", m.Sim.URL()} {
+		if said := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": wrong}); !strings.Contains(said, "proxy_url must") {
 			t.Errorf("%s: %q", wrong, said)
 		}
 	}
@@ -33,5 +34,77 @@ func TestTheConnectorOfAProxy(t *testing.T) {
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": nil})
 	if said := m.Refused(400, logical.ReadOperation, "connector/gl", nil); !strings.Contains(said, "token/gl") {
 		t.Errorf("without a proxy it says %q", said)
+	}
+}
+
+func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		const username, password = "oracle-financials-username", "oracle-financials-password"
+		m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+		m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+			"directory": "d", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword, "proxy_url": "http://localhost:1",
+		})
+		first := m.Read("connector/gl")
+		for range 3 {
+			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+			m.Restart()
+			mounttest.Shows(m.T, "after a rotation", m.Read("connector/gl"), first)
+		}
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
+		if next := m.Read("connector/gl"); next[username] != first[username] || next[password] == first[password] {
+			m.T.Error("want the same user with another password")
+		}
+	})
+}
+
+func TestWatchedPassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		want := func(refusedVersion int, state string) {
+			m.T.Helper()
+			read := m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true, "refused_version": refusedVersion})
+			mounttest.Shows(m.T, "creds", read.Data, map[string]any{"password_state": state})
+		}
+		m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "d"})
+		if _, found := m.Read("creds/gl")["password_state"]; found {
+			m.T.Error("a plain read has a field that changes between rotations")
+		}
+		want(0, "usable")
+		go m.Ok(logical.UpdateOperation, "rotate/gl", nil)
+		m.Passes(1900 * time.Millisecond)
+		if want(0, "rotating"); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+			m.T.Error("the password changed before the notice was over")
+		}
+		m.Passes(time.Minute)
+		want(1, "usable")
+		want(2, "verified")
+		mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Other-67890"))
+		for range 10 {
+			m.Passes(time.Minute)
+			want(2, "refused")
+		}
+		if state, _ := m.Sim.Pod().State(mounttest.User); state.RefusedInARowMax != 1 {
+			m.T.Errorf("reports caused %d failed logins", state.RefusedInARowMax)
+		}
+		m.Restart()
+		want(0, "refused")
+	})
+}
+
+func TestSignerWriteWarns(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	for _, c := range []struct {
+		users, hosts string
+		warnings     int
+	}{{"API_*", "localhost", 0}, {"API_*,*@*", "localhost", 1}, {"API_*", "*", 1}, {"OTHER", "localhost", 2}} {
+		got := m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": c.users, "allowed_server_hosts": c.hosts}).Warnings
+		if len(got) != c.warnings {
+			t.Errorf("%+v: %q", c, got)
+		}
 	}
 }

@@ -1,0 +1,49 @@
+package account
+
+import "time"
+
+// PasswordState tells a reader of creds/ whether to send the password. The list is closed.
+type PasswordState string
+
+// The password states.
+const (
+	PasswordUsable   PasswordState = "usable"   // nothing is known against it
+	PasswordVerified PasswordState = "verified" // it logged in after the reader reported a refusal
+	PasswordRotating PasswordState = "rotating" // Oracle may replace it at any moment
+	PasswordReplaced PasswordState = "replaced" // an unfinished rotation has probably replaced it
+	PasswordRefused  PasswordState = "refused"  // Oracle refused it, or a directory shows that it would
+)
+
+// RotationNotice is how long a rotation is announced before the password changes. A proxy uses a password for one second
+// after reading it, and the other second lets its last requests reach Oracle.
+const RotationNotice = 2 * time.Second
+
+// PasswordState returns the state of the password that creds/ serves.
+func (s Snapshot) PasswordState(now time.Time) PasswordState {
+	if r := s.Integration.Rotation; s.Barred() {
+		switch {
+		case r.Phase == PhaseSent:
+			return PasswordRotating
+		case !r.Served:
+			return PasswordReplaced
+		case r.Refusals > 0:
+			return PasswordRefused
+		}
+	}
+	s.Ledger = s.Ledger.at(s.Policy, now)
+	record := s.Current()
+	if _, unable := directorySays(s, record, now); unable || record.Login == LoginRefused || s.Ledger.StoredRejected {
+		return PasswordRefused
+	}
+	return PasswordUsable
+}
+
+// MayRecheck reports whether a reader's report of a refused login starts a check. Readers cause at most one check a second,
+// and one a minute while the pod does not answer.
+func (s Snapshot) MayRecheck(now time.Time) bool {
+	record, gap := s.Current(), time.Second
+	if record.Failures > 0 {
+		gap = time.Minute
+	}
+	return s.PasswordState(now) == PasswordUsable && !now.Before(s.Integration.PausedUntil) && now.Sub(record.LastCheck).Abs() >= gap
+}
