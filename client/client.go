@@ -26,16 +26,27 @@ const (
 	// againSoon is the time between two readings while a credential is awaited, and againLater otherwise.
 	againSoon  = 500 * time.Millisecond
 	againLater = 5 * time.Second
+	// watchedPassword and watchedToken are how long a read is valid with Options.Watch. The engine announces a rotation for
+	// twice watchedPassword.
+	watchedPassword = time.Second
+	watchedToken    = 15 * time.Second
+	// vaultWait is how long requests wait for a slow Vault while they have a credential, or for a new Vault login after a 403.
+	vaultWait = 2 * time.Second
+	// announcedWait is how long requests wait for the end of a rotation that Vault has announced.
+	announcedWait = time.Minute
+	// refusalTime is the time within which Oracle usually refuses a login.
+	refusalTime = 2 * time.Second
 )
 
 // ErrRefused means that a request was not sent, because Oracle has refused the credential that Vault still serves. Requests
-// are sent again when Vault serves another credential, or after Forgive. If a fresh token was refused, one is also tried after
-// an hour.
+// are sent again when Vault serves another credential or has verified this one, or after Forgive. If a fresh token was
+// refused, one is also tried after an hour.
 var ErrRefused = errors.New("oracle has refused the credential that Vault serves, and it is not sent again because refused logins " +
 	"lock the account: its status in Vault says what to do; if it was the right one, call Forgive or restart")
 
 // Vault reads from Vault. Logical() of a client from github.com/hashicorp/vault/api implements it. A wrapper should also have
-// the method ReadWithDataWithContext. Without it, a token that Oracle refused is replaced only shortly before it expires.
+// the method ReadWithDataWithContext. Without it, a token that Oracle refused is replaced only shortly before it expires, and
+// the Client does not learn what Vault knows about a password.
 type Vault interface {
 	// ReadWithContext reads a path. If there is nothing at the path, it returns nil and no error.
 	ReadWithContext(ctx context.Context, path string) (*api.Secret, error)
@@ -57,7 +68,8 @@ type Options struct {
 	// MaxInFlight is how many requests may wait for an answer at the same time (default: 3 with a password, 32 with a token).
 	// After the rotation of a single account, Oracle may refuse all of them, and it locks the account after about five. All
 	// processes that use the account share these five. With a pair the value may be higher, because its rotations cause no
-	// refused logins. Until Oracle has accepted a new credential once, only one request is sent with it.
+	// refused logins. Until Oracle has accepted a new credential once, the limit starts at one request, and doubles for
+	// every two seconds without an answer.
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
@@ -68,37 +80,61 @@ type Options struct {
 	// they do not wait). During the rotation of a single account, the old password is already invalid while the engine still
 	// verifies the new one. With tokens, requests wait only while Vault does not answer.
 	RotationWait time.Duration
+	// Watch makes a busy Client read a password every second, and a token every 15 seconds. It then pauses before a rotation
+	// and soon notices withdrawn access. Set it if several processes use the password of a single account.
+	Watch bool
+	// LoginMayHaveFailed reports whether a response other than 401, such as a SOAP fault, may mean a refused login (default:
+	// never). The Client returns such a response, and verifies the password before it sends it again.
+	LoginMayHaveFailed func(*http.Response) bool
 }
 
 // Client calls Oracle with one credential. Any number of goroutines may use it.
 type Client struct {
 	options Options
 
-	mu      sync.Mutex
-	held    *holding // nil: nothing was read yet
-	reading bool
-	readErr error         // of the last reading
-	next    time.Time     // no reading before it
-	changed chan struct{} // closed, and made anew, when anything here changes
-	refused refusals
+	queue chan struct{} // held by the first of the requests that wait for MaxInFlight, so that they go in order
+
+	mu        sync.Mutex
+	held      *holding // nil: nothing was read yet
+	reading   bool
+	readErr   error         // of the last reading
+	readWait  time.Time     // until then, requests with a stale credential wait for the running read
+	next      time.Time     // no reading before it
+	withdrawn time.Time     // since when Vault denies access; zero if it does not
+	changed   chan struct{} // closed, and made anew, when anything here changes
+	refused   refusals
+	paths     pathHolds
+	lastGood  string // the path of the last successful request
 }
 
 // holding is a credential and what became of it. The tokens of a user follow each other in one holding until one is refused.
 type holding struct {
 	Credential
-	readAt    time.Time // when Vault last said so
-	end       time.Time // when it is no longer sent; zero: unknown
-	accepted  bool      // by Oracle
-	inFlight  int       // requests under way with it that have no answer yet
-	refusedAt time.Time // zero: it was not
-	noOther   bool      // Vault was asked for another one since it was refused, and has none
-	fresh     bool      // a token that was got because the one before it was refused
+	readAt          time.Time // when Vault last said so
+	stateSince      time.Time // when Vault first reported the current password state
+	end             time.Time // when it is no longer sent; zero: unknown
+	accepted        bool      // by Oracle
+	forgiven        bool      // Forgive overrides the current password state
+	inFlight        int       // requests under way with it that have no answer yet
+	unansweredSince time.Time // since when inFlight is above zero
+	refusedAt       time.Time // zero: it was not
+	noOther         bool      // Vault was asked for another one since it was refused, and has none
+	fresh           bool      // a token that was got because the one before it was refused
+	strikes         int       // failed logins since the last accepted one
+	suspects        []string  // paths that answered 401 since refusedAt
+	probe           probeState
 }
+
+// withheld reports whether Vault advises against sending the password.
+func (h *holding) withheld() bool { return h != nil && !h.state.sendable() && !h.forgiven }
 
 func (h *holding) refused() bool { return h != nil && !h.refusedAt.IsZero() }
 
 // take takes over what was read: the same credential, or the next token.
 func (h *holding) take(got Credential, began, now time.Time) {
+	if got.state != h.state {
+		h.stateSince, h.forgiven = now, false
+	}
 	h.Credential, h.readAt, h.end = got, now, got.end(began)
 }
 
@@ -119,7 +155,7 @@ func New(options Options) (*Client, error) {
 	if options.RotationWait == 0 {
 		options.RotationWait = defaultRotationWait
 	}
-	return &Client{options: options, changed: make(chan struct{})}, nil
+	return &Client{options: options, queue: make(chan struct{}, 1), changed: make(chan struct{}), paths: pathHolds{}}, nil
 }
 
 // HTTP returns an http.Client that sends its requests through this Client. It follows no redirects, because Oracle's REST
@@ -131,7 +167,7 @@ func (c *Client) HTTP() *http.Client {
 // Credential returns the current credential, and reads Vault if necessary. If Oracle has just refused the last one, it waits
 // for another for up to RotationWait, and then fails with ErrRefused.
 func (c *Client) Credential(ctx context.Context) (Credential, error) {
-	held, err := c.current(ctx)
+	held, err := c.current(ctx, "")
 	if err != nil {
 		return Credential{}, err
 	}
@@ -140,9 +176,10 @@ func (c *Client) Credential(ctx context.Context) (Credential, error) {
 	return held.Credential, nil
 }
 
-func (c *Client) current(ctx context.Context) (*holding, error) {
+// current waits for a credential that may be sent to path. The path is empty if it is not known.
+func (c *Client) current(ctx context.Context, path string) (*holding, error) {
 	for {
-		held, wait, err := c.look(ctx, time.Now())
+		held, wait, err := c.look(ctx, path, time.Now())
 		if err != nil || wait == nil {
 			return held, err
 		}
@@ -157,9 +194,9 @@ func (c *Client) current(ctx context.Context) (*holding, error) {
 func (c *Client) Forgive() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.refused, c.next = nil, time.Time{}
+	c.refused, c.next, c.paths = nil, time.Time{}, pathHolds{}
 	if c.held != nil {
-		c.held.refusedAt, c.held.accepted = time.Time{}, false
+		c.held.refusedAt, c.held.accepted, c.held.forgiven = time.Time{}, false, c.held.state != stateRotating
 	}
 	c.announce()
 }

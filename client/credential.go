@@ -38,7 +38,22 @@ type Credential struct {
 	// it. For a token it is two thirds of its remaining lifetime.
 	TTL time.Duration
 
-	life time.Duration // of a token, when it is new
+	life  time.Duration // of a token, when it is new
+	state passwordState
+}
+
+// passwordState is password_state of creds/. It is empty for a token, and if the engine does not report it.
+type passwordState string
+
+const (
+	stateVerified passwordState = "verified"
+	stateRotating passwordState = "rotating"
+	stateReplaced passwordState = "replaced"
+	stateRefused  passwordState = "refused"
+)
+
+func (s passwordState) sendable() bool {
+	return s != stateRotating && s != stateReplaced && s != stateRefused
 }
 
 // same says whether a credential would be the same login again: nothing changed since, or only the version.
@@ -113,6 +128,8 @@ func (f *fields) tokenInto(c *Credential) {
 
 func (f *fields) passwordInto(c *Credential) {
 	c.Password, c.Version, c.LastVaultRotation = NewPassword(f.text("password")), int(f.number("credential_version")), f.instant("last_vault_rotation")
+	state, _ := f.data["password_state"].(string)
+	c.state = passwordState(state)
 	if _, scheduled := f.data["ttl"]; scheduled {
 		c.TTL = f.seconds("ttl")
 	}

@@ -74,11 +74,12 @@ func TestFallbackIsForWhatIsNotThere(t *testing.T) {
 		err   error
 		falls bool
 	}{
-		"no access by tokens":          {noSigner(), true},
-		"an engine that knows none":    {nil, true},
-		"a policy that permits it not": {&api.ResponseError{StatusCode: http.StatusForbidden}, false},
-		"a sealed Vault":               {&api.ResponseError{StatusCode: http.StatusServiceUnavailable}, false},
-		"a Vault that is away":         {errors.New("connection refused"), false},
+		"no access by tokens":             {noSigner(), true},
+		"an engine that knows none":       {nil, true},
+		"a policy that permits it not":    {&api.ResponseError{StatusCode: http.StatusForbidden}, false},
+		"a signer that excludes the user": {&api.ResponseError{StatusCode: http.StatusBadRequest, Errors: []string{"not allowed"}}, false},
+		"a sealed Vault":                  {&api.ResponseError{StatusCode: http.StatusServiceUnavailable}, false},
+		"a Vault that is away":            {errors.New("connection refused"), false},
 	} {
 		c, v, d := newFallbackClient(t)
 		v.tokens.err, v.tokens.nothing = tc.err, tc.err == nil

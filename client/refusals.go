@@ -1,6 +1,9 @@
 package client
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // remembered is how many refused credentials are known again.
 const remembered = 32
@@ -37,4 +40,14 @@ func (r refusals) hold(got Credential) time.Time {
 		}
 	}
 	return last
+}
+
+// without forgets the refusal of a credential, and ends the hold on its user's tokens.
+func (r refusals) without(valid Credential) refusals {
+	for i := range r {
+		if valid.renews(r[i].Credential) {
+			r[i].hold = time.Time{}
+		}
+	}
+	return slices.DeleteFunc(r, func(old refusal) bool { return valid.same(old.Credential) })
 }

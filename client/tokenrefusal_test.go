@@ -84,22 +84,27 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 	})
 }
 
-// A resource that Oracle refuses although the token is good for others must not make a loop either.
-func TestFreshTokenThatIsAcceptedElsewhereEndsTheTrying(t *testing.T) {
+func TestPathThatRefusesTokensIsHeldAlone(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		c, _, g := newTokenClient(t, nil)
 		g.refuses = func(_ int, path string) bool { return path == "/closed" }
 		refused := 0
 		for range 360 {
-			_, _ = get(t, c, server+"/x")
-			if status, _ := get(t, c, server+"/closed"); status == 401 {
+			if _, err := c.Credential(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			wantStatus(t, c, 200)
+			var held *client.PathHeldError
+			if status, err := get(t, c, server+"/closed"); status == 401 {
 				refused++
+			} else if !errors.As(err, &held) || !errors.Is(err, client.ErrRefused) {
+				t.Fatalf("got %d, %v, want a PathHeldError", status, err)
 			}
 			time.Sleep(10 * time.Second)
 		}
-		if refused != 1 || len(g.sent()) != 3 {
-			t.Errorf("%d requests were refused, with the tokens %v, want one request with two", refused, g.sent())
+		if refused != 6 {
+			t.Errorf("%d requests were refused in an hour, want one before each hold of 1, 2, 4, 8, 16 and 32 minutes", refused)
 		}
 	})
 }

@@ -1,12 +1,14 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"strings"
 	"time"
 )
 
@@ -19,7 +21,7 @@ var errSurpassed = errors.New("the credential is no longer the current one")
 // RoundTrip implements http.RoundTripper. It replaces the request's Authorization header by the current credential. After a
 // 401 it repeats the request once with another credential. It returns the 401 if Vault serves no other credential within
 // RotationWait, if that credential is for another server, or if the body cannot be sent again (a request without GetBody). A
-// request to any server but the credential's fails, and nothing is sent.
+// request to any server but the credential's fails, and nothing is sent. A URL without a host stands for that server.
 func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, used, err := c.firstTry(request)
 	if err != nil {
@@ -37,7 +39,7 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	again := request.Clone(request.Context())
 	if request.GetBody != nil {
 		if again.Body, err = request.GetBody(); err != nil {
-			c.ended(fresh, 0)
+			c.ended(fresh, "", 0, false)
 			return nil, fmt.Errorf("send the body again: %w", err)
 		}
 	}
@@ -48,7 +50,7 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 // somebody else meanwhile, it waits for the next: this request has one more try, and has not had it.
 func (c *Client) successor(request *http.Request, used *holding) (*holding, Credential, bool) {
 	for {
-		fresh, err := c.current(request.Context())
+		fresh, err := c.current(request.Context(), pathOf(request.URL))
 		if err != nil || fresh == used {
 			return nil, Credential{}, false
 		}
@@ -62,7 +64,7 @@ func (c *Client) successor(request *http.Request, used *holding) (*holding, Cred
 // firstTry sends a request with the credential that is current when its turn comes.
 func (c *Client) firstTry(request *http.Request) (*http.Response, *holding, error) {
 	for {
-		held, err := c.current(request.Context())
+		held, err := c.current(request.Context(), pathOf(request.URL))
 		if err != nil {
 			return nil, nil, err
 		}
@@ -82,17 +84,22 @@ func (c *Client) firstTry(request *http.Request) (*http.Response, *holding, erro
 func (c *Client) send(request *http.Request, held *holding, credential Credential) (*http.Response, error) {
 	limit, cancel := c.bound(request.Context(), credential.Timeout)
 	sent := request.Clone(limit)
+	if sent.URL.Host == "" {
+		sent.URL.Scheme, sent.URL.Host = "https", strings.TrimPrefix(credential.ServerURL, "https://")
+	}
 	credential.authorize(sent)
+	preventReplay(sent)
 	response, err := c.options.Base.RoundTrip(sent)
 	if err != nil {
-		c.ended(held, 0)
+		c.ended(held, "", 0, false)
 		if limit.Err() != nil {
 			err = context.Cause(limit)
 		}
 		cancel()
 		return nil, err
 	}
-	c.ended(held, response.StatusCode)
+	doubted := !credential.byToken() && c.options.LoginMayHaveFailed != nil && c.options.LoginMayHaveFailed(response)
+	c.ended(held, pathOf(request.URL), response.StatusCode, doubted)
 	response.Body = &bounded{ReadCloser: response.Body, cancel: cancel}
 	return response, nil
 }
@@ -105,10 +112,34 @@ func (c *Client) bound(ctx context.Context, timeout time.Duration) (context.Cont
 	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no answer within the credential's timeout of %s: %w", timeout, context.DeadlineExceeded))
 }
 
-// turn waits until one more request may go with this credential.
+// preventReplay keeps http.Transport from repeating a request with an idempotency key after a broken connection. Oracle is not
+// known to honor the key. The Transport repeats only a body that it can get again, and looks only for the canonical names.
+func preventReplay(request *http.Request) {
+	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
+		values, found := request.Header[name]
+		if !found {
+			continue
+		}
+		request.GetBody = nil
+		if request.Body == nil || request.Body == http.NoBody {
+			delete(request.Header, name)
+			request.Header[strings.ToLower(name)] = values
+		}
+	}
+}
+
+func pathOf(address *url.URL) string { return cmp.Or(address.Path, "/") }
+
+// turn waits until one more request may be sent with this credential.
 func (c *Client) turn(ctx context.Context, address *url.URL, held *holding) (Credential, error) {
+	select {
+	case c.queue <- struct{}{}:
+		defer func() { <-c.queue }()
+	case <-ctx.Done():
+		return Credential{}, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
+	}
 	for {
-		credential, wait, err := c.mayGo(address, held)
+		credential, wait, err := c.mayGo(ctx, address, held)
 		if err != nil || wait == nil {
 			return credential, err
 		}
@@ -118,64 +149,65 @@ func (c *Client) turn(ctx context.Context, address *url.URL, held *holding) (Cre
 	}
 }
 
-func (c *Client) mayGo(address *url.URL, held *holding) (Credential, waiting, error) {
+func (c *Client) mayGo(ctx context.Context, address *url.URL, held *holding) (Credential, waiting, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	most := c.mostInFlight(held)
+	now := time.Now()
 	switch {
-	case held != c.held || !c.usable(time.Now()):
+	case held != c.held || !c.usable(now) || !c.paths.until(pathOf(address), now).IsZero():
 		return Credential{}, nil, errSurpassed
-	case !held.serves(address):
+	case address.Host != "" && !held.serves(address):
 		return Credential{}, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
 			address.Scheme, address.Host, held.ServerURL, c.place())
-	case held.inFlight >= most:
-		return Credential{}, c.wait(0), nil
+	case held.inFlight >= c.mostInFlight(held, now):
+		return Credential{}, c.wait(refusalTime - now.Sub(held.unansweredSince)%refusalTime), nil
 	}
-	held.inFlight++
+	if now.Sub(held.readAt) >= max(c.lifetime(), watchedPassword) { // it became stale while the request waited
+		if c.refresh(ctx, now); c.awaitsRead(now) {
+			return Credential{}, c.wait(c.readWait.Sub(now)), nil
+		}
+	}
+	if held.inFlight++; held.inFlight == 1 {
+		held.unansweredSince = now
+	}
 	return held.Credential, nil, nil
 }
 
-// mostInFlight is how many requests may be under way with a credential.
-func (c *Client) mostInFlight(held *holding) int {
+// mostInFlight returns how many requests may wait for an answer with a credential. An unproved credential is sent once, so that
+// a wrong one costs one login. If that request is slow, the limit grows, so that a report does not block short requests.
+func (c *Client) mostInFlight(held *holding, now time.Time) int {
+	most := passwordsInFlight
 	switch {
-	case !held.accepted:
-		return 1
 	case c.options.MaxInFlight > 0:
-		return c.options.MaxInFlight
+		most = c.options.MaxInFlight
 	case held.byToken():
-		return tokensInFlight
+		most = tokensInFlight
 	}
-	return passwordsInFlight
+	if held.accepted {
+		return most
+	}
+	const maxDoublings = 16
+	return max(1, min(most-held.strikes, 1<<min(now.Sub(held.unansweredSince)/refusalTime, maxDoublings)))
 }
 
-// ended notes what an answer says about the credential; 0 is none.
-func (c *Client) ended(held *holding, status int) {
+// ended records the end of a request. status is 0 if there was no response.
+func (c *Client) ended(held *holding, path string, status int, doubted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	held.inFlight--
 	switch {
 	case status == http.StatusUnauthorized:
+		c.refuse(held, path, time.Now())
+	case doubted:
+		c.refuse(held, "", time.Now())
+	case isSuccess(status):
+		held.accepted, c.lastGood = true, path
+		delete(c.paths, path)
 		if !held.refused() {
-			c.refuse(held, time.Now())
+			held.strikes = 0
 		}
-	case status >= 200 && status < 300:
-		held.accepted = true
 	}
 	c.announce()
-}
-
-// refuse notes that Oracle refused a credential. Where that was a fresh token in the place of a refused one, the fault is not
-// the token's, and another one would fare no better. The lock is held.
-func (c *Client) refuse(held *holding, now time.Time) {
-	held.refusedAt, held.noOther = now, false
-	var hold time.Time
-	if held.fresh {
-		hold = now.Add(tokenHold)
-	}
-	c.refused = c.refused.with(held.Credential, hold)
-	if held == c.held {
-		c.next = time.Time{} // its successor may be there already
-	}
 }
 
 // repeatable says whether a request can be sent a second time. Any method may be: Oracle refused it before it looked at it.

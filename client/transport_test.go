@@ -235,7 +235,7 @@ func TestWaitingRequestGoesWithTheCredentialOfItsTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		v, o := serving(1), taking(1)
 		o.delay = 10 * time.Second
-		c := newClient(t, v, o, func(options *client.Options) { options.MaxAge = 4 * time.Second })
+		c := newClient(t, v, o, func(options *client.Options) { options.MaxAge, options.MaxInFlight = 4*time.Second, 1 })
 		time.AfterFunc(2*time.Second, func() { v.serve(2, nil); o.set(password(2)) })
 		var all sync.WaitGroup
 		all.Go(func() { wantStatus(t, c, 200) })
