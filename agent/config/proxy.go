@@ -2,9 +2,13 @@ package config
 
 import (
 	"fmt"
+	"net"
+	"os"
 	"regexp"
 	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 )
 
 // ProxyLogin is whom a proxy lets in. The list is closed.
@@ -27,6 +31,37 @@ type Proxy struct {
 	Login         ProxyLogin `yaml:"login"`
 	WebConfigFile string     `yaml:"web_config_file"`
 	ServerCACert  string     `yaml:"server_ca_cert"` // further authorities for the server's certificate
+	PublicURL     string     `yaml:"public_url"`     // the address in links; empty: the one that the request names
+	MaxInFlight   int        `yaml:"max_in_flight"`  // 0: the default of package client
+}
+
+const maxInFlight = 256
+
+var publicURL = regexp.MustCompile(`^https?://([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?/?$`)
+
+// Warning returns a sentence if other machines can use the proxy without a login or without TLS, and otherwise "".
+func (p Proxy) Warning() string {
+	host, _, _ := net.SplitHostPort(p.Listen)
+	if isSocket(p.Listen) || strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback() {
+		return ""
+	}
+	var web struct {
+		Users map[string]string `yaml:"basic_auth_users"`
+		TLS   *struct {
+			ClientAuth string `yaml:"client_auth_type"`
+		} `yaml:"tls_server_config"`
+	}
+	if text, err := os.ReadFile(p.WebConfigFile); err == nil {
+		_ = yaml.Unmarshal(text, &web) // the listener reports errors in this file
+	}
+	listens := fmt.Sprintf("the proxy of %s listens on %s", p.Name, p.Listen)
+	switch {
+	case p.Login == LoginNone && len(web.Users) == 0 && (web.TLS == nil || web.TLS.ClientAuth != "RequireAndVerifyClientCert"):
+		return listens + " without a login, so everyone who can reach it acts as the integration user: set login to connector"
+	case web.TLS == nil && !strings.HasPrefix(p.PublicURL, "https:"):
+		return listens + " without TLS, so logins and data cross the network unencrypted: add a certificate with web_config_file"
+	}
+	return ""
 }
 
 func (p *Proxy) setDefaults() { p.Listen = DefaultProxyListen }
@@ -53,6 +88,12 @@ func (p Proxy) faults(section string) []Fault {
 	}
 	if logins := []ProxyLogin{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
 		faults = append(faults, Fault{Key: join(section, "login"), Text: oneOf(p.Login, logins) + ", or omitted to require no login"})
+	}
+	if p.PublicURL != "" && !publicURL.MatchString(p.PublicURL) {
+		faults = append(faults, Fault{Key: join(section, "public_url"), Text: "must be scheme, host and optional port, such as https://fusion.example.com"})
+	}
+	if p.MaxInFlight < 0 || p.MaxInFlight > maxInFlight {
+		faults = append(faults, Fault{Key: join(section, "max_in_flight"), Text: fmt.Sprintf("must be from 1 to %d, or 0 for the default", maxInFlight)})
 	}
 	return faults
 }

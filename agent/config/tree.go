@@ -114,6 +114,12 @@ func (t *tree) scalar(key string, node *yaml.Node, into reflect.Value) {
 		into.SetBool(strings.EqualFold(node.Value, "true"))
 		return
 	}
+	if into.Type() == reflect.TypeFor[int]() {
+		if node.Tag != "!!int" || node.Decode(into.Addr().Interface()) != nil {
+			t.fault(node, key, "must be a whole number")
+		}
+		return
+	}
 	if node.Tag != "!!str" {
 		t.fault(node, key, "must be text: put the value in quotes")
 		return

@@ -61,7 +61,7 @@ func (c Config) wrongFile(key, path string) string {
 			return "has no PEM certificate: name the file with the authority of Vault's certificate"
 		}
 	case "server_ca_cert":
-		if !x509.NewCertPool().AppendCertsFromPEM(content) {
+		if !x509.NewCertPool().AppendCertsFromPEM(Text(content)) {
 			return "has no PEM certificate: name the file with the authority of the server's certificate"
 		}
 	case "vault.auth.client_key":

@@ -24,6 +24,7 @@ func TestThePageHasEveryMetric(t *testing.T) {
 	described := make(chan *prometheus.Desc, 100)
 	metrics.New(&source{}, build).Describe(described)
 	metrics.NewProxyRequests().Describe(described)
+	metrics.NewProxyGauges(nil).Describe(described)
 	close(described)
 	parts := regexp.MustCompile(`fqName: "oracle_financials_(\w+)".*variableLabels: \{([^}]*)\}`)
 	for desc := range described {

@@ -9,3 +9,45 @@ func NewProxyRequests() *prometheus.CounterVec {
 		Help: "Requests to the proxy of an integration, by result.",
 	}, []string{"mount", "name", "result"})
 }
+
+// A Proxy reports the state of its queue and its holds.
+type Proxy interface {
+	Waiting() int
+	HeldPaths() int
+}
+
+// ProxyName identifies the proxies of one integration.
+type ProxyName struct{ Mount, Name string }
+
+// NewProxyGauges returns a collector for the state of proxies. The map must not change once it is registered.
+func NewProxyGauges(proxies map[ProxyName][]Proxy) prometheus.Collector {
+	labels := []string{"mount", "name"}
+	return proxyGauges{
+		proxies: proxies,
+		waiting: prometheus.NewDesc(prefix+"proxy_waiting_requests", "Requests that the proxy has not sent to Oracle yet.", labels, nil),
+		held:    prometheus.NewDesc(prefix+"proxy_held_paths", "Paths that the proxy holds after a 401.", labels, nil),
+	}
+}
+
+type proxyGauges struct {
+	proxies       map[ProxyName][]Proxy
+	waiting, held *prometheus.Desc
+}
+
+// Describe implements prometheus.Collector.
+func (g proxyGauges) Describe(out chan<- *prometheus.Desc) {
+	out <- g.waiting
+	out <- g.held
+}
+
+// Collect implements prometheus.Collector.
+func (g proxyGauges) Collect(out chan<- prometheus.Metric) {
+	for name, proxies := range g.proxies {
+		waiting, held := 0, 0
+		for _, p := range proxies {
+			waiting, held = waiting+p.Waiting(), held+p.HeldPaths()
+		}
+		out <- prometheus.MustNewConstMetric(g.waiting, prometheus.GaugeValue, float64(waiting), name.Mount, name.Name)
+		out <- prometheus.MustNewConstMetric(g.held, prometheus.GaugeValue, float64(held), name.Mount, name.Name)
+	}
+}

@@ -2,92 +2,205 @@ package proxy
 
 import (
 	"bytes"
+	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/http"
 	"sync"
+	"sync/atomic"
+
+	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
 )
 
-// maxKept is the longest body that is kept until it was answered: longer ones stream through, whatever their length.
-const maxKept = 256 << 10
-
-// A body is read from one place and closed at another.
-type (
-	readOnly struct{ io.Reader }
-	closer   struct{ io.Closer }
+const (
+	// smallBody is read without waiting for memory, so that large uploads do not delay short requests.
+	smallBody = 8 << 10
+	// normalBuffer is how much of a body is kept, to inspect it and to repeat it after a 401. The rest streams.
+	normalBuffer = 256 << 10
+	// largeBuffer is the limit for a message whose login lies further in, and for a service description.
+	largeBuffer = 8 << 20
 )
 
-// repeatable keeps a short body, or the beginning of a long one, so that the request can be sent again when the access was renewed
-// just then: Oracle did nothing with what it refused. A long one can be as long as nothing was read beyond its beginning.
-func repeatable(r *http.Request) error {
-	if r.Body == nil || r.Body == http.NoBody {
+// A body is a request body whose beginning is buffered.
+type body struct {
+	upload *upload
+	head   []byte
+	whole  bool           // head is all of it
+	soap   *message.SOAP  // nil if it is not SOAP
+	coding message.Coding // of a SOAP message
+
+	damaged atomic.Bool
+
+	mu       sync.Mutex
+	attempt  int  // only the latest may read beyond head
+	streamed bool // one has
+}
+
+// read buffers the beginning of the body, and finds the logins in it.
+func (b *body) read(ctx context.Context, t *ticket, service message.Service, header http.Header) error {
+	if b.whole = b.upload.length == 0; b.whole {
 		return nil
 	}
-	kept := make([]byte, maxKept+1)
-	if r.ContentLength >= 0 && r.ContentLength < maxKept {
-		kept = kept[:r.ContentLength+1]
+	err := b.fill(ctx, smallBody)
+	if err == nil && !b.whole {
+		if err = t.acquire(ctx, t.queue.buffers, b.capacity(normalBuffer)); err == nil {
+			err = b.fill(ctx, normalBuffer)
+		}
 	}
-	n, err := io.ReadFull(r.Body, kept)
-	kept = kept[:n]
-	switch {
-	case err == nil: // there is more
-		r.GetBody = (&stream{begin: kept, rest: r.Body}).again
-	case !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF):
-		return fmt.Errorf("read the request: %w", err)
-	default:
-		r.ContentLength = int64(n)
-		r.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(kept)), nil }
+	if err != nil || !service.MayBeSOAP(header) {
+		return err
 	}
-	r.Body, err = r.GetBody()
+	if err = b.inspect(service, header, normalBuffer); errors.Is(err, message.ErrShort) {
+		if err = t.acquire(ctx, t.queue.large, 1); err != nil {
+			return err
+		}
+		if err = b.fill(ctx, largeBuffer); err == nil {
+			err = b.inspect(service, header, largeBuffer)
+		}
+	}
+	if errors.Is(err, message.ErrShort) {
+		return errTooLarge
+	}
+	if err == nil && b.soap == nil && service.HasLoginParameter(b.head) {
+		return errLoginParameter
+	}
 	return err
 }
 
-// stream is a body of which only the beginning is kept.
-type stream struct {
-	begin []byte
-	rest  io.Reader
-
-	mu     sync.Mutex
-	newest *sending // the one that may read on; nil: none was begun
-	gone   bool     // some of the rest was read
-}
-
-// sending is a stream on its way to the server. The transport may go on with one whose request was answered.
-type sending struct {
-	*stream
-	kept *bytes.Reader
-}
-
-func (s *stream) again() (io.ReadCloser, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.gone {
-		return nil, errRefused
+// capacity returns the size of a buffer for up to limit bytes, and one more that shows whether the body goes on.
+func (b *body) capacity(limit int) int {
+	if b.upload.length < 0 {
+		return limit + 1
 	}
-	s.newest = &sending{stream: s, kept: bytes.NewReader(s.begin)}
-	return s.newest, nil
+	return int(min(b.upload.length, int64(limit))) + 1
 }
 
-// Read implements io.Reader.
-func (s *sending) Read(p []byte) (int, error) {
-	if s.kept.Len() > 0 {
-		return s.kept.Read(p) //nolint:wrapcheck // never fails
+// fill reads until head has the whole body, or more than limit bytes.
+func (b *body) fill(ctx context.Context, limit int) error {
+	if !b.whole {
+		b.head = append(make([]byte, 0, b.capacity(limit)), b.head...)
 	}
-	if !s.goesOn() {
-		return 0, errRefused
+	for !b.whole && len(b.head) < cap(b.head) && ctx.Err() == nil {
+		n, err := b.upload.Read(b.head[len(b.head):cap(b.head)])
+		b.head, b.whole = b.head[:len(b.head)+n], errors.Is(err, io.EOF)
+		if err != nil && !b.whole {
+			return err
+		}
 	}
-	return s.rest.Read(p) //nolint:wrapcheck // the program's own connection, and io.EOF
+	return ctx.Err()
 }
 
-func (s *sending) goesOn() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.newest == s {
-		s.gone = true
+// inspect looks for logins in up to limit decompressed bytes.
+func (b *body) inspect(service message.Service, header http.Header, limit int) error {
+	coding, known := message.CodingOf(header)
+	if !known {
+		return errUnknownCoding
 	}
-	return s.newest == s
+	head, whole, err := b.head, b.whole, error(nil)
+	if coding != "" {
+		head, err = decode(coding, b.head, limit)
+		if whole = whole && len(head) <= limit; b.whole && !whole && err == nil {
+			_, err = io.Copy(io.Discard, coding.Verify(bytes.NewReader(b.head)))
+		}
+		if err != nil && (b.whole || !errors.Is(err, io.ErrUnexpectedEOF)) {
+			return errDamaged
+		}
+	}
+	if b.soap, err = message.Inspect(service, header, head, whole); b.soap != nil {
+		b.coding = coding
+	}
+	if err != nil && !errors.Is(err, message.ErrShort) {
+		return invalid(http.StatusBadRequest, "the SOAP message cannot be inspected for a login, because %v: correct the message", err)
+	}
+	return err
 }
 
-// Close implements io.Closer. The program's connection is the server's to close.
-func (s *sending) Close() error { return nil }
+// decode returns the decompressed content of raw, or its first limit+1 bytes.
+func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
+	r, err := coding.Decode(bytes.NewReader(raw))
+	if err != nil {
+		return nil, err
+	}
+	return io.ReadAll(io.LimitReader(r, int64(limit)+1))
+}
+
+// open returns the body for one attempt, with login in place of the program's, and its length or -1.
+func (b *body) open(login message.Login) (io.Reader, int64, error) {
+	r, length, err := b.rewind()
+	if err != nil || b.soap == nil {
+		return r, length, err
+	}
+	edits := b.soap.Edits(login)
+	switch {
+	case len(edits) == 0:
+		return b.checked(b.coding.Verify(r)), length, nil
+	case b.coding == "" && length >= 0:
+		return message.Splice(r, edits), length + int64(message.Growth(edits)), nil
+	}
+	raw := r // a decompressor may stop before its end
+	if r, err = b.coding.Decode(raw); err != nil {
+		return nil, 0, errDamaged
+	}
+	if r = b.coding.Encode(message.Splice(b.checked(r), edits)); !b.whole {
+		return io.MultiReader(r, raw), -1, nil
+	}
+	packed, err := io.ReadAll(io.LimitReader(r, normalBuffer))
+	if len(packed) == normalBuffer {
+		return io.MultiReader(bytes.NewReader(packed), r), -1, err
+	}
+	return bytes.NewReader(packed), int64(len(packed)), err
+}
+
+// checked records an error of the decompressor r as a fault of the upload. The transport would report a broken connection.
+func (b *body) checked(r io.Reader) io.Reader {
+	if b.coding == "" {
+		return r
+	}
+	return readerFunc(func(p []byte) (int, error) {
+		n, err := r.Read(p)
+		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, errRefused) {
+			b.damaged.Store(true)
+		}
+		return n, err
+	})
+}
+
+// failure returns the fault in the upload that ended the request, or nil.
+func (b *body) failure() error {
+	if err := b.upload.failure(); err != nil || !b.damaged.Load() {
+		return err
+	}
+	return errDamaged
+}
+
+// rewind returns the body as the program sent it. It fails if a refused attempt has read beyond head.
+func (b *body) rewind() (io.Reader, int64, error) {
+	if b.whole {
+		return bytes.NewReader(b.head), int64(len(b.head)), nil
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.streamed {
+		return nil, 0, errRefused
+	}
+	b.attempt++
+	return io.MultiReader(bytes.NewReader(b.head), b.tail(b.attempt)), b.upload.length, nil
+}
+
+// tail returns the rest of the body for one attempt. The transport may go on reading after that attempt was refused.
+func (b *body) tail(attempt int) readerFunc {
+	return func(p []byte) (int, error) {
+		b.mu.Lock()
+		latest := attempt == b.attempt
+		b.streamed = b.streamed || latest
+		b.mu.Unlock()
+		if !latest {
+			return 0, errRefused
+		}
+		return b.upload.Read(p)
+	}
+}
+
+type readerFunc func([]byte) (int, error)
+
+func (f readerFunc) Read(p []byte) (int, error) { return f(p) }

@@ -1,3 +1,14 @@
-// Package proxy passes requests on to an integration's server, with the integration's present access in place of whatever the
-// program sent. Programs that know only a user name and a password go on when Oracle ends those, by another server address.
+// Package proxy forwards requests to an integration's pod, with the integration's credential in place of the program's login.
+// docs/proxy.md lists everything that changes on the way.
+//
+// A request passes these files in order:
+//
+//	proxy.go      checks that it is meant for the pod, and calls the others
+//	queue.go      admits it, and limits how long it waits
+//	body.go       buffers the beginning of its body, in which package message finds the logins
+//	login.go      checks the program's login to the proxy
+//	forward.go    hands it to package client, which adds the credential and protects the account
+//	transport.go  sends it once
+//	response.go   replaces the pod's address in links
+//	errors.go     answers if any of that fails
 package proxy

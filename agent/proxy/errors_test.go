@@ -1,18 +1,21 @@
 package proxy_test
 
 import (
-	"bufio"
-	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"encoding/pem"
-	"io"
+	"encoding/xml"
+	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
+	"testing/synctest"
 
 	"github.com/hashicorp/go-hclog"
 
@@ -20,90 +23,111 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 )
 
-// What lies between the proxy and Oracle is told to the program in a sentence with something to do.
-func TestWhyOracleGaveNoAnswer(t *testing.T) {
-	t.Parallel()
-	untrusted := httptest.NewTLSServer(http.NotFoundHandler())
-	t.Cleanup(untrusted.Close)
-	breaking := httptest.NewTLSServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
-	t.Cleanup(breaking.Close)
-	gone := httptest.NewTLSServer(http.NotFoundHandler())
-	gone.Close()
-	authority := filepath.Join(t.TempDir(), "ca.pem") // of all servers of httptest
-	if err := os.WriteFile(authority, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: breaking.Certificate().Raw}), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	for _, c := range []struct{ server, authority, want string }{
-		{untrusted.URL, "", "is not trusted"}, {breaking.URL, authority, "ended before a response arrived"}, {gone.URL, authority, "cannot be reached"},
-	} {
-		socket := filepath.Join(t.TempDir(), "socket")
-		password := &atomic.Value{}
-		password.Store("live")
-		opened, err := proxy.Open(t.Context(), config.Proxy{Name: "gl", Mount: "oracle-financials", Listen: "unix:" + socket, ServerCACert: c.authority},
-			&vault{server: c.server, password: password}, hclog.NewNullLogger(), nil)
-		if err != nil {
+// listen starts a proxy on a real socket, and returns a connection to it.
+func listen(t *testing.T, server string, authority *x509.Certificate) net.Conn {
+	t.Helper()
+	socket := filepath.Join(t.TempDir(), "s")
+	c := config.Proxy{Name: "gl", Mount: "m", Listen: "unix:" + socket}
+	if authority != nil {
+		c.ServerCACert = socket + ".pem"
+		if err := os.WriteFile(c.ServerCACert, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: authority.Raw}), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		ctx, end := context.WithCancel(t.Context())
-		ended := make(chan error, 1)
-		go func() { ended <- opened.Run(ctx) }()
-		if status, body := sent(t, "unix", socket, "POST /x HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n"); status != http.StatusBadGateway ||
-			!strings.Contains(body, c.want) || strings.Count(body, "\n") != 1 {
-			t.Errorf("%s: %d %q, want %q", c.server, status, body, c.want)
-		}
-		end()
-		if err := <-ended; err != nil {
-			t.Error(err)
-		}
 	}
+	opened, err := proxy.Open(t.Context(), c, &fixture{reads: map[string]int{}, settings: settings{server: server}}, hclog.NewNullLogger(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(parallel(1, func(int) { _ = opened.Run(t.Context()) }))
+	conn, err := net.Dial("unix", socket)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return conn
 }
 
-// Who takes it for a proxy of HTTP_PROXY would send Oracle what is for others. A web page's request is no program's.
-func TestWhatIsNotForTheServerDoesNotReachIt(t *testing.T) {
+func TestNetworkErrors(t *testing.T) {
 	t.Parallel()
-	s := start(t, func(http.ResponseWriter, *http.Request) {}, func(o *proxy.Options) { o.Local = true })
-	for request, want := range map[string]string{
-		"CONNECT pod.example.com:443 HTTP/1.1\r\nHost: pod.example.com:443\r\n\r\n":                             "HTTP_PROXY",
-		"GET http://other.example.com/ HTTP/1.1\r\nHost: other.example.com\r\n\r\n":                             "HTTP_PROXY",
-		"POST /x HTTP/1.1\r\nHost: 127.0.0.1\r\nOrigin: https://other.example.com\r\nContent-Length: 0\r\n\r\n": "web page",
-		"GET /x HTTP/1.1\r\nHost: other.example.com:9730\r\n\r\n":                                               "use localhost",
+	breaking := httptest.NewTLSServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	defer breaking.Close()
+	for want, conn := range map[string]net.Conn{
+		"is not trusted":                  listen(t, breaking.URL, nil),
+		"ended before a response arrived": listen(t, breaking.URL, breaking.Certificate()),
+		"cannot be reached":               listen(t, "https://127.0.0.1:1", nil),
 	} {
-		status, body := sent(t, "tcp", s.proxy.Listener.Addr().String(), request)
-		if status/100 != 4 || !strings.Contains(body, want) || s.asked.Load() != 0 {
-			t.Errorf("%s: %d %q, and %d requests", request, status, body, s.asked.Load())
+		if a := exchange(conn, post("/x", "")); a.Status != 502 || !strings.Contains(a.Body, want) || strings.Count(a.Body, "\n") != 1 {
+			t.Errorf("got %+v, want %q", a, want)
 		}
 	}
 }
 
-func TestAProxyForThisMachineTakesItsNames(t *testing.T) {
+func TestNoInventedSuccess(t *testing.T) {
 	t.Parallel()
-	s := start(t, func(http.ResponseWriter, *http.Request) {}, func(o *proxy.Options) { o.Local = true })
-	for _, host := range []string{"localhost", "LocalHost:9730", "127.0.0.1:9730", "127.0.0.1", "[::1]:9730", "[::1]"} {
-		if status, body := sent(t, "tcp", s.proxy.Listener.Addr().String(), "GET /x HTTP/1.1\r\nHost: "+host+"\r\n\r\n"); status != http.StatusOK {
-			t.Errorf("%s: %d %q", host, status, body)
+	pod := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { http.Error(w, r.Proto, http.StatusTeapot) }))
+	pod.EnableHTTP2, pod.Config.DisableGeneralOptionsHandler, pod.TLS = true, true, &tls.Config{NextProtos: []string{"h2", "http/1.1"}}
+	pod.StartTLS()
+	defer pod.Close()
+	if a := exchange(listen(t, pod.URL, pod.Certificate()), head("OPTIONS", "*")); a.Body != "HTTP/1.1\n" {
+		t.Errorf("got %+v, want the pod's answer over HTTP/1.1", a)
+	}
+	whole := post(rest, "{}")
+	for request, allowed := range map[string][]int{whole: {0, http.StatusTeapot}, whole[:len(whole)-1]: {400}} {
+		conn := listen(t, pod.URL, pod.Certificate())
+		fmt.Fprint(conn, request)
+		conn.(*net.UnixConn).CloseWrite()
+		if a := exchange(conn, ""); !slices.Contains(allowed, a.Status) {
+			t.Errorf("after a half-close: %+v, want one of %v", a, allowed)
 		}
 	}
 }
 
-// sent writes one request as it is, over a connection of its own.
-func sent(t *testing.T, network, address, request string) (int, string) {
-	t.Helper()
-	connection, err := (&net.Dialer{}).DialContext(t.Context(), network, address)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer connection.Close()
-	if _, err := io.WriteString(connection, request); err != nil {
-		t.Fatal(err)
-	}
-	response, err := http.ReadResponse(bufio.NewReader(connection), nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer response.Body.Close()
-	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return response.StatusCode, string(body)
+func TestInvalidRequestsDoNotReachThePod(t *testing.T) {
+	t.Parallel()
+	const xml, gzip = "Content-Type: text/xml", "Content-Encoding: gzip"
+	cut := func(text string) string { return text[:len(text)-3] }
+	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
+		for status, requests := range map[int][]string{
+			400: {
+				head("CONNECT", "pod.example:443"), get("http://other.example/"),
+				get("/analytics/saw.dll?Go&NQUser=a&NQPassword=Stale"), post("/xmlpserver/login.jsp", "id=a&passwd=Stale"),
+				post(erp, cut(envelope(security("Stale"), "")), xml),
+				post(erp, cut(gzipped(envelope("", "x"))), xml, gzip),
+				post(erp, cut(gzipped(envelope("", strings.Repeat("x", 1<<20)))), xml, gzip),
+				post(erp, cut(gzipped(envelope("", noise(1<<20)))), xml, gzip),
+				post(erp, cut(gzipped(envelope(security("Stale"), noise(1<<20)))), xml, gzip),
+			},
+			403: {get("/x", "Origin: https://other.example"), get("/x", "Sec-Fetch-Site: cross-site"), "GET /x HTTP/1.1\r\nHost: other.example\r\n\r\n"},
+			405: {head("TRACE", "/x")},
+			413: {post(publisher, report(noise(8<<20), "OLD", "Stale"))},
+			415: {post(erp, "x", xml, "Content-Encoding: compress")},
+		} {
+			for _, request := range requests {
+				f.want(status, request)
+				if synctest.Wait(); len(f.take()) != 0 || f.results[len(f.results)-1] != proxy.Invalid {
+					t.Errorf("%.100q reached the pod, or counts as %s", request, f.results[len(f.results)-1])
+				}
+			}
+		}
+		for _, host := range []string{"localhost", "LocalHost:9730", "127.0.0.1:9730", "127.0.0.1", "[::1]:9730", "[::1]"} {
+			f.want(200, "GET /x HTTP/1.1\r\nHost: "+host+"\r\n\r\n")
+		}
+	})
+}
+
+func TestSOAPClientGetsAFault(t *testing.T) {
+	t.Parallel()
+	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
+		f.vaultErr = errors.New("<sealed> & away")
+		for _, media := range []string{"text/xml", "application/soap+xml"} {
+			var fault struct {
+				V11 string `xml:"Body>Fault>faultstring"`
+				V12 string `xml:"Body>Fault>Reason>Text"`
+			}
+			a := f.want(502, post(erp, envelope("", ""), "Content-Type: "+media))
+			err := xml.Unmarshal([]byte(a.Body), &fault)
+			if err != nil || (fault.V11 != "") != (media == "text/xml") || !strings.Contains(fault.V11+fault.V12, "<sealed> & away") || !strings.HasPrefix(a.Header.Get("Content-Type"), media) {
+				t.Errorf("%v: %+v", err, a)
+			}
+		}
+	})
 }

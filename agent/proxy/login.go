@@ -4,81 +4,126 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
+	"net/http"
+	"slices"
+	"strings"
+	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
+	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
 	"vault-plugin-secrets-oracle-financials/client"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 const (
-	// connectorAge is for how long what connector/ shows is not read again.
+	// connectorAge is how long an answer of connector/ is used.
 	connectorAge = 10 * time.Second
-	// doubtedAge is the least time between two readings where programs send something else: they may have read what connector/
-	// shows by now, and wait for the next one.
-	doubtedAge = time.Second
+	// connectorGap is the shortest time between two reads, however many wrong logins arrive.
+	connectorGap = time.Second
+	// connectorLimit bounds one read.
+	connectorLimit = 5 * time.Second
 )
 
-// connectorLimit bounds one reading: programs wait for it.
-const connectorLimit = 5 * time.Second
+// authenticate checks the program's login to the proxy, in the Authorization header or in the SOAP message.
+func (x *exchange) authenticate(ctx context.Context) error {
+	c, r := x.proxy.connector, x.request
+	if c == nil {
+		return nil
+	}
+	var sent []message.Login
+	if username, password, ok := r.BasicAuth(); ok {
+		sent = append(sent, message.Login{Username: username, Password: secret.New(password)})
+	}
+	if x.body.soap != nil {
+		sent = append(sent, x.body.soap.Logins...)
+	}
+	if len(sent) == 0 {
+		// SOAP clients fetch the WSDL before they log in. They get what the pod shows to everybody.
+		if x.anonymous = r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery); x.anonymous {
+			return nil
+		}
+		return x.proxy.errDenied()
+	}
+	now := time.Now()
+	known := c.get(ctx, now.Add(-connectorAge))
+	if !slices.ContainsFunc(sent, known.accepts) && (!known.unreachable || known.err != nil) {
+		known = c.get(ctx, now) // the program may have a newer login than the proxy
+	}
+	if known.err == nil && !slices.ContainsFunc(sent, known.accepts) {
+		return x.proxy.errDenied()
+	}
+	return known.err
+}
 
-// connector is what connector/ shows, as it was last read. While Vault is away it stays good.
+// A connector caches the login that connector/ shows.
 type connector struct {
 	vault client.Vault
 	path  string
-
-	mu    sync.Mutex
-	known Login
-	asked time.Time
-	away  bool // Vault, when it was asked last
+	reads singleflight.Group
+	last  atomic.Pointer[connectorLogin]
 }
 
-func (c *connector) login(ctx context.Context, doubted bool) (Login, error) {
-	began := time.Now()
-	if doubted {
-		c.pause(ctx)
+// A connectorLogin is the result of a read. While Vault is unreachable, it has the last known login.
+type connectorLogin struct {
+	message.Login
+	serverURL   string
+	err         error // why there is no login
+	readAt      time.Time
+	unreachable bool
+}
+
+// accepts reports whether sent is the login. Like Oracle, it ignores the case of the user name.
+func (l *connectorLogin) accepts(sent message.Login) bool {
+	return l.err == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
+}
+
+// get returns a login that was read at or after since. It does not wait for a Vault that was unreachable a moment ago.
+func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
+	for {
+		last := c.last.Load()
+		if last != nil && !last.readAt.Before(since) {
+			return last
+		}
+		done := c.reads.DoChan("", func() (any, error) {
+			c.last.Store(c.read(context.WithoutCancel(ctx)))
+			return nil, nil
+		})
+		if last != nil && last.unreachable && last.err == nil && time.Since(last.readAt) < 2*connectorAge {
+			return last
+		}
+		select {
+		case <-done:
+		case <-ctx.Done():
+			return &connectorLogin{err: ctx.Err()}
+		}
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	known := time.Since(c.asked) < connectorAge
-	if doubted && !c.away {
-		known = c.asked.After(began)
+}
+
+func (c *connector) read(ctx context.Context) *connectorLogin {
+	last := c.last.Load()
+	if last != nil && time.Since(last.readAt) < connectorGap {
+		<-time.After(connectorGap - time.Since(last.readAt))
 	}
-	if known {
-		return c.known, nil
-	}
-	now := time.Now()
 	ctx, cancel := context.WithTimeout(ctx, connectorLimit)
 	defer cancel()
+	next := &connectorLogin{readAt: time.Now()}
 	answer, err := c.vault.ReadWithContext(ctx, c.path)
-	c.away = err != nil
-	switch {
-	case err != nil && c.known.known():
-		c.asked = now
-		return c.known, nil
+	switch next.unreachable = err != nil && !client.IsWithdrawn(err); {
+	case next.unreachable && last != nil && last.err == nil:
+		next.Login = last.Login
 	case err != nil:
-		return Login{}, fmt.Errorf("read %s: %w", c.path, err)
+		next.err = fmt.Errorf("read %s: %w", c.path, err)
 	case answer == nil:
-		return Login{}, fmt.Errorf("read %s: it does not exist: check the integration's name", c.path)
+		next.err = fmt.Errorf("read %s: it does not exist: check the integration's name", c.path)
+	default:
+		password, _ := answer.Data["oracle-financials-password"].(string)
+		next.Username, _ = answer.Data["oracle-financials-username"].(string)
+		next.serverURL, _ = answer.Data["oracle-financials-server-url"].(string)
+		if next.Password = secret.New(password); next.Username == "" || password == "" {
+			next.err = errors.New("connector/ has no user name or no password: set proxy_url for the integration")
+		}
 	}
-	name, _ := answer.Data["oracle-financials-username"].(string)
-	password, _ := answer.Data["oracle-financials-password"].(string)
-	if name == "" || password == "" {
-		return Login{}, errors.New("connector/ has no user name or no password: set proxy_url for the integration")
-	}
-	c.known, c.asked = Login{Username: name, Password: client.NewPassword(password)}, now
-	return c.known, nil
-}
-
-// pause waits until another reading may be made; nobody else waits for that.
-func (c *connector) pause(ctx context.Context) {
-	c.mu.Lock()
-	wait := doubtedAge - time.Since(c.asked)
-	if c.away {
-		wait = 0
-	}
-	c.mu.Unlock()
-	select {
-	case <-time.After(wait):
-	case <-ctx.Done():
-	}
+	return next
 }

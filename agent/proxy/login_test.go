@@ -1,61 +1,62 @@
-package proxy
+package proxy_test
 
 import (
-	"context"
-	"errors"
+	"fmt"
+	"strings"
 	"testing"
-	"testing/synctest"
 	"time"
 
-	"github.com/hashicorp/vault/api"
+	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// shelf is a Vault that shows one login, and counts who looks.
-type shelf struct {
-	password string
-	reads    int
-	away     bool
-	last     time.Time
-	hurried  bool // read twice within a second
-}
-
-func (s *shelf) ReadWithContext(context.Context, string) (*api.Secret, error) {
-	s.reads++
-	s.hurried, s.last = s.hurried || time.Since(s.last) < doubtedAge, time.Now()
-	if s.away {
-		return nil, errors.New("sealed")
-	}
-	return &api.Secret{Data: map[string]any{"oracle-financials-username": "API_GL", "oracle-financials-password": s.password}}, nil
-}
-
-// A program that was configured a moment ago is let in at once, and one with a wrong password makes the proxy ask Vault once a
-// second at most; while Vault is away no more often than otherwise.
-func TestWhatConnectorShowsIsReadAgain(t *testing.T) {
+func TestConnectorLogin(t *testing.T) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) {
-		vault := &shelf{password: "before"}
-		c := &connector{vault: vault}
-		for _, step := range []struct {
-			after   time.Duration
-			doubted bool
-			change  func()
-			want    string
-			reads   int
-		}{
-			{0, false, func() {}, "before", 1},
-			{time.Second, false, func() { vault.password = "now" }, "before", 1},
-			{0, true, func() {}, "now", 2},
-			{time.Second / 2, true, func() { vault.password = "next" }, "next", 3},
-			{connectorAge, false, func() {}, "next", 4},
-			{time.Second, true, func() { vault.away = true }, "next", 5},
-			{time.Second, true, func() {}, "next", 5},
-			{connectorAge, true, func() { vault.away = false }, "next", 6},
-		} {
-			time.Sleep(step.after)
-			step.change()
-			if got, err := c.login(t.Context(), step.doubted); err != nil || got.Password.Reveal() != step.want || vault.reads != step.reads || vault.hurried {
-				t.Errorf("%+v: %v, %v after %d readings", step, got, err, vault.reads)
+	run(t, config.Proxy{Login: config.LoginConnector}, func(t *testing.T, f *fixture) {
+		for secret, status := range map[string]int{f.connector: 200, "Stale": 401, "": 401} {
+			for _, request := range []string{get(rest, basic("api_gl", secret)), post(erp, envelope(security(secret), "")), post(publisher, report("", "API_GL", secret))} {
+				f.want(status, request)
+				if got := f.take(); (len(got) == 1) != (status == 200) || strings.Contains(fmt.Sprint(got), f.connector) {
+					t.Errorf("%q: the pod got %+v", request, got)
+				}
 			}
+		}
+		f.want(401, get(rest, basic("OTHER", f.connector)))
+		f.want(401, get(rest, basic("API_GL", password(1))))
+		if a := f.within(0, 401, get(rest)); a.Header.Get("WWW-Authenticate") == "" {
+			t.Error("no challenge")
+		}
+	})
+}
+
+func TestWSDLWithoutLoginGetsNoCredential(t *testing.T) {
+	t.Parallel()
+	run(t, config.Proxy{Login: config.LoginConnector}, func(t *testing.T, f *fixture) {
+		f.want(401, get(erp+"?WSDL")) // this pod protects it
+		f.set(func() { f.noHeaderAuth = true })
+		f.want(200, get(erp+"?WSDL"))
+		f.want(401, get(rest+"invoices?WSDL"))
+		f.want(401, post(erp+"?WSDL", envelope("", "")))
+		if got := f.take(); len(got) != 1 || got[0].Header.Get("Authorization") != "" {
+			t.Errorf("the pod got %+v", got)
+		}
+	})
+}
+
+func TestConnectorLoginIsReadAgain(t *testing.T) {
+	t.Parallel()
+	run(t, config.Proxy{Login: config.LoginConnector}, func(t *testing.T, f *fixture) {
+		f.want(200, get(rest, basic("API_GL", f.connector)))
+		time.Sleep(time.Millisecond)
+		f.set(func() { f.connector = "second" })
+		f.within(time.Second, 200, get(rest, basic("API_GL", "second")))
+		f.set(func() { f.connector = "third" })
+		time.Sleep(11 * time.Second)
+		parallel(100, func(i int) {
+			time.Sleep(time.Duration(i+1) * time.Millisecond)
+			f.want(401, get(rest, basic("API_GL", "second")))
+		})()
+		if reads := f.reads["m/connector/gl"]; reads != 4 {
+			t.Errorf("%d reads, want at most one a second", reads)
 		}
 	})
 }

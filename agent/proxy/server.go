@@ -2,12 +2,10 @@ package proxy
 
 import (
 	"context"
-	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"time"
 
@@ -18,67 +16,66 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-// connectionsKept is how many connections to the server wait for the next request: as many as may be under way at once.
-const connectionsKept = 32
-
-// Server is one proxy that has taken its address.
+// A Server is a Proxy with its listener.
 type Server struct {
+	*Proxy
 	config   config.Proxy
 	listener net.Listener
-	options  Options
 }
 
-// Open takes the proxy's address and reads the files that its configuration names; Vault is not asked yet.
-func Open(ctx context.Context, p config.Proxy, vault client.Vault, log hclog.Logger, counted func(Result)) (*Server, error) {
-	base, err := transport(p.ServerCACert)
+// Open listens on the proxy's address and reads the files that its configuration names. It does not read Vault yet.
+func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Logger, count func(Result)) (*Server, error) {
+	roots, err := readRoots(c.ServerCACert)
 	if err != nil {
 		return nil, err
 	}
-	// Where the integration has no access by tokens, a password is read; and the other way about as soon as it has.
-	access, err := client.New(client.Options{
-		Vault: vault, Path: p.Mount + "/token/" + p.Name, Fallback: p.Mount + "/creds/" + p.Name, Base: base, NoTimeout: true,
-	})
-	if err != nil {
-		return nil, err //nolint:wrapcheck // says what is missing
-	}
-	s := &Server{config: p, options: Options{Name: p.Name, Access: access, Log: log, Counted: counted}}
-	if p.Login == config.LoginConnector {
-		s.options.Login = (&connector{vault: vault, path: p.Mount + "/connector/" + p.Name}).login
-	}
-	if s.listener, err = web.Listen(ctx, p.Listen, p.WebConfigFile); err != nil {
-		return nil, err //nolint:wrapcheck // says where
+	s := &Server{config: c}
+	if s.listener, err = web.Listen(ctx, c.Listen, c.WebConfigFile); err != nil {
+		return nil, err
 	}
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
-	s.options.Local = isTCP && tcp.IP.IsLoopback() && s.options.Login == nil && p.WebConfigFile == ""
+	local := isTCP && tcp.IP.IsLoopback() && c.Login == config.LoginNone && c.WebConfigFile == ""
+	if s.Proxy, err = New(Options{Config: c, Vault: vault, Transport: NewTransport(roots), Local: local, Log: log, Count: count}); err != nil {
+		s.Close()
+		return nil, err
+	}
+	if warning := c.Warning(); warning != "" {
+		log.Warn(warning)
+	}
 	return s, nil
 }
 
-// Close gives up the address of a proxy that is not served.
+// Close closes the listener of a server that is not running.
 func (s *Server) Close() { _ = s.listener.Close() }
 
-// Ready reads the integration's access once, so that whatever is missing shows at the start, and says whom the proxy serves.
+// Ready reads Vault once, so that a missing permission shows at the start, and logs who can use the proxy. A refused password
+// is no error: the proxy resumes when it is repaired.
 func (s *Server) Ready(ctx context.Context) error {
-	credential, err := s.options.Access.Credential(ctx)
+	credential, err := s.client.Credential(ctx)
+	if errors.Is(err, client.ErrRefused) {
+		s.log.Warn("the proxy cannot forward requests yet", "error", errWithheld)
+		err = nil
+	}
+	if err == nil && s.connector != nil {
+		login := s.connector.get(ctx, time.Now())
+		if err = login.err; login.serverURL != "" && login.serverURL == credential.ServerURL {
+			s.log.Warn("the login to the proxy is the Oracle password, which each rotation changes: set proxy_url for the integration")
+		}
+	}
 	if err != nil {
 		return fmt.Errorf("start the proxy of %s: %w", s.config.Name, err)
 	}
-	if s.options.Login != nil {
-		if _, err := s.options.Login(ctx, false); err != nil {
-			return fmt.Errorf("start the proxy of %s: %w", s.config.Name, err)
-		}
-	}
-	s.options.Log.Info("the proxy is listening", "integration", s.config.Name, "address", s.listener.Addr().String(),
-		"server", credential.ServerURL, "user", credential.Username, "for", s.whom())
+	s.log.Info("the proxy is listening", "address", s.listener.Addr().String(), "server", credential.ServerURL, "user", credential.Username, "for", s.audience())
 	return nil
 }
 
-// Run passes requests on until the context ends.
+// Run serves requests until ctx ends.
 func (s *Server) Run(ctx context.Context) error {
-	return web.ServeStreams(ctx, s.listener, s.config.WebConfigFile, New(s.options), s.options.Log) //nolint:wrapcheck // says where
+	return web.ServeStreams(ctx, s.listener, s.config.WebConfigFile, s.Proxy, s.options.Log)
 }
 
-// whom says who can use the proxy, and so acts as the integration user.
-func (s *Server) whom() string {
+// audience describes who can use the proxy, and so acts as the integration user.
+func (s *Server) audience() string {
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	who := "everyone who can reach this address"
 	switch {
@@ -87,7 +84,7 @@ func (s *Server) whom() string {
 	case tcp.IP.IsLoopback():
 		who = "every user of this machine"
 	}
-	if s.options.Login != nil {
+	if s.connector != nil {
 		who += ", with the user name and password from connector/" + s.config.Name
 	}
 	if s.config.WebConfigFile != "" {
@@ -96,19 +93,12 @@ func (s *Server) whom() string {
 	return who
 }
 
-// transport trusts the machine's authorities and those of the file.
-func transport(authorities string) (http.RoundTripper, error) {
-	base, ok := http.DefaultTransport.(*http.Transport)
-	if !ok {
-		return nil, errors.New("the default transport was replaced")
+// readRoots returns the machine's certificate authorities and those in file, or nil if no file is named.
+func readRoots(file string) (*x509.CertPool, error) {
+	if file == "" {
+		return nil, nil
 	}
-	own := base.Clone()
-	own.MaxIdleConnsPerHost, own.IdleConnTimeout = connectionsKept, time.Minute
-	own.TLSClientConfig = &tls.Config{MinVersion: tls.VersionTLS12}
-	if authorities == "" {
-		return plain{own}, nil
-	}
-	text, err := os.ReadFile(authorities) //nolint:gosec // the operator names the file
+	text, err := os.ReadFile(file) //nolint:gosec // the operator names the file
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate authorities of the server: %w", err)
 	}
@@ -116,9 +106,8 @@ func transport(authorities string) (http.RoundTripper, error) {
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
-	if !roots.AppendCertsFromPEM(text) {
-		return nil, fmt.Errorf("%s has no PEM certificate: name the file with the authority of the server's certificate", authorities)
+	if !roots.AppendCertsFromPEM(config.Text(text)) {
+		return nil, fmt.Errorf("%s has no PEM certificate: name the file with the authority of the server's certificate", file)
 	}
-	own.TLSClientConfig.RootCAs = roots
-	return plain{own}, nil
+	return roots, nil
 }

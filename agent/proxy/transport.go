@@ -3,25 +3,120 @@ package proxy
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
+	"html"
+	"io"
 	"net"
 	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// plain says in a sentence why the integration's server gave no answer, and what to do: the program's user reads it.
-type plain struct{ http.RoundTripper }
+// faultBuffer is how much of a SOAP response is searched for a refused login.
+const faultBuffer = 64 << 10
 
-// RoundTrip implements http.RoundTripper.
-func (p plain) RoundTrip(r *http.Request) (*http.Response, error) {
-	response, err := p.RoundTripper.RoundTrip(r)
+// errBroken replaces the error of a reused connection, after which the transport wanted to repeat the request.
+var errBroken = errors.New("the server closed it")
+
+// NewTransport returns the transport to the pod. If roots is nil, it trusts the machine's authorities.
+func NewTransport(roots *x509.CertPool) *http.Transport {
+	// All HTTP/2 requests share one connection, and hang together if a firewall drops it.
+	var http1 http.Protocols
+	http1.SetHTTP1(true)
+	return &http.Transport{
+		Protocols: &http1,
+		// After a broken connection the transport repeats a GET, and any request with an Idempotency-Key. It has no setting for
+		// that, but it calls Proxy before each attempt.
+		Proxy: func(r *http.Request) (*url.URL, error) {
+			if x := exchangeOf(r); x != nil {
+				if x.attempts++; x.attempts > 1 {
+					return nil, errBroken
+				}
+			}
+			return http.ProxyFromEnvironment(r)
+		},
+		// Since nothing is repeated, idle connections end before the five seconds after which Apache closes them by default.
+		IdleConnTimeout:     4 * time.Second,
+		MaxIdleConnsPerHost: maxWaiting, // the default of 2 costs a handshake for most parallel requests
+		// There is no ResponseHeaderTimeout, because a report may take any time. The dialer's TCP keep-alives detect a dead peer.
+		DialContext:            (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
+		TLSHandshakeTimeout:    10 * time.Second,
+		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(1)},
+		ExpectContinueTimeout:  time.Second,
+		DisableCompression:     true,    // by default it adds Accept-Encoding and decompresses the response
+		MaxResponseHeaderBytes: 1 << 20, // the default is 10 MiB
+	}
+}
+
+// upstream sends a request that has its credential, with the body that matches this credential.
+type upstream struct{ transport *http.Transport }
+
+// RoundTrip implements http.RoundTripper. It changes r, which is a copy for this attempt.
+func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
+	x := exchangeOf(r)
+	if x == nil {
+		return u.transport.RoundTrip(r)
+	}
+	if !x.anonymous && !x.ticket.leave() { // only the queue limits anonymous requests
+		return nil, errWaitedTooLong
+	}
+	x.attempts, x.doubted = 0, false
+	username, password, _ := r.BasicAuth()
+	login := message.Login{Username: username, Password: secret.New(password)}
+	if err := x.setBody(r, login); err != nil {
+		return nil, err
+	}
+	response, err := u.transport.RoundTrip(r)
 	if err != nil {
-		return nil, inWords(r.URL.Host, err)
+		return nil, describe(r.URL.Host, err)
+	}
+	if soap := x.body.soap; soap != nil && password != "" && (soap.NeedsPassword || response.StatusCode == http.StatusInternalServerError) {
+		coding, _ := message.CodingOf(response.Header)
+		raw, _ := peek(response, faultBuffer)
+		text, _ := decode(coding, raw, faultBuffer) // as much as can be read
+		x.doubted = soap.MayRefuseLogin(response.StatusCode, text)
+		x.echoed = soap.BodyLogin && strings.Contains(html.UnescapeString(string(text)), password)
 	}
 	return response, nil
 }
 
-func inWords(server string, err error) error {
+func loginMayHaveFailed(response *http.Response) bool { return exchangeOf(response.Request).doubted }
+
+func (x *exchange) setBody(r *http.Request, login message.Login) error {
+	if x.body.soap != nil && x.body.soap.NeedsPassword && login.Username == "" {
+		return errNeedsPassword
+	}
+	content, length, err := x.body.open(login)
+	if err != nil {
+		return err
+	}
+	// The server fills in the trailers of the incoming request at the end of its body.
+	if r.Trailer = x.request.Trailer; r.Trailer != nil {
+		length = -1
+	}
+	switch r.ContentLength, r.TransferEncoding = length, nil; {
+	case length != 0:
+		r.Body = io.NopCloser(content)
+	case r.Header.Get("Content-Length") != "":
+		r.Body, r.TransferEncoding = http.NoBody, []string{"identity"} // keeps Content-Length: 0 on a DELETE
+	}
+	if !x.body.whole {
+		// The pod can then refuse the credential before the body is consumed. The transport withholds the body only if it
+		// closes the connection.
+		r.Header.Set("Expect", "100-continue")
+		r.Close = true
+	}
+	return nil
+}
+
+// describe returns an error that says why the pod did not answer, and what to do.
+func describe(server string, err error) error {
 	var (
 		network     net.Error
 		lookup      *net.DNSError
@@ -42,5 +137,5 @@ func inWords(server string, err error) error {
 	case errors.As(err, &operation) && operation.Op == "dial":
 		return fmt.Errorf("%s cannot be reached (%w): check the firewall, and check whether Oracle is in maintenance", server, err)
 	}
-	return fmt.Errorf("the connection to %s ended before a response arrived (%w): Oracle may have processed the request", server, err)
+	return fmt.Errorf("the connection to %s ended before a response arrived (%w): Oracle may have processed the request, so check that before you send it again", server, err)
 }

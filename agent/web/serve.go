@@ -63,7 +63,13 @@ func Serve(ctx context.Context, listener net.Listener, webConfigFile string, han
 
 // ServeStreams is Serve for requests and answers that may take as long as they need; at the end they have 20 seconds.
 func ServeStreams(ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, log hclog.Logger) error {
-	return serve(ctx, listener, webConfigFile, &http.Server{Handler: handler}, streamFarewell, log) //nolint:gosec // G112: serve limits the header's time
+	// ReadTimeout and WriteTimeout would end long uploads and reports, so the handler limits each read. MaxHeaderBytes stays at
+	// 1 MiB for long filters. By default the server itself would answer 200 to "OPTIONS *", and buffer 1 MiB for each HTTP/2 upload.
+	server := &http.Server{ //nolint:gosec // G112: serve limits the header's time
+		Handler: handler, DisableGeneralOptionsHandler: true,
+		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: 32, MaxReceiveBufferPerStream: 64 << 10, MaxReceiveBufferPerConnection: 32 * 64 << 10},
+	}
+	return serve(ctx, listener, webConfigFile, server, streamFarewell, log)
 }
 
 func serve(ctx context.Context, listener net.Listener, webConfigFile string, server *http.Server, parting time.Duration, log hclog.Logger) error {

@@ -26,6 +26,11 @@ func (l *logical) ReadWithContext(ctx context.Context, path string) (*api.Secret
 func (l *logical) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
 	session := l.session.Load()
 	vault, err := session.Client()
+	var failure *login.Failure
+	if errors.As(err, &failure) && (failure.Reason == login.Refused || failure.Reason == login.Unready) {
+		// Without a token the permission is gone, so the proxy must not take this for an outage.
+		return nil, vaultError{failure.Text, &api.ResponseError{StatusCode: http.StatusForbidden}}
+	}
 	if err != nil {
 		return nil, err
 	}

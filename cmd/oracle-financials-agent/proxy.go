@@ -12,6 +12,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/agent/metrics"
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 )
 
@@ -53,6 +54,8 @@ has an entry for this integration under proxies, it supplies the settings that n
 	flags.StringVar((*string)(&p.Login), "login", "", "`LOGIN` that the proxy requires: connector, or none if omitted")
 	flags.StringVar(&p.ServerCACert, "server-ca-cert", "", "`FILE` with additional certificate authorities for the Oracle server, as PEM")
 	flags.StringVar(&p.WebConfigFile, "web-config-file", "", "`FILE` with the TLS settings and users of the proxy, in the format of Prometheus exporters")
+	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")
+	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 3 with a password, 32 with a token)")
 	for _, flag := range []string{"listen", "web-config-file"} {
 		_ = flags.SetAnnotation(flag, ofCommand, []string{"proxy"}) // fails for a flag that is not there
 	}
@@ -120,17 +123,22 @@ func (s *settings) described(p config.Proxy, loaded config.Config) config.Proxy 
 		{"login", (*string)(&p.Login), (*string)(&known.Login)},
 		{"web-config-file", &p.WebConfigFile, &known.WebConfigFile},
 		{"server-ca-cert", &p.ServerCACert, &known.ServerCACert},
+		{"public-url", &p.PublicURL, &known.PublicURL},
 	} {
 		if s.flags.Changed(key.flag) {
 			*key.into = *key.said
 		}
 	}
+	if s.flags.Changed("max-in-flight") {
+		known.MaxInFlight = p.MaxInFlight
+	}
 	return known
 }
 
 // proxies opens those of the configuration, as parts of the daemon. Vault may be away at the start, as for all the daemon does.
-func proxies(ctx context.Context, configured []config.Proxy, vault *logical, counts *prometheus.CounterVec, log hclog.Logger) ([]func(context.Context) error, error) {
+func proxies(ctx context.Context, configured []config.Proxy, vault *logical, registry prometheus.Registerer, log hclog.Logger) ([]func(context.Context) error, error) {
 	var parts []func(context.Context) error
+	counts, opened := metrics.NewProxyRequests(), map[metrics.ProxyName][]metrics.Proxy{}
 	for _, p := range configured {
 		for _, result := range proxy.Results() {
 			counts.WithLabelValues(p.Mount, p.Name, string(result)) // a counter that begins at nothing shows its first step
@@ -140,6 +148,8 @@ func proxies(ctx context.Context, configured []config.Proxy, vault *logical, cou
 		if err != nil {
 			return nil, err
 		}
+		name := metrics.ProxyName{Mount: p.Mount, Name: p.Name}
+		opened[name] = append(opened[name], server)
 		parts = append(parts, func(ctx context.Context) error {
 			go func() {
 				if err := untilReady(ctx, server); err != nil && ctx.Err() == nil {
@@ -149,6 +159,7 @@ func proxies(ctx context.Context, configured []config.Proxy, vault *logical, cou
 			return server.Run(ctx)
 		})
 	}
+	registry.MustRegister(counts, metrics.NewProxyGauges(opened))
 	return parts, nil
 }
 

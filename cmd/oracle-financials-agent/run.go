@@ -70,9 +70,7 @@ func (s *settings) run(ctx context.Context) error {
 	}
 	build := builtAs()
 	registry := prometheus.NewRegistry()
-	proxied := metrics.NewProxyRequests()
 	registry.MustRegister(
-		proxied,
 		metrics.New(told, metrics.Version{Version: build.Version, Commit: build.Commit}),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
@@ -90,7 +88,7 @@ func (s *settings) run(ctx context.Context) error {
 			return web.Serve(ctx, listener, loaded.WebConfigFile, handler, log)
 		})
 	}
-	passing, err := proxies(ctx, loaded.Proxies, vault, proxied, log)
+	passing, err := proxies(ctx, loaded.Proxies, vault, registry, log)
 	if err != nil {
 		return err
 	}

@@ -15,13 +15,18 @@ also checks the files that the configuration names, so run it as the agent's use
 does not connect to Vault. Exit code: 0, or 3 if there is an error.`,
 		Example: `  oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml`,
 		Args:    noArguments,
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			loaded, err := s.load()
 			if err == nil {
 				err = loaded.Validate()
 			}
 			if err != nil {
 				return err
+			}
+			for _, p := range loaded.Proxies {
+				if warning := p.Warning(); warning != "" {
+					fmt.Fprintf(cmd.ErrOrStderr(), "Warning: %s.\n", warning)
+				}
 			}
 			what := "The configuration from environment variables and flags"
 			if s.config != "" {

@@ -153,3 +153,7 @@ proxies:
     web_config_file: /etc/oracle-financials-agent/proxy-web.yaml
     # Additional certificate authorities for Oracle's server.
     server_ca_cert: /etc/oracle-financials-agent/server-ca.pem
+    # Address of the proxy in links, if a load balancer is in front of it. Default: the address in the request.
+    public_url: https://fusion.example.com
+    # Requests that may wait for Oracle's answer at a time. Default: 3 with a password, 32 with a token.
+    max_in_flight: 3

@@ -32,6 +32,8 @@ var contract = map[string][]string{
 	"oracle_financials_signer_state":                                    {"mount", "signer", "state"},
 	"oracle_financials_signer_certificate_expiry_timestamp_seconds":     {"mount", "signer"},
 	"oracle_financials_signer_certificate_due_timestamp_seconds":        {"mount", "signer"},
+	"oracle_financials_proxy_waiting_requests":                          {"mount", "name"},
+	"oracle_financials_proxy_held_paths":                                {"mount", "name"},
 	"oracle_financials_proxy_requests_total":                            {"mount", "name", "result"},
 	"oracle_financials_sweep_lag_seconds":                               {"mount"},
 	"oracle_financials_source_up":                                       {"mount"},
@@ -106,6 +108,7 @@ func TestTheAgentKeepsTheContract(t *testing.T) {
 		defer close(described)
 		metrics.New(nil, metrics.Version{}).Describe(described)
 		metrics.NewProxyRequests().Describe(described)
+		metrics.NewProxyGauges(nil).Describe(described)
 	}()
 	fact := regexp.MustCompile(`fqName: "(\w+)".*variableLabels: \{([^}]*)\}`)
 	seen := map[string]bool{}

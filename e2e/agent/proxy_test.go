@@ -12,6 +12,7 @@ import (
 	"runtime"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -74,7 +75,8 @@ func (b *behindProxy) passwordsEnd() {
 // proxyProcess is a proxy that runs, as oracle-financials-agent proxy.
 type proxyProcess struct {
 	*agentProcess
-	url string
+	url  string
+	stop func()
 }
 
 var proxyListens = regexp.MustCompile(`the proxy is listening: .*address=(\S+)`)
@@ -94,14 +96,15 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 	a.exited = make(chan error, 1)
 	e2etest.MustDo(b.T, a.cmd.Start())
 	go func() { a.exited <- a.cmd.Wait() }()
-	b.T.Cleanup(func() {
+	stop := sync.OnceFunc(func() {
 		a.end(log)
 		if strings.Contains(a.log(), "eyJ") { // as every JWT begins
 			b.T.Error("the proxy's log shows an access token")
 		}
 	})
+	b.T.Cleanup(stop)
 	a.awaitLog("the proxy is listening")
-	return &proxyProcess{agentProcess: a, url: "http://" + proxyListens.FindStringSubmatch(a.log())[1]}
+	return &proxyProcess{agentProcess: a, stop: stop, url: "http://" + proxyListens.FindStringSubmatch(a.log())[1]}
 }
 
 // stranger is a program of others that knows an address, a user name and a password, and gets them as its first arguments.

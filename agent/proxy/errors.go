@@ -1,0 +1,109 @@
+package proxy
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"net/http"
+	"strconv"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
+	"vault-plugin-secrets-oracle-financials/client"
+)
+
+// A statusError is an error with its own HTTP status. Any other error is answered with 502 and counts as Failed.
+type statusError struct {
+	status int
+	result Result
+	text   string
+}
+
+func (e *statusError) Error() string { return e.text }
+
+func invalid(status int, format string, values ...any) error {
+	return &statusError{status, Invalid, fmt.Sprintf(format, values...)}
+}
+
+const (
+	reportService = "/xmlpserver/services/ExternalReportWSSService"
+	overloadHint  = ", and this one was not sent: try again later, send fewer at a time, or raise max_in_flight for a pair or a token"
+)
+
+var (
+	errRefused = &statusError{http.StatusBadGateway, Refused, "oracle rejected the integration's credential and did not process the request: " +
+		"send the request again later, and check the integration's status in Vault"}
+	errWithheld = &statusError{http.StatusBadGateway, Refused, "the integration's credential was rejected or replaced, and the proxy does not " +
+		"send it, because failed logins lock the account: follow the integration's status in Vault"}
+	errQueueFull     = &statusError{http.StatusServiceUnavailable, Failed, fmt.Sprintf("%d requests are already waiting", maxWaiting) + overloadHint}
+	errWaitedTooLong = &statusError{http.StatusServiceUnavailable, Failed, "requests have waited for a minute" + overloadHint}
+
+	errStalled       = invalid(http.StatusRequestTimeout, "the upload sent nothing for %s: send the request again", stallLimit)
+	errCutOff        = invalid(http.StatusBadRequest, "the upload ended before the body was complete: send the request again")
+	errDamaged       = invalid(http.StatusBadRequest, "the compressed body is damaged or cut off: send the whole message")
+	errUnknownCoding = invalid(http.StatusUnsupportedMediaType, "a body with this Content-Encoding cannot be inspected for a login: use none, gzip, deflate, br or zstd")
+	errTooLarge      = invalid(http.StatusRequestEntityTooLarge, "the message may have a login beyond its first %d MiB: "+
+		"send files as MTOM attachments after the envelope, or use %s", largeBuffer>>20, reportService)
+	errLoginParameter = invalid(http.StatusBadRequest, "its query or form contains a password for a login page: remove that parameter, or use %s", reportService)
+	errNeedsPassword  = invalid(http.StatusBadRequest, "this operation logs in by password, but the integration uses tokens: use %s instead", reportService)
+
+	errEchoed              = errors.New("oracle's fault contains the integration's password: check the types of the login parameters")
+	errDescriptionTooLarge = fmt.Errorf("the service description or feed is larger than %d MiB: use a local copy, or ask for smaller pages", largeBuffer>>20)
+)
+
+func (p *Proxy) errDenied() error {
+	return &statusError{http.StatusUnauthorized, Denied, "it requires the user name and password that connector/" + p.options.Config.Name +
+		" shows in Vault: send them as Basic authentication, or as plain text in the SOAP message"}
+}
+
+// classify returns the answer for an error, and when to try again, or 0.
+func classify(err error) (answer *statusError, retryAfter time.Duration) {
+	var held *client.PathHeldError
+	switch {
+	case errors.As(err, &answer) && answer.status == http.StatusServiceUnavailable:
+		return answer, 5 * time.Second
+	case answer != nil:
+		return answer, 0
+	case errors.As(err, &held):
+		return &statusError{http.StatusBadGateway, Refused, held.Error()}, time.Until(held.Until)
+	case errors.Is(err, client.ErrRefused):
+		return errWithheld, 0
+	}
+	return &statusError{http.StatusBadGateway, Failed, err.Error()}, 0
+}
+
+// fail answers a request with one sentence, as a SOAP fault for a SOAP client.
+func (x *exchange) fail(w http.ResponseWriter, err error) {
+	p, r := x.proxy, x.request
+	if errors.Is(err, context.Canceled) {
+		// The server also cancels a request whose program only closed its sending side, and answers 200 if the handler returns.
+		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
+		panic(http.ErrAbortHandler)
+	}
+	answer, retryAfter := classify(err)
+	p.count(answer.result)
+	if answer.result == Denied {
+		w.Header().Set("WWW-Authenticate", fmt.Sprintf(`Basic realm="proxy of %s"`, p.options.Config.Name))
+	} else {
+		p.log.Warn("a request was not forwarded", "method", r.Method, "path", r.URL.EscapedPath(), "error", answer)
+	}
+	if retryAfter > 0 {
+		w.Header().Set("Retry-After", strconv.Itoa(int(math.Ceil(retryAfter.Seconds()))))
+	}
+	sentence := fmt.Sprintf("The proxy of %s could not forward this request: %v.", p.options.Config.Name, answer)
+	contentType, text := "text/plain; charset=utf-8", sentence+"\n"
+	if x.body.soap != nil || x.service.DeclaresSOAP(r.Header) {
+		contentType, text = message.Fault(r.Header.Get("Content-Type"), sentence, answer.status < http.StatusInternalServerError)
+	}
+	w.Header().Set("Content-Type", contentType)
+	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
+	w.Header().Set("X-Content-Type-Options", "nosniff")
+	if !x.body.upload.complete() {
+		w.Header().Set("Connection", "close") // the server would wait for the body before it answers
+	}
+	w.WriteHeader(answer.status)
+	fmt.Fprint(w, text)
+	x.body.head = nil
+	x.body.upload.discard()
+}

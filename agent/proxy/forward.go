@@ -1,0 +1,128 @@
+package proxy
+
+import (
+	"context"
+	"net/http"
+	"net/http/httputil"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"golang.org/x/net/http/httpguts"
+
+	"vault-plugin-secrets-oracle-financials/client"
+)
+
+// newReverseProxy returns the settings that all requests share.
+func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
+	return httputil.ReverseProxy{
+		// Unlike Director, Rewrite adds no X-Forwarded-For. Hop-by-hop headers are removed in both directions, a missing
+		// User-Agent stays missing, redirects are not followed, and a response that breaks off aborts the program's connection.
+		Rewrite: rewrite,
+		// A response of unknown length is flushed at once. By default, others would wait for a full buffer.
+		FlushInterval: 50 * time.Millisecond,
+		BufferPool:    &bufferPool{},
+		ErrorLog:      log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Warn}),
+	}
+}
+
+// forward sends the request and copies the response. If it returns an error, it has written nothing.
+func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err error) {
+	reverse := x.proxy.reverse
+	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
+		// ctx lacks the trace with which ReverseProxy relays 1xx responses: some programs fail on a second 100 Continue.
+		return x.roundTrip(r.WithContext(context.WithValue(ctx, exchangeKey{}, x)))
+	})
+	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
+	reverse.ModifyResponse = func(response *http.Response) error {
+		x.body.head = nil
+		x.ticket.release()
+		if err := x.replaceLinks(response); err != nil {
+			return err
+		}
+		w.Header()["Content-Type"], w.Header()["Date"] = nil, nil // the server would invent those that the pod did not send
+		if !x.body.upload.complete() {
+			w.Header().Set("Connection", "close") // the server would discard bytes that the transport is still forwarding
+		}
+		x.proxy.count(Answered)
+		return nil
+	}
+	reverse.ServeHTTP(w, x.request)
+	return err
+}
+
+// rewrite restores what ReverseProxy changes by default, and removes the program's login.
+func rewrite(r *httputil.ProxyRequest) {
+	// ReverseProxy drops parameters with a semicolon or a bad escape, and URL encodes some paths anew. An opaque path is sent
+	// as it is, unless it starts with two slashes.
+	r.Out.URL.RawQuery = r.In.URL.RawQuery
+	if path, _, _ := strings.Cut(r.In.RequestURI, "?"); !strings.HasPrefix(path, "//") {
+		r.Out.URL.Opaque = path
+	}
+	for _, name := range []string{"Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto"} {
+		if values, sent := r.In.Header[name]; sent && !httpguts.HeaderValuesContainsToken(r.In.Header["Connection"], name) {
+			r.Out.Header[name] = values
+		}
+	}
+	// ReverseProxy forwards upgrades, and Java asks for h2c with each request. The server has answered Expect.
+	for _, name := range []string{"Authorization", "Upgrade", "Connection", "Expect"} {
+		delete(r.Out.Header, name)
+	}
+	r.Out.Host, r.Out.Body = "", nil // package client sets the host, and upstream the body
+}
+
+// roundTrip returns the pod's response. A 401 becomes an error, because it is about a credential that the program never had.
+func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
+	var transport http.RoundTripper = x.proxy.client
+	if x.anonymous {
+		credential, err := x.proxy.client.Credential(r.Context())
+		if err != nil {
+			return nil, err
+		}
+		transport = upstream{x.proxy.options.Transport}
+		r.URL.Scheme, r.URL.Host, _ = strings.Cut(credential.ServerURL, "://")
+	}
+	response, err := transport.RoundTrip(r)
+	if err != nil || response.StatusCode != http.StatusUnauthorized && !x.echoed {
+		return response, err
+	}
+	_ = response.Body.Close()
+	if x.echoed {
+		return nil, errEchoed
+	}
+	if x.anonymous {
+		return nil, x.proxy.errDenied()
+	}
+	if until, held := x.proxy.client.HeldPaths()[r.URL.Path]; held {
+		return nil, &client.PathHeldError{Path: r.URL.Path, Until: until}
+	}
+	return nil, errRefused
+}
+
+// exchangeKey is the context key of a request's exchange.
+type exchangeKey struct{}
+
+// exchangeOf returns the exchange of an outgoing request, or nil for a probe of package client.
+func exchangeOf(r *http.Request) *exchange {
+	x, _ := r.Context().Value(exchangeKey{}).(*exchange)
+	return x
+}
+
+type roundTripFunc func(*http.Request) (*http.Response, error)
+
+func (f roundTripFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
+
+// A bufferPool saves the 32 KiB that ReverseProxy allocates for each response by default.
+type bufferPool struct{ pool sync.Pool }
+
+type copyBuffer [32 << 10]byte
+
+func (b *bufferPool) Get() []byte {
+	if buffer, ok := b.pool.Get().(*copyBuffer); ok {
+		return buffer[:]
+	}
+	return new(copyBuffer)[:]
+}
+
+func (b *bufferPool) Put(buffer []byte) { b.pool.Put((*copyBuffer)(buffer)) }

@@ -1,0 +1,90 @@
+package message
+
+import (
+	"bufio"
+	"cmp"
+	"compress/flate"
+	"compress/gzip"
+	"compress/zlib"
+	"encoding/binary"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/andybalholm/brotli"
+	"github.com/klauspost/compress/zstd"
+)
+
+// A Coding is the value of Content-Encoding. It is empty for an uncompressed body.
+type Coding string
+
+// CodingOf returns the coding of a body, and reports whether this package can read it.
+func CodingOf(header http.Header) (Coding, bool) {
+	name := strings.ToLower(strings.Join(header.Values("Content-Encoding"), ","))
+	if name == "" || name == "identity" {
+		return "", true
+	}
+	return Coding(name), slices.Contains([]string{"gzip", "x-gzip", "deflate", "br", "zstd"}, name)
+}
+
+// Decode returns the decompressed content of r.
+func (c Coding) Decode(r io.Reader) (io.Reader, error) {
+	switch c {
+	case "":
+		return r, nil
+	case "br":
+		return brotli.NewReader(r), nil
+	case "zstd":
+		// Without concurrency it starts no goroutine and needs no Close. RFC 9659 limits the window.
+		return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20))
+	case "deflate":
+		buffered := bufio.NewReader(r)
+		if header, _ := buffered.Peek(2); len(header) == 2 && header[0]&0x0f == 8 && binary.BigEndian.Uint16(header)%31 == 0 {
+			return zlib.NewReader(buffered)
+		}
+		return flate.NewReader(buffered), nil // .NET omits the zlib header
+	}
+	return gzip.NewReader(r)
+}
+
+// Encode returns the compressed content of r. If r fails, the result has no valid end.
+func (c Coding) Encode(r io.Reader) io.Reader {
+	f := &filter{src: r}
+	var w interface {
+		io.WriteCloser
+		Flush() error
+	}
+	switch c {
+	case "":
+		return r
+	case "br":
+		w = brotli.NewWriterLevel(&f.out, brotli.BestSpeed)
+	case "zstd":
+		w, f.err = zstd.NewWriter(&f.out, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithWindowSize(64<<10))
+	case "deflate":
+		w = zlib.NewWriter(&f.out)
+	default:
+		w = gzip.NewWriter(&f.out)
+	}
+	f.write = func(piece []byte, last bool) error {
+		_, err := w.Write(piece)
+		if last {
+			return cmp.Or(err, w.Close())
+		}
+		return cmp.Or(err, w.Flush())
+	}
+	return f
+}
+
+// Verify returns the compressed bytes of r unchanged, but fails before the last one if they are damaged or cut off.
+func (c Coding) Verify(r io.Reader) io.Reader {
+	if c == "" {
+		return r
+	}
+	f := &filter{keep: 1, write: func([]byte, bool) error { return nil }}
+	raw := io.TeeReader(r, &f.out)
+	decoded, err := c.Decode(raw)
+	f.src, f.err = io.MultiReader(decoded, raw), err
+	return f
+}

@@ -1,0 +1,71 @@
+package message
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"io"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// An Edit replaces the bytes from From up to To by Text.
+type Edit struct {
+	From, To int
+	Text     secret.Value // may contain the integration's password
+}
+
+// Growth returns the number of bytes that the edits add. It is negative if they shorten the text.
+func Growth(edits []Edit) int {
+	n := 0
+	for _, e := range edits {
+		n += len(e.Text.Reveal()) - (e.To - e.From)
+	}
+	return n
+}
+
+// Splice returns r with the edits applied. They must be sorted and must not overlap.
+func Splice(r io.Reader, edits []Edit) io.Reader {
+	var parts []io.Reader
+	at := 0
+	for _, e := range edits {
+		parts = append(parts, io.LimitReader(r, int64(e.From-at)), discard{r, int64(e.To - e.From)}, strings.NewReader(e.Text.Reveal()))
+		at = e.To
+	}
+	return io.MultiReader(append(parts, r)...)
+}
+
+// discard is an empty reader that consumes n bytes of r.
+type discard struct {
+	r io.Reader
+	n int64
+}
+
+func (d discard) Read([]byte) (int, error) {
+	_, err := io.CopyN(io.Discard, d.r, d.n)
+	return 0, cmp.Or(err, io.EOF)
+}
+
+// A filter is a reader whose bytes a function produces, one piece of src at a time.
+type filter struct {
+	src io.Reader
+	// write appends the output for a piece to out. last is set at the end of src.
+	write func(piece []byte, last bool) error
+	out   bytes.Buffer
+	keep  int // bytes of out that are withheld until src has ended without an error
+	err   error
+}
+
+func (f *filter) Read(p []byte) (int, error) {
+	for f.out.Len() <= f.keep && f.err == nil && len(p) > 0 {
+		n, err := f.src.Read(p)
+		if f.err = cmp.Or(f.write(p[:n], errors.Is(err, io.EOF)), err); errors.Is(f.err, io.EOF) {
+			f.keep = 0
+		}
+	}
+	if f.out.Len() <= f.keep {
+		return 0, f.err
+	}
+	return f.out.Read(p[:min(len(p), f.out.Len()-f.keep)])
+}

@@ -1,0 +1,143 @@
+package message
+
+import (
+	"bytes"
+	"io"
+)
+
+// JSON returns r with the address replaced in REST links. It streams, and copies anything that is not JSON.
+func (l Links) JSON(service Service, r io.Reader) io.Reader {
+	f := &filter{src: r}
+	t := &jsonTokenizer{links: l, out: &f.out, scim: service.has("/scim/"), description: service.has("/describe") || service.has("openapi")}
+	f.write = t.write
+	return f
+}
+
+// A jsonTokenizer copies JSON and tracks the member that it is in. encoding/json and jsontext hold each token in memory, but
+// Oracle returns whole files as one Base64 string.
+type jsonTokenizer struct {
+	links             Links
+	out               *bytes.Buffer
+	scim, description bool
+
+	stack   []container
+	tooDeep int // open containers beyond maxDepth
+	state   jsonState
+	escaped bool   // the last byte was an escaping backslash
+	pending []byte // the beginning of the current name or link
+}
+
+type container struct {
+	object, wantsName bool
+	name              string // of the current member, if isLink knows it
+}
+
+type jsonState int
+
+const (
+	betweenStrings jsonState = iota
+	inName
+	inLink
+	inText
+)
+
+func (t *jsonTokenizer) write(p []byte, last bool) error {
+	copied := 0
+	for i := 0; i < len(p); i++ {
+		if t.state == betweenStrings {
+			if t.punctuation(p[i]); t.state == inLink {
+				t.out.Write(p[copied : i+1])
+				copied = i + 1
+			}
+			continue
+		}
+		from := i
+		for ; i < len(p) && (t.escaped || p[i] != '"'); i++ {
+			t.escaped = !t.escaped && p[i] == '\\'
+		}
+		if t.state != inText {
+			n := min(i-from, t.links.lookahead()-len(t.pending))
+			t.pending = append(t.pending, p[from:from+n]...)
+			if t.state == inLink {
+				copied = from + n
+			}
+		}
+		if i < len(p) {
+			t.endPending()
+			t.state = betweenStrings
+		} else if len(t.pending) == t.links.lookahead() {
+			t.endPending()
+		}
+	}
+	if last {
+		t.endPending()
+	}
+	t.out.Write(p[copied:])
+	return nil
+}
+
+// endPending handles the buffered beginning of a string. The rest of the string is copied.
+func (t *jsonTokenizer) endPending() {
+	switch t.state {
+	case inLink:
+		t.out.WriteString(t.links.replace(string(t.pending)))
+	case inName:
+		top := &t.stack[len(t.stack)-1]
+		top.name = ""
+		for _, name := range [...]string{"href", "links", "$links", "location", "meta", "url", "servers", "$ref"} {
+			if string(t.pending) == name {
+				top.name = name
+			}
+		}
+	case betweenStrings, inText:
+	}
+	t.state, t.pending = inText, t.pending[:0]
+}
+
+func (t *jsonTokenizer) punctuation(c byte) {
+	depth := len(t.stack)
+	tracked := depth > 0 && t.tooDeep == 0
+	switch c {
+	case '{', '[':
+		if depth == maxDepth {
+			t.tooDeep++
+			return
+		}
+		t.stack = append(t.stack, container{object: c == '{', wantsName: c == '{'})
+	case '}', ']':
+		if tracked {
+			t.stack = t.stack[:depth-1]
+		}
+		t.tooDeep = max(0, t.tooDeep-1)
+	case ',', ':':
+		if tracked {
+			t.stack[depth-1].wantsName = c == ',' && t.stack[depth-1].object
+		}
+	case '"':
+		t.state = inText
+		if tracked && t.stack[depth-1].wantsName {
+			t.state = inName
+		} else if tracked && t.isLink() {
+			t.state = inLink
+		}
+	}
+}
+
+// isLink reports whether the current value is links[].href, SCIM's meta.location, or an address in an OpenAPI document.
+func (t *jsonTokenizer) isLink() bool {
+	name := func(up int) string {
+		if up >= len(t.stack) {
+			return ""
+		}
+		return t.stack[len(t.stack)-1-up].name
+	}
+	switch name(0) {
+	case "href":
+		return name(2) == "links" || name(2) == "$links"
+	case "location":
+		return t.scim && name(1) == "meta"
+	case "url":
+		return t.description && name(2) == "servers"
+	}
+	return t.description && name(0) == "$ref"
+}

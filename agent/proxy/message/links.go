@@ -1,0 +1,127 @@
+package message
+
+import (
+	"bytes"
+	"encoding/xml"
+	"html"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Links replaces the pod's address by the proxy's.
+type Links struct {
+	Pod   string // host, with the port unless that is 443
+	Proxy string // scheme, host and port
+}
+
+// match returns the length of the pod's address at the start of text, and its replacement. The length is 0 if text starts with
+// anything else. JSON may escape the slashes.
+func (l Links) match(text string) (int, string) {
+	for _, slashes := range []string{"//", `\/\/`} {
+		prefix := "https:" + slashes + l.Pod
+		if len(text) < len(prefix) || !strings.EqualFold(text[:len(prefix)], prefix) {
+			continue
+		}
+		if rest := strings.TrimPrefix(text[len(prefix):], ":443"); rest == "" || strings.IndexByte(`/\?#"'<>`, rest[0]) >= 0 {
+			return len(text) - len(rest), strings.Replace(l.Proxy, "//", slashes, 1)
+		}
+	}
+	return 0, ""
+}
+
+// lookahead returns the number of bytes that match needs.
+func (l Links) lookahead() int { return len(`https:\/\/`) + len(l.Pod) + len(":443/") }
+
+func (l Links) replace(address string) string {
+	n, replacement := l.match(address)
+	return replacement + address[n:]
+}
+
+var linkTarget = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|<[^>]*>`) // quoted parameters match too, so that they are skipped
+
+// Header replaces the address in Location, Content-Location and Link.
+func (l Links) Header(header http.Header) {
+	for _, name := range []string{"Location", "Content-Location"} {
+		for i, value := range header[name] {
+			header[name][i] = l.replace(value)
+		}
+	}
+	for i, value := range header["Link"] {
+		header["Link"][i] = linkTarget.ReplaceAllStringFunc(value, func(text string) string {
+			if text[0] != '<' {
+				return text
+			}
+			return "<" + l.replace(text[1:])
+		})
+	}
+}
+
+// A Format says how links are found in a response body.
+type Format int
+
+// The formats.
+const (
+	Opaque Format = iota // a file or business data, which is never changed
+	JSON                 // a REST resource or description
+	XML                  // a WSDL, a schema or an Atom feed
+)
+
+// FormatOf returns the format of the body of a response to a request for s with this query.
+func (s Service) FormatOf(query string, response *http.Response) Format {
+	media := MediaType(response.Header.Get("Content-Type"))
+	switch {
+	case s.isFile(), response.StatusCode == http.StatusPartialContent:
+		return Opaque
+	case s.IsDescription(query) && response.Request.Method == http.MethodGet:
+		return XML
+	case response.Header.Get("Content-Disposition") != "":
+		return Opaque
+	case media == "application/atom+xml", media == "application/wsdl+xml":
+		return XML
+	case strings.HasSuffix(media, "json"):
+		return JSON
+	}
+	return Opaque
+}
+
+// XML returns the edits for the endpoints and imports of a service description, or the links of a feed. Namespaces, actions
+// and documentation stay as they are, and so does everything after an error.
+func (l Links) XML(raw []byte, contentType string) []Edit {
+	d, err := newDocument(raw, parameter(contentType, "charset"))
+	var edits []Edit
+	edit := func(at int) {
+		if n, replacement := l.match(string(d.text[at:min(len(d.text), at+l.lookahead())])); n > 0 {
+			edits = append(edits, Edit{at, at + n, encode(d.charset, html.EscapeString(replacement))})
+		}
+	}
+	for err == nil {
+		var token xml.Token
+		var from int
+		token, from, err = d.next()
+		start, ok := token.(xml.StartElement)
+		if !ok {
+			continue
+		}
+		if d.depth == 1 && !slices.Contains([]string{"definitions", "description", "schema", "feed"}, start.Name.Local) {
+			break
+		}
+		tag := d.text[from:d.offset()]
+		for _, at := range attribute.FindAllSubmatchIndex(tag, -1) {
+			name := string(tag[at[2]:at[3]])
+			if name == "location" || name == "schemaLocation" || name == "address" || name == "href" && start.Name.Local == "link" {
+				edit(from + at[4] + len(`"`))
+			}
+		}
+		if start.Name.Local == "Address" && strings.Contains(start.Name.Space, "addressing") {
+			edit(len(d.text) - len(bytes.TrimLeft(d.text[d.offset():], " \t\r\n")))
+		}
+	}
+	var offsets []*int
+	for i := range edits {
+		offsets = append(offsets, &edits[i].From, &edits[i].To)
+	}
+	d.rawOffsets(offsets)
+	return edits
+}

@@ -1,0 +1,93 @@
+package message
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"mime"
+	"mime/multipart"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// MediaType returns the media type of a Content-Type in lower case, even if its parameters are malformed.
+func MediaType(contentType string) string {
+	media, _, _ := strings.Cut(contentType, ";")
+	return strings.ToLower(strings.TrimSpace(media))
+}
+
+// parameter returns a parameter of a Content-Type. Some SOAP clients repeat parameters or omit the quotes that mime requires.
+func parameter(contentType, name string) string {
+	if _, parameters, err := mime.ParseMediaType(contentType); err == nil {
+		return parameters[name]
+	}
+	for field := range strings.SplitSeq(contentType, ";") {
+		if key, value, _ := strings.Cut(field, "="); strings.EqualFold(strings.TrimSpace(key), name) {
+			return strings.Trim(value, "\" \t")
+		}
+	}
+	return ""
+}
+
+// A part is the piece of a body that contains the envelope.
+type part struct {
+	offset, size int
+	whole        bool
+	charset      string
+	length       []int // the position of the value of its own Content-Length, if it has one
+}
+
+var contentLength = regexp.MustCompile(`(?im)^content-length:[ \t]*(\d+)`)
+
+// rootPart returns the part of a multipart body that the start parameter names, or else the first. The error is
+// io.ErrUnexpectedEOF if head ends before that part.
+func rootPart(head []byte, contentType string) (part, error) {
+	lines := &lineReader{text: head}
+	parts := multipart.NewReader(lines, parameter(contentType, "boundary"))
+	start := contentID(parameter(contentType, "start"))
+	for {
+		p, err := parts.NextRawPart()
+		switch {
+		case err != nil && lines.offset == len(head):
+			return part{}, io.ErrUnexpectedEOF
+		case err != nil:
+			return part{}, errors.New("its MIME parts are malformed, or none is the root")
+		case start != "" && start != contentID(p.Header.Get("Content-ID")):
+			continue
+		}
+		if !slices.Contains([]string{"", "binary", "8bit", "7bit"}, strings.ToLower(p.Header.Get("Content-Transfer-Encoding"))) {
+			return part{}, errors.New("its root part has a Content-Transfer-Encoding other than binary or 8bit")
+		}
+		root := part{offset: lines.offset, charset: parameter(p.Header.Get("Content-Type"), "charset")}
+		if p.Header.Get("Content-Length") != "" {
+			for _, found := range contentLength.FindAllSubmatchIndex(head[:root.offset], -1) {
+				root.length = found[2:]
+			}
+		}
+		size, err := io.Copy(io.Discard, p)
+		root.size, root.whole = int(size), err == nil
+		return root, nil
+	}
+}
+
+func contentID(text string) string { return strings.TrimPrefix(strings.Trim(text, "<> "), "cid:") }
+
+// A lineReader returns at most one line for each Read. A multipart.Reader then does not read beyond the header of a part, and
+// offset is where the content begins.
+type lineReader struct {
+	text   []byte
+	offset int
+}
+
+func (l *lineReader) Read(p []byte) (int, error) {
+	if l.offset == len(l.text) {
+		return 0, io.EOF
+	}
+	rest := l.text[l.offset:min(len(l.text), l.offset+len(p))]
+	if end := bytes.IndexByte(rest, '\n'); end >= 0 {
+		rest = rest[:end+1]
+	}
+	l.offset += len(rest)
+	return copy(p, rest), nil
+}

@@ -1,0 +1,61 @@
+package message
+
+import (
+	"net/http"
+	"path"
+	"regexp"
+	"strings"
+)
+
+// A Service is a request path as a servlet container resolves it: cleaned and without parameters. It is in lower case.
+type Service string
+
+var pathParameter = regexp.MustCompile(`;[^/]*`)
+
+// ServiceOf returns the service at a decoded path.
+func ServiceOf(urlPath string) Service {
+	if strings.Contains(urlPath, ";") {
+		urlPath = pathParameter.ReplaceAllString(urlPath, "")
+	}
+	return Service(path.Clean("/" + strings.ToLower(urlPath)))
+}
+
+func (s Service) has(text string) bool    { return strings.Contains(string(s), text) }
+func (s Service) under(root string) bool  { return strings.HasPrefix(string(s), root) }
+func (s Service) ends(suffix string) bool { return strings.HasSuffix(string(s), suffix) }
+
+func (s Service) isREST() bool { return s.has("restapi/") || s.has("/rest/") || s.under("/api/") }
+
+// isFile reports whether the bodies of this service are users' files: attachments, or documents in UCM.
+func (s Service) isFile() bool { return s.isREST() && s.has("/enclosure/") || s.under("/cs/") }
+
+func (s Service) isPublisher() bool { return s.under("/xmlpserver/") }
+func (s Service) isAnalytics() bool { return s.under("/analytics") }
+
+// DeclaresSOAP reports whether the header says that the request is SOAP.
+func (s Service) DeclaresSOAP(header http.Header) bool {
+	_, action := header["Soapaction"]
+	media := MediaType(header.Get("Content-Type"))
+	return !s.isFile() && (action || media == "application/soap+xml" || !s.isREST() &&
+		(strings.HasSuffix(media, "xml") || media == "multipart/related" || strings.Contains(media, "soap") || strings.Contains(media, "fastinfoset")))
+}
+
+// MayBeSOAP reports whether a request body has to be inspected. Outside REST the media type does not matter, because curl and
+// scripts send SOAP with any.
+func (s Service) MayBeSOAP(header http.Header) bool {
+	return !s.isFile() && (!s.isREST() || s.DeclaresSOAP(header) || strings.Contains(strings.ToLower(header.Get("Content-Type")), "xml"))
+}
+
+var loginParameter = regexp.MustCompile(`(?i)(^|[&;])(nqpassword|passwd|_xpass|j_password)=`)
+
+// HasLoginParameter reports whether a query or form contains the password of a login page.
+func (s Service) HasLoginParameter(form []byte) bool {
+	return (s.isPublisher() || s.isAnalytics() || s.ends("/j_security_check")) && loginParameter.Match(form)
+}
+
+var descriptionQuery = regexp.MustCompile(`(?i)(^|&)(\w*wsdl|xsd)($|[=&])`)
+
+// IsDescription reports whether a GET with this query asks for a WSDL or a schema.
+func (s Service) IsDescription(query string) bool {
+	return !s.isREST() && !s.isFile() && (descriptionQuery.MatchString(query) || s.ends(".wsdl") || s.ends(".xsd") || s.ends("/wsdl") || s.has("/wsdl/"))
+}

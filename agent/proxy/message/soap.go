@@ -1,0 +1,295 @@
+package message
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/xml"
+	"errors"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+
+	"golang.org/x/text/encoding"
+)
+
+// ErrShort means that a login may lie beyond the bytes that were inspected.
+var ErrShort = errors.New("the login may lie beyond the beginning of the message")
+
+var errNotSOAP = errors.New("the root element is not an envelope")
+
+// A Login is a user name and a password.
+type Login struct {
+	Username string
+	Password secret.Value
+}
+
+// SOAP describes the logins in a SOAP message.
+type SOAP struct {
+	// Logins are those that the program sent.
+	Logins []Login
+	// BodyLogin reports whether the operation has the login among its parameters.
+	BodyLogin bool
+	// NeedsPassword reports whether Oracle documents no way to call the operation with a token.
+	NeedsPassword bool
+
+	root    part
+	charset encoding.Encoding
+	slots   []slot
+}
+
+// A slot is a range of the envelope that is replaced by a field of the login, between two pieces of markup.
+type slot struct {
+	from, to      int
+	field         field
+	before, after string
+}
+
+type field int
+
+const (
+	noField field = iota
+	usernameField
+	passwordField
+)
+
+// Inspect finds the logins in head, the decompressed beginning of a request body. whole reports whether that is all of it.
+// Inspect returns nil if the body is not SOAP, and an error if it may be SOAP but cannot be read.
+func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOAP, error) {
+	in := inspection{service: service}
+	err := in.read(header.Get("Content-Type"), head, whole)
+	cutOff := errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF)
+	switch {
+	case err == nil, cutOff && !whole && !in.root.whole && in.inBody && !in.readsAll:
+		return in.result(), nil
+	case len(head) == 0 && whole:
+		return nil, nil
+	case !in.inEnvelope && !mayHideLogin(service, header, head, err):
+		return nil, nil
+	case cutOff && !whole && !in.root.whole:
+		return nil, ErrShort
+	case cutOff:
+		return nil, errors.New("it has no complete envelope")
+	}
+	return nil, err
+}
+
+// mayHideLogin reports whether Oracle might find a login in a body in which no envelope was found.
+func mayHideLogin(service Service, header http.Header, head []byte, err error) bool {
+	if service.DeclaresSOAP(header) && !errors.Is(err, errNotSOAP) {
+		return true
+	}
+	text := bytes.ReplaceAll(head, []byte{0}, nil) // good enough for names in UTF-16
+	return !service.isREST() && bytes.Contains(text, []byte("Envelope")) &&
+		(bytes.Contains(text, []byte("UsernameToken")) || service.isPublisher() || service.isAnalytics())
+}
+
+// Edits returns the edits that remove the program's logins from the header, and put login into the body. An empty login leaves
+// the parameters empty.
+func (s *SOAP) Edits(login Login) []Edit {
+	values := map[field]string{usernameField: login.Username, passwordField: login.Password.Reveal()}
+	var edits []Edit
+	for _, slot := range s.slots {
+		text := encode(s.charset, slot.before+escape(values[slot.field])+slot.after)
+		edits = append(edits, Edit{s.root.offset + slot.from, s.root.offset + slot.to, text})
+	}
+	if len(edits) > 0 && s.root.length != nil {
+		length := secret.New(strconv.Itoa(s.root.size + Growth(edits)))
+		edits = slices.Insert(edits, 0, Edit{s.root.length[0], s.root.length[1], length})
+	}
+	return edits
+}
+
+// An inspection is the state of Inspect.
+type inspection struct {
+	SOAP
+	doc                *document
+	service            Service
+	inEnvelope, inBody bool
+	readsAll           bool // a login may follow the data in the body
+}
+
+func (in *inspection) result() *SOAP {
+	slices.SortFunc(in.slots, func(a, b slot) int { return a.from - b.from })
+	var offsets []*int
+	for i := range in.slots {
+		offsets = append(offsets, &in.slots[i].from, &in.slots[i].to)
+	}
+	in.doc.rawOffsets(offsets)
+	in.charset = in.doc.charset
+	soap := in.SOAP // a copy does not keep the document alive
+	return &soap
+}
+
+func (in *inspection) read(contentType string, head []byte, whole bool) (err error) {
+	in.root = part{size: len(head), whole: whole, charset: parameter(contentType, "charset")}
+	if strings.HasPrefix(MediaType(contentType), "multipart/") {
+		if in.root, err = rootPart(head, contentType); err != nil {
+			return err
+		}
+	}
+	if in.doc, err = newDocument(head[in.root.offset:][:in.root.size], in.root.charset); err != nil {
+		return err
+	}
+	if start := bytes.TrimLeft(in.doc.text, "\ufeff \t\r\n"); len(start) > 0 && start[0] != '<' {
+		return errors.New("it does not begin with XML")
+	}
+	if in.root.length != nil && !in.root.whole {
+		in.root.size, _ = strconv.Atoi(string(head[in.root.length[0]:in.root.length[1]]))
+	}
+	in.readsAll = (in.service.isPublisher() || in.service.isAnalytics()) && !in.service.ends("wssservice")
+	for doctype := false; err == nil; {
+		var token xml.Token
+		token, _, err = in.doc.next()
+		switch token := token.(type) {
+		case xml.Directive:
+			doctype = true
+		case xml.StartElement:
+			if !strings.EqualFold(token.Name.Local, "Envelope") {
+				return errNotSOAP
+			}
+			if in.inEnvelope = true; doctype {
+				return errors.New("it has a DOCTYPE, which SOAP forbids")
+			}
+			err = in.doc.children(&element{}, in.section)
+		}
+	}
+	if errors.Is(err, io.EOF) && in.inEnvelope {
+		return nil
+	}
+	return err
+}
+
+// section reads a child of the envelope.
+func (in *inspection) section(e *element) error {
+	if !strings.EqualFold(e.Name.Local, "Body") {
+		in.inBody = false
+		return in.header(e)
+	}
+	in.inBody = true
+	return in.doc.children(e, in.operation)
+}
+
+// header removes the logins below e. It removes a Security element that has nothing else, because an empty one is refused.
+func (in *inspection) header(e *element) error {
+	security, others, first := e.Name.Local == "Security", 0, len(in.slots)
+	err := in.doc.children(e, func(child *element) error {
+		switch name := child.Name.Local; {
+		case name == "UsernameToken", security && name == "Assertion":
+			return in.token(child)
+		case security && name == "EncryptedData":
+			return errors.New("its security header is encrypted")
+		}
+		others++
+		return in.header(child)
+	})
+	if err == nil && security && others == 0 && len(in.slots) > first {
+		in.slots = append(in.slots[:first], slot{from: e.from, to: e.to})
+	}
+	return err
+}
+
+func (in *inspection) token(e *element) error {
+	fields := map[string]*element{}
+	err := in.doc.children(e, func(child *element) error {
+		if child.Name.Local != "Username" && child.Name.Local != "Password" {
+			return nil
+		}
+		fields[child.Name.Local] = child
+		return in.plainText(child)
+	})
+	if err == nil {
+		in.addLogin(fields["Username"], fields["Password"])
+		in.slots = append(in.slots, slot{from: e.from, to: e.to})
+	}
+	return err
+}
+
+func (in *inspection) addLogin(username, password *element) {
+	in.Logins = append(in.Logins, Login{strings.TrimSpace(in.doc.value(username)), secret.New(in.doc.value(password))})
+}
+
+// plainText reads an element of a login. It fails if the value is stored elsewhere, or if other elements can refer to it.
+func (in *inspection) plainText(e *element) error {
+	err := errors.New("its login is a reference instead of text")
+	if slices.ContainsFunc(e.Attr, func(a xml.Attr) bool { return slices.Contains([]string{"href", "ref", "id"}, a.Name.Local) }) {
+		return err
+	}
+	return in.doc.children(e, func(*element) error { return err })
+}
+
+// loginParameters returns the parameters, in lower case, with which an operation of BI Publisher or Analytics logs in. Other
+// passwords, such as that of a new user or an FTP delivery, are business data.
+func loginParameters(service Service, operation xml.Name) (parameters map[string]field, needsPassword bool) {
+	name := strings.ToLower(operation.Local)
+	session := strings.HasPrefix(name, "logon") || strings.HasPrefix(name, "impersonate") || strings.HasSuffix(name, "login")
+	switch {
+	case service.isPublisher(), strings.Contains(operation.Space, "xmlns.oracle.com/oxp/service"):
+		parameters = map[string]field{"adminuser": usernameField, "adminusername": usernameField, "adminpassword": passwordField}
+		if !strings.HasPrefix(name, "createuser") && !strings.HasSuffix(name, "insession") {
+			parameters["userid"], parameters["password"] = usernameField, passwordField
+		}
+	case session && (service.isAnalytics() || strings.Contains(operation.Space, "oracle.bi.webservices")):
+		parameters = map[string]field{"name": usernameField, "password": passwordField}
+	}
+	return parameters, session
+}
+
+// operation finds the login among the parameters of an operation.
+func (in *inspection) operation(e *element) error {
+	parameters, needsPassword := loginParameters(in.service, e.Name)
+	if parameters == nil {
+		return nil
+	}
+	in.readsAll = in.readsAll || !in.service.ends("wssservice")
+	found := map[field][]*element{}
+	var otherName *element // a few operations call the user of the login username
+	err := in.doc.children(e, func(child *element) error {
+		name := strings.ToLower(child.Name.Local)
+		if name == "username" {
+			otherName = child
+		}
+		if parameters[name] == noField {
+			return nil
+		}
+		found[parameters[name]], in.readsAll = append(found[parameters[name]], child), true
+		return in.plainText(child)
+	})
+	switch {
+	case err != nil, len(found) == 0, len(found[passwordField]) == 0 && in.service.ends("wssservice"):
+		return err
+	case !in.service.isPublisher() && !in.service.isAnalytics(): // another service might store or return the password
+		return errors.New("it has a login for BI Publisher or Analytics, but is addressed to another service")
+	case len(found[passwordField]) != 1 || len(found[usernameField]) > 1:
+		return errors.New("its operation does not have exactly one login")
+	}
+	username, password := cmp.Or(append(found[usernameField], otherName)...), found[passwordField][0]
+	in.addLogin(username, password)
+	in.BodyLogin, in.NeedsPassword = true, in.NeedsPassword || needsPassword
+	in.fill(password, passwordField)
+	if username != nil {
+		in.fill(username, usernameField)
+	}
+	return nil
+}
+
+// fill adds a slot for the content of e. It opens an empty-element tag, and removes xsi:nil.
+func (in *inspection) fill(e *element, f field) {
+	tag := string(in.doc.text[e.from:e.content])
+	s := slot{from: e.from, to: e.to, field: f}
+	if e.content == e.to {
+		tag, s.after = strings.TrimSuffix(tag, "/>")+">", "</"+tag[1:strings.IndexAny(tag, " \t\r\n/")]+">"
+	} else {
+		s.to = bytes.LastIndexByte(in.doc.text[:e.to], '<')
+	}
+	s.before = attribute.ReplaceAllStringFunc(tag, func(text string) string {
+		if strings.HasSuffix(attribute.FindStringSubmatch(text)[1], ":nil") {
+			return ""
+		}
+		return text
+	})
+	in.slots = append(in.slots, s)
+}

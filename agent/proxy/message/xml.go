@@ -1,0 +1,196 @@
+package message
+
+import (
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"html"
+	"io"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/htmlindex"
+	"golang.org/x/text/encoding/ianaindex"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// maxDepth is the deepest nesting of XML or JSON that is read.
+const maxDepth = 1000
+
+// A document is XML in any character set, with a tokenizer over its UTF-8 form.
+type document struct {
+	raw     []byte
+	charset encoding.Encoding // nil for UTF-8
+	text    []byte
+	unread  *bytes.Reader
+	decoder *xml.Decoder
+	depth   int
+	empty   bool // the last token was an empty-element tag, whose end the decoder reports without reading
+}
+
+var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
+
+// charsetOf returns the character set of XML. The first bytes take precedence over label, which is from Content-Type, and the
+// label over the XML declaration.
+func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
+	var b [4]byte
+	switch n := copy(b[:], raw); {
+	case n < len(b), bytes.HasPrefix(raw, []byte("\ufeff")):
+		return nil, nil
+	case b[0] == 0 && b[1] == 0:
+		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM), nil
+	case b[2] == 0 && b[3] == 0:
+		return utf32.UTF32(utf32.LittleEndian, utf32.IgnoreBOM), nil
+	case b[0] == 0, b[0] == 0xfe && b[1] == 0xff:
+		return unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM), nil
+	case b[1] == 0, b[0] == 0xff && b[1] == 0xfe:
+		return unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM), nil
+	}
+	if declared := declaredEncoding.FindSubmatch(raw); label == "" && declared != nil {
+		label = string(declared[1])
+	}
+	label = strings.ToLower(label)
+	if label == "" || strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7") { // .NET declares UTF-16 and sends UTF-8
+		return nil, nil
+	}
+	if charset, _ := ianaindex.IANA.Encoding(label); charset != nil {
+		return charset, nil
+	}
+	if charset, _ := htmlindex.Get(label); charset != nil && charset != encoding.Replacement {
+		return charset, nil
+	}
+	return nil, errors.New("its character set is unknown")
+}
+
+func newDocument(raw []byte, label string) (*document, error) {
+	charset, err := charsetOf(raw, label)
+	d := &document{raw: raw, text: raw, charset: charset}
+	if charset != nil {
+		d.text, err = charset.NewDecoder().Bytes(raw)
+	}
+	d.unread = bytes.NewReader(d.text)
+	d.decoder = xml.NewDecoder(d.unread) // it does not read ahead in an io.ByteReader
+	d.decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
+	return d, err
+}
+
+// offset returns the position in text after the last token.
+func (d *document) offset() int { return len(d.text) - d.unread.Len() }
+
+// next returns the next markup token and its position in text. It skips character data, which the decoder would copy, and which
+// may be a whole file. The error is io.ErrUnexpectedEOF if the text is cut off. No error quotes the text.
+func (d *document) next() (xml.Token, int, error) {
+	if !d.empty {
+		text, _, _ := bytes.Cut(d.text[d.offset():], []byte("<"))
+		d.unread.Reset(d.text[d.offset()+len(text):])
+	}
+	from := d.offset()
+	token, err := d.decoder.Token()
+	d.empty = false
+	switch token.(type) {
+	case xml.StartElement:
+		d.depth++
+		d.empty = bytes.HasSuffix(d.text[:d.offset()], []byte("/>"))
+	case xml.EndElement:
+		d.depth--
+	}
+	switch {
+	case d.depth > maxDepth:
+		err = fmt.Errorf("its elements are nested more than %d deep", maxDepth)
+	case err == nil, errors.Is(err, io.EOF):
+	case d.unread.Len() < utf8.UTFMax:
+		err = io.ErrUnexpectedEOF
+	default:
+		err = fmt.Errorf("it is not well-formed XML 1.0 near byte %d", from)
+	}
+	return token, from, err
+}
+
+// An element is a start tag and its extent in a document's text. to is set once the element has been read.
+type element struct {
+	xml.StartElement
+	from, content, to int
+}
+
+// children calls visit for each child of e, whose start tag was read last. It skips whatever visit does not read.
+func (d *document) children(e *element, visit func(*element) error) error {
+	for depth := d.depth; d.depth >= depth; {
+		token, from, err := d.next()
+		if err != nil {
+			return err
+		}
+		start, ok := token.(xml.StartElement)
+		if !ok || visit == nil {
+			continue
+		}
+		child := &element{StartElement: start, from: from, content: d.offset()}
+		if err = visit(child); err == nil && child.to == 0 {
+			err = d.children(child, nil)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	e.to = d.offset()
+	return nil
+}
+
+// value returns the character data of an element that has been read. It is empty for nil, and if the data is not valid.
+func (d *document) value(e *element) string {
+	var value string
+	if e == nil || xml.Unmarshal(d.text[e.from:e.to], &value) != nil {
+		return ""
+	}
+	return value
+}
+
+// rawOffsets converts ascending positions in text to positions in raw.
+func (d *document) rawOffsets(offsets []*int) {
+	if d.charset == nil {
+		return
+	}
+	decoder, scratch := d.charset.NewDecoder(), make([]byte, 4<<10)
+	inText, inRaw := 0, 0
+	for _, offset := range offsets {
+		for written := 1; inText < *offset && written > 0; {
+			var read int
+			written, read, _ = decoder.Transform(scratch[:min(len(scratch), *offset-inText)], d.raw[inRaw:], true) // stops when scratch is full
+			inText, inRaw = inText+written, inRaw+read
+		}
+		*offset = inRaw
+	}
+}
+
+// encode converts text, which is ASCII or was decoded from charset, to charset.
+func encode(charset encoding.Encoding, text string) secret.Value {
+	if charset != nil {
+		text, _ = encoding.ReplaceUnsupported(charset.NewEncoder()).String(text)
+	}
+	return secret.New(text)
+}
+
+// escape returns text as XML character data in ASCII.
+func escape(text string) string {
+	var b strings.Builder
+	for _, r := range text {
+		switch {
+		case r == '&' || r == '<' || r == '>':
+			b.WriteString(html.EscapeString(string(r)))
+		case r < ' ' || r > '~':
+			fmt.Fprintf(&b, "&#%d;", r)
+		default:
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
+}
+
+// attribute matches the name and the quoted value of each attribute in a well-formed start tag. The decoder reports no offsets
+// within a tag.
+var attribute = regexp.MustCompile(`\s*([^\s=<]+)\s*=\s*("[^"]*"|'[^']*')`)

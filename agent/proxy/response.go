@@ -1,0 +1,113 @@
+package proxy
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/agent/proxy/message"
+)
+
+type readCloser struct {
+	io.Reader
+	io.Closer
+}
+
+// replaceLinks makes the pod's address in a response lead to the proxy, so that the program does not take its old password to
+// the pod.
+func (x *exchange) replaceLinks(response *http.Response) error {
+	links := message.Links{Pod: strings.TrimSuffix(response.Request.URL.Host, ":443"), Proxy: x.publicURL()}
+	links.Header(response.Header)
+	format := x.service.FormatOf(x.request.URL.RawQuery, response)
+	coding, known := message.CodingOf(response.Header)
+	if format == message.Opaque || !known || response.ContentLength == 0 || x.request.Method == http.MethodHead {
+		return nil
+	}
+	limit := normalBuffer
+	if format == message.XML {
+		limit = largeBuffer
+	}
+	// A short body is edited in memory. It then keeps its length, and its compressed bytes if it has no links.
+	if format == message.XML || response.ContentLength <= normalBuffer && (response.ContentLength > 0 || coding != "") {
+		text, complete, err := readShort(response, coding, limit)
+		switch {
+		case err != nil:
+			return nil //nolint:nilerr // the program gets the same damaged response as without the proxy
+		case complete && format == message.XML:
+			return setShort(response, coding, text, message.Splice(bytes.NewReader(text), links.XML(text, response.Header.Get("Content-Type"))))
+		case complete:
+			return setShort(response, coding, text, links.JSON(x.service, bytes.NewReader(text)))
+		case format == message.XML:
+			return errDescriptionTooLarge
+		}
+	}
+	decoded, err := coding.Decode(response.Body)
+	if err != nil {
+		return fmt.Errorf("the answer cannot be decompressed (%w): check whether Oracle processed the request, and send it without Accept-Encoding", err)
+	}
+	// A decompressor may stop before the end of the body, where the trailers arrive.
+	setContent(response, io.MultiReader(coding.Encode(links.JSON(x.service, decoded)), response.Body), -1)
+	return nil
+}
+
+// readShort returns the decompressed body without consuming it, and reports whether it is within limit.
+func readShort(response *http.Response, coding message.Coding, limit int) (text []byte, complete bool, err error) {
+	if text, err = peek(response, limit); err == nil && len(text) <= limit && coding != "" {
+		text, err = decode(coding, text, limit)
+	}
+	return text, len(text) <= limit, err
+}
+
+// setShort replaces the body by edited, unless that equals text.
+func setShort(response *http.Response, coding message.Coding, text []byte, edited io.Reader) error {
+	buffer := bytes.NewBuffer(make([]byte, 0, len(text)+bytes.MinRead))
+	_, err := buffer.ReadFrom(edited)
+	content := buffer.Bytes()
+	if err != nil || bytes.Equal(content, text) {
+		return err
+	}
+	if coding != "" {
+		content, err = io.ReadAll(coding.Encode(buffer))
+	}
+	setContent(response, bytes.NewReader(content), int64(len(content)))
+	return err
+}
+
+func setContent(response *http.Response, content io.Reader, length int64) {
+	for _, name := range []string{"Content-Length", "Content-Md5", "Content-Digest", "Repr-Digest", "Digest"} {
+		delete(response.Header, name)
+	}
+	if length >= 0 && len(response.Trailer) == 0 {
+		response.Header.Set("Content-Length", strconv.FormatInt(length, 10))
+	}
+	response.Body, response.ContentLength = readCloser{content, response.Body}, length
+}
+
+// peek returns the body, or its first limit+1 bytes, without consuming it. A read error is returned to the next reader too.
+func peek(response *http.Response, limit int) ([]byte, error) {
+	buffer := bytes.NewBuffer(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead))
+	_, err := buffer.ReadFrom(io.LimitReader(response.Body, int64(limit)+1))
+	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body} // the transport's errors are sticky
+	return buffer.Bytes(), err
+}
+
+// publicURL returns the address at which the program reaches the proxy.
+func (x *exchange) publicURL() string {
+	if configured := x.proxy.options.Config.PublicURL; configured != "" {
+		return strings.TrimSuffix(configured, "/")
+	}
+	r := x.request
+	host := r.Host
+	if local, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && host == "" { // HTTP/1.0
+		host = local.String()
+	}
+	// The header needs no trust: it affects only the links that its sender gets.
+	if r.TLS != nil || strings.HasPrefix(strings.ToLower(r.Header.Get("X-Forwarded-Proto")), "https") {
+		return "https://" + host
+	}
+	return "http://" + host
+}
