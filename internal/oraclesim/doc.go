@@ -33,12 +33,27 @@
 // A request with an access token in place of a password is no login: Pod.BearerRequests logs it, and Pod.Logins does not. Its
 // user must be there and not disabled; his password may have expired.
 //
+// # Rows and attachments
+//
+// Each resource has 30 generated rows, with keys from 300000000000001 and texts such as "Supplier 7". The link to the next page
+// keeps the filter. Below /fscmRestApi/resources/{version}:
+//
+//	GET    /invoices?q=Supplier=Supplier 7;InvoiceId>5   also !=, <, <=, >= and LIKE; any other term matches no row
+//	GET    /invoices?finder=Name;supplier=Supplier 7     a variable that corresponds to no attribute is ignored
+//	GET    /invoices/{key}/child/attachments             also /1 (XML) and /2 (JSON), for any key; Url names the pod
+//	GET    …/attachments/{n}/enclosure/FileContents      the file, which names the pod; supports Range
+//
 // # SOAP
 //
-// ErpIntegrationService, which takes files such as journals, takes a message of any length and says how many bytes came:
+// A message is plain XML or MTOM, in UTF-8. Every login in it counts towards a lock.
 //
-//	GET    /fscmService/ErpIntegrationService?WSDL   with the pod's own address
+//	GET    /fscmService/ErpIntegrationService?WSDL   and the schemas that it imports (?XSD=…); needs no login
 //	POST   /fscmService/ErpIntegrationService        the login may be a UsernameToken in the message's header
+//	POST   /xmlpserver/services/v2/ReportService     needs userID and password in the body, as do CatalogService,
+//	                                                 ScheduleService and SecurityService; there are no sessions
+//
+// The operation uploadFileToUcm returns the file's SHA-256 as its ID, and getDocumentForDocumentId returns one of the last eight
+// files by MTOM. The report of runReport names its user. Any other message is answered with its length.
 //
 // # Administration over SCIM
 //

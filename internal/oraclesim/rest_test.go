@@ -92,7 +92,7 @@ func TestResources(t *testing.T) {
 		"business units need no right": {path: root + "/businessUnitsLOV", status: 200, contentType: adfCollection},
 
 		"balances need a finder":    {path: root + "/ledgerBalances", accept: bothErrors, status: 400, contentType: adfError, body: `"status":"400"`},
-		"balances with a finder":    {path: root + "/ledgerBalances?finder=AccountBalanceFinder;ledgerName=US", status: 200, contentType: adfCollection, body: `"count":25`},
+		"balances with a finder":    {path: root + "/ledgerBalances?finder=AccountBalanceFinder;ledgerName=LedgerName+2", status: 200, contentType: adfCollection, body: `"count":1,`},
 		"balances, the other guess": {path: root + "/ledgerBalances", switches: oraclesim.Switches{BareFinderEmpty: true}, status: 200, contentType: adfCollection, body: `"items":[],"count":0`},
 
 		"the guides' wrong name": {path: root + "/chartOfAccounts", status: 404, contentType: plainText},

@@ -1,4 +1,4 @@
-// Package fusion is the API of the pod itself: ERP resources, SCIM, userAccounts and a SOAP service.
+// Package fusion is the API of the pod itself: ERP resources, SCIM, userAccounts and SOAP services.
 package fusion
 
 import (
@@ -16,6 +16,7 @@ type API struct {
 	domain    *domain.Domain // whose tokens it takes
 	resources *Catalogue
 	counted   journal.Counter
+	documents documentStore
 }
 
 // NewAPI serves users, who log in by a password or by a token of the domain, what the catalogue lists.
@@ -30,10 +31,11 @@ func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	target := a.locate(r.URL.Path)
+	_, isDescription := serviceDescription(r)
 	switch {
 	case switches.ResourceBeforeLogin && target.kind == targetNone:
 		wire.NotFound(w)
-	case switches.CatalogueWithoutLogin && target.kind == targetCatalogue:
+	case switches.CatalogueWithoutLogin && target.kind == targetCatalogue, isDescription && r.Header.Get("Authorization") == "":
 		a.Dispatch(w, r, "")
 	default:
 		a.WithLogin(w, r, a.Dispatch)

@@ -15,14 +15,14 @@ import (
 const firstKey = 300_000_000_000_001
 
 // collection is the envelope of every list the pod answers with.
-type collection struct {
-	Items        []map[string]any `json:"items"`
-	TotalResults *int             `json:"totalResults,omitempty"` // only when asked for
-	Count        int              `json:"count"`
-	HasMore      bool             `json:"hasMore"`
-	Limit        int              `json:"limit"`
-	Offset       int              `json:"offset"`
-	Links        []link           `json:"links"`
+type collection[Item any] struct {
+	Items        []Item `json:"items"`
+	TotalResults *int   `json:"totalResults,omitempty"` // only when asked for
+	Count        int    `json:"count"`
+	HasMore      bool   `json:"hasMore"`
+	Limit        int    `json:"limit"`
+	Offset       int    `json:"offset"`
+	Links        []link `json:"links"`
 }
 
 type link struct {
@@ -76,29 +76,30 @@ func queryOf(r *http.Request) url.Values {
 	return query
 }
 
-// newCollection builds one page of a resource that has rows rows; self is the resource's address.
-func newCollection(res Resource, rows int, pg page, self string) collection {
-	first := min(pg.offset, rows)
-	last := min(first+pg.limit, rows)
-	c := collection{
+// newCollection returns one page of the given rows of res; self is the resource's address.
+func newCollection(res Resource, rows []int, pg page, self string) collection[map[string]any] {
+	total := len(rows)
+	first := min(pg.offset, total)
+	last := min(first+pg.limit, total)
+	c := collection[map[string]any]{
 		Items:   make([]map[string]any, 0, last-first), // never null
 		Count:   last - first,
-		HasMore: last < rows,
+		HasMore: last < total,
 		Limit:   pg.limit,
 		Offset:  pg.offset,
 		Links:   []link{{Rel: "self", Href: self, Name: res.Name, Kind: "collection"}},
 	}
 	if pg.total {
-		c.TotalResults = &rows
+		c.TotalResults = &total
 	}
-	for i := first; i < last; i++ {
-		c.Items = append(c.Items, newItem(res, i, pg, self))
+	for _, row := range rows[first:last] {
+		c.Items = append(c.Items, newItem(res, row, pg, self))
 	}
 	return c
 }
 
 // linkNext links the next page, where there is one (Oracle Fusion Service REST guide, Resource Types).
-func (c *collection) linkNext(query url.Values) {
+func (c *collection[Item]) linkNext(query url.Values) {
 	if !c.HasMore || c.Count == 0 {
 		return
 	}
@@ -118,7 +119,7 @@ func newItem(res Resource, row int, pg page, self string) map[string]any {
 		if i == 0 {
 			item[attribute] = firstKey + row
 		} else {
-			item[attribute] = fmt.Sprintf("%s %d", attribute, row+1)
+			item[attribute] = res.cell(row, i)
 		}
 	}
 	if !pg.onlyData {

@@ -30,6 +30,7 @@ const (
 	targetSCIM
 	targetUserAccounts
 	targetSOAP
+	targetAttachments
 )
 
 // target is the place a path leads to.
@@ -37,7 +38,7 @@ type target struct {
 	kind     targetKind
 	resource Resource
 	self     string   // path of the resource, with its version
-	below    []string // what follows a SCIM or userAccounts collection
+	below    []string // what follows a SCIM, userAccounts or attachments collection
 }
 
 // locate finds what a path leads to.
@@ -46,7 +47,7 @@ func (a *API) locate(path string) target {
 	if t, ok := locateHCM(path); ok {
 		return t
 	}
-	if path == soapService {
+	if isERPService(path) || isPublisher(path) {
 		return target{kind: targetSOAP}
 	}
 	rest, ok := strings.CutPrefix(path, restRoot)
@@ -68,6 +69,8 @@ func (a *API) locate(path string) target {
 		t.kind = targetCollection
 	case len(parts) == 3 && parts[2] == "describe":
 		t.kind = targetDescribe
+	case len(parts) >= 5 && parts[3] == "child" && parts[4] == "attachments":
+		t.kind, t.self, t.below = targetAttachments, restRoot+"/"+strings.Join(parts[:5], "/"), parts[5:]
 	}
 	return t
 }
@@ -82,13 +85,15 @@ func (a *API) serveTarget(w http.ResponseWriter, r *http.Request, t target, user
 	case t.kind == targetUserAccounts:
 		(&userAccounts{users: a.users, caller: user, switches: a.users.Switches()}).serve(w, r, t)
 	case t.kind == targetSOAP:
-		a.serveSOAP(w, r)
+		a.serveSOAP(w, r, user)
 	case r.Method != http.MethodGet && r.Method != http.MethodHead:
 		wire.MethodNotAllowed(w, r, a.users.Switches(), "GET, HEAD")
 	case t.kind == targetCatalogue:
 		a.serveCatalogue(w, r)
 	case t.kind == targetDescribe:
 		a.serveDescribe(w, r, t, user)
+	case t.kind == targetAttachments:
+		a.serveAttachments(w, r, t, user)
 	default:
 		a.serveCollection(w, r, t, user)
 	}
@@ -106,16 +111,16 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 		bad.Write(w, r, switches)
 		return
 	}
-	rows := rowsPerResource
+	rows := selectRows(t.resource, queryOf(r))
 	if access == users.AccessNoData {
-		rows = 0
+		rows = nil
 	}
 	if t.resource.NeedsFinder && !pg.finder {
 		if !switches.BareFinderEmpty {
 			wire.BadRequest("A finder or a query is required to get "+t.resource.Name+".").Write(w, r, switches)
 			return
 		}
-		rows = 0
+		rows = nil
 	}
 	page := newCollection(t.resource, rows, pg, "https://"+r.Host+t.self)
 	page.linkNext(queryOf(r))

@@ -76,7 +76,7 @@ func (u *userAccounts) list(w http.ResponseWriter, r *http.Request, t target) {
 		wanted = scim.ByName(value)
 	}
 	u.users.Visit(wanted, users.FusionID, func(a *users.Account, _ time.Time) { items = append(items, u.item(a, self)) })
-	wire.Answer(w, r, u.switches, wire.TypeCollection, collection{
+	wire.Answer(w, r, u.switches, wire.TypeCollection, collection[map[string]any]{
 		Items: items, Count: len(items), Limit: u.switches.PageLimit,
 		Links: []link{{Rel: "self", Href: self, Name: "userAccounts", Kind: "collection"}},
 	})

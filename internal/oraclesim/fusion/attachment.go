@@ -1,0 +1,81 @@
+package fusion
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
+)
+
+// enclosurePath leads from an attachment to its file.
+const enclosurePath = "/enclosure/FileContents"
+
+// An attachment is an item of the child resource "attachments".
+type attachment struct {
+	ID          int    `json:"AttachedDocumentId"`
+	FileName    string `json:"FileName"`
+	ContentType string `json:"UploadedFileContentType"`
+	URL         string `json:"Url"`
+	Links       []link `json:"links"`
+
+	content string
+}
+
+// newAttachments returns the two attachments that every row has; self is the address of their collection. The files and the
+// field Url contain the pod's address as business data, which a proxy must not change.
+func newAttachments(host, self string) []attachment {
+	deepLink := "https://" + host + "/fscmUI/faces/deeplink?id=7"
+	items := []attachment{
+		{FileName: "invoice.xml", ContentType: "application/xml", content: `<Invoice><Source location="` + deepLink + `"/><URI>` + deepLink + `</URI></Invoice>`},
+		{FileName: "export.json", ContentType: wire.TypeJSON, content: `{"links":[{"rel":"self","href":"` + deepLink + `"}]}`},
+	}
+	for i := range items {
+		href := self + "/" + strconv.Itoa(i+1)
+		items[i].ID, items[i].URL = i+1, deepLink
+		items[i].Links = []link{
+			{Rel: "self", Href: href, Name: "attachments", Kind: "item"},
+			{Rel: "enclosure", Href: href + enclosurePath, Name: "FileContents", Kind: "other"},
+		}
+	}
+	return items
+}
+
+// serveAttachments serves the attachments of a row, one of them, or its file.
+func (a *API) serveAttachments(w http.ResponseWriter, r *http.Request, t target, user string) {
+	switches := a.users.Switches()
+	access := a.users.AccessTo(t.resource.Module, user)
+	self := "https://" + r.Host + t.self
+	items := newAttachments(r.Host, self)
+	id, isFile := strings.CutSuffix(strings.Join(t.below, "/"), enclosurePath)
+	n, err := strconv.Atoi(id)
+	switch {
+	case access == users.AccessDenied:
+		wire.Forbidden(w, r, switches, wire.ForbiddenText)
+	case access == users.AccessNoData:
+		wire.NotFound(w)
+	case len(t.below) == 0:
+		wire.Answer(w, r, switches, wire.TypeCollection, collection[attachment]{
+			Items: items, Count: len(items), Limit: wire.DefaultPage,
+			Links: []link{{Rel: "self", Href: self, Name: "attachments", Kind: "collection"}},
+		})
+	case err != nil || n < 1 || n > len(items):
+		wire.NotFound(w)
+	case isFile:
+		items[n-1].serveFile(w, r)
+	default:
+		wire.Answer(w, r, switches, wire.TypeItem, items[n-1])
+	}
+}
+
+// serveFile serves the file, with support for ranges and conditional requests.
+func (a attachment) serveFile(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", a.ContentType)
+	w.Header().Set("Content-Disposition", "attachment; filename="+a.FileName)
+	w.Header().Set("ETag", fmt.Sprintf(`"%x"`, sha256.Sum256([]byte(a.content))))
+	http.ServeContent(w, r, "", time.Time{}, strings.NewReader(a.content))
+}
