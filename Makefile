@@ -127,7 +127,7 @@ docs: ## Write docs/paths.md, docs/openapi.json and docs/codes.md from the code
 	go run ./scripts/reference
 
 .PHONY: consumers
-consumers: ## Run docs/consumers.md: Vault Agent and Proxy and, if TERRAFORM_PROVIDER_VAULT is the provider's program, OpenTofu
+consumers: ## Run SOAP clients through the proxy, and docs/consumers.md: Vault Agent and Proxy and, if TERRAFORM_PROVIDER_VAULT is the provider's program, OpenTofu
 	scripts/consumers.sh
 
 .PHONY: fuzz

@@ -34,6 +34,8 @@ type Request struct {
 	User string `json:"user"`
 	// HadPassword is true when a Basic header carried a non-empty password.
 	HadPassword bool `json:"had_password"`
+	// Multipart reports whether the body had MIME parts, as an MTOM message has.
+	Multipart bool `json:"multipart,omitempty"`
 	// Domain is true when the request reached the identity domain and not the pod.
 	Domain bool `json:"domain,omitempty"`
 	// Client is the one whose access token the request carried, known to the domain and good at that instant.

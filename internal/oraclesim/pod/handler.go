@@ -3,6 +3,7 @@ package pod
 import (
 	"cmp"
 	"net/http"
+	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/domain"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/fusion"
@@ -57,6 +58,7 @@ func (h *handler) logged(r *http.Request) journal.Request {
 	user, password, _ := r.BasicAuth()
 	entry := journal.Request{
 		Method: r.Method, Path: r.URL.Path, Query: r.URL.RawQuery, User: user, HadPassword: password != "", Domain: h.domain,
+		Multipart: strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/"),
 	}
 	if !h.domain {
 		entry.User = cmp.Or(user, h.pod.UserOf(r))
