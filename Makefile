@@ -175,7 +175,7 @@ package: ## Build one archive for one machine into bin/: plugin, agent, checksum
 .PHONY: bench
 bench: ## Compare the engine with an empty plugin and others, and write docs/performance.md (BENCH=creds,sweep measures parts and writes nothing)
 	go build -C tools/bench -o "$(CURDIR)/bin/bench" .
-	scripts/tool.sh vault slapd -- bin/bench -only '$(BENCH)'
+	scripts/tool.sh vault slapd nginx -- bin/bench -only '$(BENCH)'
 
 .PHONY: demo
 demo: ## Show the engine at work: a real Vault, a simulated Oracle, a password that expires

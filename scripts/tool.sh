@@ -53,6 +53,7 @@ describe() {
     prometheus) title=Prometheus variable=PROMETHEUS_BIN commands=prometheus && unpacked prometheus usr/bin/prometheus ;;
     promtool) title=promtool variable=PROMTOOL_BIN commands=promtool && unpacked prometheus usr/bin/promtool ;;
     slapd) title=slapd variable=SLAPD_BIN commands=slapd && unpacked slapd usr/sbin/slapd ;;
+    nginx) title=nginx variable=NGINX_BIN commands=nginx && unpacked nginx usr/sbin/nginx ;;
     axe)
         title=axe-core variable=AXE_PATH
         cached=$cache/axe-core-$axe_version/axe.min.js get=(get_axe "$cached") needs=npm packages=npm

@@ -10,4 +10,6 @@
 // rotation, ceiling.go what the machine can do at most. The others are what these stand on: a Vault (stage.go), pods
 // (pods.go), an estate of integrations (estate.go), the engine without Vault (inside.go), a client (client.go), arithmetic
 // (figure.go), the table (table.go), the document (document.go) and its plots (plot.go).
+//
+// The files proxy.go and proxymemory.go compare the agent's proxy with nginx (nginx.go) in front of one server (upstream.go).
 package main

@@ -1,0 +1,151 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptrace"
+	"os"
+	"strings"
+	"sync"
+	"time"
+)
+
+const (
+	waitingRequests = 500
+	waitingSize     = 250_000
+	// waitingTime is how long the server holds the requests after the last has been sent.
+	waitingTime = 5 * time.Second
+	loadTimeout = 5 * time.Minute
+)
+
+// A proxyLoad sends requests to the proxy at url, and returns an error unless all of them succeed.
+type proxyLoad func(ctx context.Context, url string) error
+
+// measureProxyMemory measures the peak memory of each proxy under each load.
+func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent, nginx proxyProgram) error {
+	size := int64(1e9)
+	if b.quick {
+		size /= 100
+	}
+	for _, load := range []struct {
+		name string
+		send proxyLoad
+	}{
+		{fmt.Sprintf("%d waiting requests of %d KB", waitingRequests, waitingSize/1000), server.uploadWhileHeld},
+		{fmt.Sprintf("a SOAP upload of %g GB", float64(size)/1e9), func(ctx context.Context, url string) error { return upload(ctx, url, size) }},
+		{fmt.Sprintf("a JSON download of %g GB", float64(size)/1e9), func(ctx context.Context, url string) error { return download(ctx, url, size) }},
+	} {
+		for _, program := range []proxyProgram{nginx, agent} {
+			peak, elapsed, err := program.measure(ctx, load.send)
+			if err != nil {
+				return fmt.Errorf("send %s through %s: %w", load.name, program.name, err)
+			}
+			b.found.tabulate([]string{"Load", "Route", "Peak memory (MiB)", "Time (s)"}, load.name, program.name, written(peak), written(elapsed.Seconds()))
+			if program.name == agent.name {
+				b.found.add(judged("peak memory of the proxy, "+load.name, "–", below(64, " MiB"), once(peak), " MiB"))
+			}
+		}
+	}
+	return nil
+}
+
+// measure sends load to a new process, and returns the peak memory of the process in MiB and the duration of the load.
+func (p proxyProgram) measure(ctx context.Context, load proxyLoad) (peak float64, elapsed time.Duration, err error) {
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	defer cancel()
+	process, err := p.start(ctx)
+	if err != nil {
+		return 0, 0, err
+	}
+	defer process.stop()
+	start := time.Now()
+	if err := load(ctx, process.url); err != nil {
+		return 0, 0, err
+	}
+	peak, err = peakResident(process.cmd.Process.Pid)
+	return peak, time.Since(start), err
+}
+
+// peakResident returns the largest resident size that a process has had, in MiB.
+func peakResident(pid int) (float64, error) {
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
+	if err != nil {
+		return 0, fmt.Errorf("read the peak memory: %w", err)
+	}
+	_, rest, _ := strings.Cut(string(status), "VmHWM:")
+	var kibibytes float64
+	if _, err := fmt.Sscan(rest, &kibibytes); err != nil {
+		return 0, fmt.Errorf("parse the peak memory: %w", err)
+	}
+	return kibibytes / 1024, nil
+}
+
+// uploadWhileHeld sends waitingRequests uploads to url. The server answers none until all have waited for waitingTime.
+func (u *upstream) uploadWhileHeld(ctx context.Context, url string) error {
+	var sent, answered sync.WaitGroup
+	errs := make([]error, waitingRequests)
+	u.uploads.Lock()
+	sent.Add(len(errs))
+	for i := range errs {
+		answered.Go(func() {
+			// A proxy need not read the body of a waiting request, so a request counts as sent after its header.
+			markSent := sync.OnceFunc(sent.Done)
+			defer markSent()
+			errs[i] = upload(httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{WroteHeaders: markSent}), url, waitingSize)
+		})
+	}
+	sent.Wait()
+	select {
+	case <-ctx.Done():
+	case <-time.After(waitingTime):
+	}
+	u.uploads.Unlock()
+	answered.Wait()
+	return cmp.Or(errs...)
+}
+
+// upload sends a SOAP message with a UsernameToken and a file of size bytes.
+func upload(ctx context.Context, url string, size int64) error {
+	const (
+		prefix = `<s:Envelope xmlns:s="http://schemas.xmlsoap.org/soap/envelope/"><s:Header>` +
+			`<Security xmlns="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd">` +
+			`<UsernameToken><Username>API_GL</Username><Password>old</Password></UsernameToken></Security>` +
+			`</s:Header><s:Body><importBulkData><document><Content>`
+		suffix = `</Content></document></importBulkData></s:Body></s:Envelope>`
+	)
+	url = fmt.Sprintf("%s/fscmService/ErpIntegrationService?size=%d", url, size)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, withFile(prefix, size, suffix))
+	if err != nil {
+		return fmt.Errorf("make a request: %w", err)
+	}
+	request.ContentLength = int64(len(prefix+suffix)) + size
+	request.Header.Set("Content-Type", "text/xml")
+	return transfer(request, 0)
+}
+
+// download reads a REST item with a file of size bytes in one field.
+func download(ctx context.Context, url string, size int64) error {
+	url = fmt.Sprintf("%s/fscmRestApi/resources/latest/erpintegrations?size=%d", url, size)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return fmt.Errorf("make a request: %w", err)
+	}
+	return transfer(request, size)
+}
+
+// transfer sends request and returns an error unless the response is 200 with a file of size bytes.
+func transfer(request *http.Request, size int64) error {
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return err
+	}
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusOK {
+		text, _ := io.ReadAll(response.Body) // the status is the error
+		return fmt.Errorf("status %s: %s", response.Status, text)
+	}
+	return checkFile(response.Body, size)
+}
