@@ -14,7 +14,7 @@ import (
 
 const (
 	// smallBody is read without waiting for memory, so that large uploads do not delay short requests.
-	smallBody = 8 << 10
+	smallBody = 4 << 10
 	// normalBuffer is how much of a body is kept, to inspect it and to repeat it after a 401. The rest streams.
 	normalBuffer = 256 << 10
 	// largeBuffer is the limit for a message whose login lies further in, and for a service description.

@@ -16,7 +16,7 @@ const (
 	// slowWait is the wait after which the log reports the queue.
 	slowWait = 2 * time.Second
 	// bufferBudget is the memory for the buffers of all bodies beyond smallBody. One body at a time may use largeBuffer.
-	bufferBudget = 10 << 20
+	bufferBudget = 6 << 20
 )
 
 // A queue bounds the number, the wait and the memory of requests that have not been sent. Package client decides their order.
