@@ -309,3 +309,8 @@ func (e *Engine) unusedSigner(name string) error {
 	}
 	return nil
 }
+
+// signerPermits returns an error if a signer may not issue tokens for an integration's current user.
+func (c *Cache) signerPermits(signer SignerEntry, _ string, entry IntegrationEntry) error {
+	return signer.Signer.Permits(entry.Username, entry.ServerURL)
+}

@@ -138,7 +138,7 @@ func (e *Engine) UserToken(ctx context.Context, name string, entry IntegrationEn
 	if known.serves(atLeast) { // got when all below held: whatever changes it makes another owner
 		return known.token, nil
 	}
-	if err := signer.Signer.Permits(entry.Username, entry.ServerURL); err != nil {
+	if err := e.signerPermits(signer, name, entry); err != nil {
 		return oracle.UserToken{}, usererror.BadRequest("signer %q: %v", entry.Signer, err)
 	}
 	if _, trusted := signer.key(account.KeyCurrent); !trusted {
