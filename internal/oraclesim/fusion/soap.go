@@ -59,7 +59,7 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 		}
 	}
 	if isPublisher(r.URL.Path) {
-		if user, accepted = a.publisherLogin(m, r); !accepted {
+		if user, accepted = a.publisherLogin(m, r, user); !accepted {
 			writeFault(w, "env:Server", "AccessDeniedException: Failed to log into BI Publisher: invalid username or password.")
 			return
 		}
@@ -71,14 +71,18 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 	next(w, r, user)
 }
 
-// publisherLogin logs in with the parameters userID and password of the operation.
-func (a *API) publisherLogin(m *message, r *http.Request) (user string, accepted bool) {
+// publisherLogin logs in with the parameters userID and password of the operation. If both are empty, a token logs in as
+// caller.
+func (a *API) publisherLogin(m *message, r *http.Request, caller string) (user string, accepted bool) {
 	var login struct {
 		User     string `xml:"userID"`
 		Password string `xml:"password"`
 	}
 	if m.operation.Name.Local == "" || m.decoder.DecodeElement(&login, &m.operation) != nil {
 		return "", false
+	}
+	if login.User+login.Password == "" && strings.HasPrefix(r.Header.Get("Authorization"), "Bearer ") {
+		return caller, true
 	}
 	return a.users.LoginWith(login.User, login.Password, r)
 }
