@@ -135,11 +135,11 @@ func (e *Engine) UserToken(ctx context.Context, name string, entry IntegrationEn
 	}
 	kept := e.tokens.of(tokenOwner{signer.Signer.ID, signer.Signer.Revision, string(entry.Account())})
 	known := e.tokens.peek(kept)
-	if known.serves(atLeast) { // got when all below held: whatever changes it makes another owner
-		return known.token, nil
-	}
 	if err := e.signerPermits(signer, name, entry); err != nil {
 		return oracle.UserToken{}, usererror.BadRequest("signer %q: %v", entry.Signer, err)
+	}
+	if known.serves(atLeast) {
+		return known.token, nil
 	}
 	if _, trusted := signer.key(account.KeyCurrent); !trusted {
 		return oracle.UserToken{}, usererror.BadRequest("the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
