@@ -73,7 +73,7 @@ func TestValidateSaysWhatTheLoginToVaultCannotRead(t *testing.T) {
 	f.file("only-a-mark", "\uFEFF\r\n")
 	c := config.Defaults()
 	c.Vault.Auth = config.Auth{Method: config.MethodTokenFile, TokenFile: f.at("marked")}
-	if got := said(c.Validate()); !strings.Contains(got, "vault.auth.token_file: has a byte-order mark") || strings.Contains(got, "CANARY") {
+	if got := said(c.Validate()); got != "" {
 		t.Errorf("got %q", got)
 	}
 	c.Vault.Auth.TokenFile = f.at("only-a-mark")

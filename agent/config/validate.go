@@ -1,7 +1,6 @@
 package config
 
 import (
-	"bytes"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
@@ -49,24 +48,21 @@ func (c Config) wrongFile(key, path string) string {
 	if content == nil {
 		return wrong
 	}
-	if strings.HasPrefix(key, "vault.") && !bytes.Equal(Text(content), content) {
-		return "has a byte-order mark or is UTF-16, which Vault's login rejects: save it as UTF-8 without a byte-order mark"
-	}
 	if strings.HasPrefix(key, "proxies[") {
 		_, key, _ = strings.Cut(key, ".")
 	}
 	switch key {
 	case "vault.ca_cert":
-		if !x509.NewCertPool().AppendCertsFromPEM(content) {
+		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
 			return "has no PEM certificate: name the file with the authority of Vault's certificate"
 		}
 	case "server_ca_cert":
-		if !x509.NewCertPool().AppendCertsFromPEM(Text(content)) {
+		if !x509.NewCertPool().AppendCertsFromPEM(pemText(content)) {
 			return "has no PEM certificate: name the file with the authority of the server's certificate"
 		}
 	case "vault.auth.client_key":
 		certificate, _ := readSome(c.Vault.Auth.ClientCert) // what is wrong with that is said of its own key
-		if _, err := tls.X509KeyPair(certificate, content); err != nil && certificate != nil {
+		if _, err := tls.X509KeyPair(pemText(certificate), pemText(content)); err != nil && certificate != nil {
 			return "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
 		}
 	case "web_config_file":
@@ -101,7 +97,7 @@ func readSome(path string) (content []byte, wrong string) {
 	switch {
 	case err != nil:
 		return nil, cause(err)
-	case len(bytes.TrimSpace(Text(content))) == 0:
+	case trimLines(content) == "":
 		return nil, "is an empty file: add its content, or correct the path"
 	}
 	return content, ""

@@ -32,7 +32,11 @@ func newClient(cfg config.Vault, wrap func(http.RoundTripper) http.RoundTripper)
 		settings.Address, settings.AgentAddress = cfg.Address, "" // VAULT_AGENT_ADDR would win over the address
 	}
 	if cfg.CACert != "" {
-		if err := settings.ConfigureTLS(&api.TLSConfig{CACert: cfg.CACert}); err != nil {
+		roots, err := config.ReadPEM(cfg.CACert)
+		if err == nil {
+			err = settings.ConfigureTLS(&api.TLSConfig{CACertBytes: roots})
+		}
+		if err != nil {
 			return nil, nil, fmt.Errorf("vault.ca_cert: %w", err)
 		}
 	}
@@ -67,7 +71,7 @@ func wrapped(transport http.RoundTripper, wrap func(http.RoundTripper) http.Roun
 // fromFiles reads the client's certificate at every handshake, because short-lived ones are replaced in their files.
 func fromFiles(certificate, key string) func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 	return func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
-		pair, err := tls.LoadX509KeyPair(certificate, key)
+		pair, err := config.ReadKeyPair(certificate, key)
 		if err != nil {
 			return nil, fmt.Errorf("load the client certificate: %w", err)
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/vault/api/cliconfig"
 	"github.com/hashicorp/vault/api/tokenhelper"
 
+	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
@@ -62,7 +63,7 @@ func (c *commandToken) read(ctx context.Context) (secret.Value, error) {
 		return secret.Value{}, nil
 	}
 	read, err := readFile(c.file)
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmpty) {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, config.ErrEmpty) {
 		return secret.Value{}, nil
 	}
 	return read, err

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/hashicorp/vault/api"
@@ -79,32 +77,11 @@ func some(paths ...string) []string {
 	return named
 }
 
-// maxFile bounds what is read of a file that holds a token or a secret id, in bytes.
-const maxFile = 64 << 10
-
-// errEmpty is that a file holds nothing but white space.
-var errEmpty = errors.New("the file is empty")
-
-// readFile is what a file holds, without the white space around it.
+// readFile returns the secret in a file, or a Failure.
 func readFile(path string) (secret.Value, error) {
-	unready := func(text string, err error) error {
-		return &Failure{Reason: Unready, Text: text, cause: err}
-	}
-	file, err := os.Open(path) //nolint:gosec // G304: the operator names the file
+	value, err := config.ReadSecret(path)
 	if err != nil {
-		return secret.Value{}, unready("cannot log in: "+oneLine(err.Error())+": create the file, or let the agent's user read it", err)
-	}
-	defer file.Close() //nolint:errcheck // it was only read
-	raw, err := io.ReadAll(io.LimitReader(file, maxFile+1))
-	if err != nil {
-		return secret.Value{}, unready("cannot log in: "+oneLine(err.Error()), err)
-	}
-	if len(raw) > maxFile {
-		return secret.Value{}, unready("cannot log in: "+path+" is too large for a token or secret ID: name the right file", nil)
-	}
-	value := secret.New(strings.TrimSpace(string(raw)))
-	if value.IsZero() {
-		return secret.Value{}, unready("cannot log in: "+path+" is empty: put the token or secret ID into it", errEmpty)
+		return value, &Failure{Reason: Unready, Text: "cannot log in: " + err.Error(), cause: err}
 	}
 	return value, nil
 }

@@ -2,7 +2,6 @@ package login
 
 import (
 	"context"
-	"crypto/tls"
 	"fmt"
 
 	"github.com/hashicorp/vault/api"
@@ -68,7 +67,7 @@ var _ api.AuthMethod = (*certLogin)(nil)
 // Login implements api.AuthMethod.
 func (c *certLogin) Login(ctx context.Context, client *api.Client) (*api.Secret, error) {
 	// The handshake loads it, too; read before, a broken one is told from a Vault that cannot be reached.
-	if _, err := tls.LoadX509KeyPair(c.auth.ClientCert, c.auth.ClientKey); err != nil {
+	if _, err := config.ReadKeyPair(c.auth.ClientCert, c.auth.ClientKey); err != nil {
 		return nil, &Failure{Reason: Unready, cause: err, Text: "cannot log in: " + oneLine(err.Error()) + ": put a certificate into " +
 			c.auth.ClientCert + ", and its key into " + c.auth.ClientKey}
 	}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"os"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -98,7 +97,7 @@ func readRoots(file string) (*x509.CertPool, error) {
 	if file == "" {
 		return nil, nil
 	}
-	text, err := os.ReadFile(file) //nolint:gosec // the operator names the file
+	text, err := config.ReadPEM(file)
 	if err != nil {
 		return nil, fmt.Errorf("read the certificate authorities of the server: %w", err)
 	}
@@ -106,7 +105,7 @@ func readRoots(file string) (*x509.CertPool, error) {
 	if err != nil {
 		roots = x509.NewCertPool()
 	}
-	if !roots.AppendCertsFromPEM(config.Text(text)) {
+	if !roots.AppendCertsFromPEM(text) {
 		return nil, fmt.Errorf("%s has no PEM certificate: name the file with the authority of the server's certificate", file)
 	}
 	return roots, nil

@@ -1,51 +1,19 @@
 package receiver
 
 import (
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"net/url"
-	"os"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxFile bounds a file that holds an address or secrets, in bytes.
-const maxFile = 64 << 10
-
-// readFile reads a file that holds a secret, without the space around it, and however it was saved.
-func readFile(path string) (secret.Value, error) {
-	file, err := os.Open(path) //nolint:gosec // the operator names it
-	if err != nil {
-		var cause *fs.PathError
-		if errors.As(err, &cause) {
-			err = cause.Err
-		}
-		return secret.Value{}, fmt.Errorf("cannot read %s (%w): create the file, and allow the agent's user to read it", path, err)
-	}
-	defer func() { _ = file.Close() }()
-	text, err := io.ReadAll(io.LimitReader(file, maxFile+1))
-	switch {
-	case err != nil:
-		return secret.Value{}, fmt.Errorf("cannot read %s: check that it is a file", path)
-	case len(text) > maxFile:
-		return secret.Value{}, fmt.Errorf("%s is too large for a secret: check that it is the right file", path)
-	}
-	value := strings.TrimSpace(string(config.Text(text)))
-	if value == "" {
-		return secret.Value{}, fmt.Errorf("%s is empty: write the secret into it", path)
-	}
-	return secret.New(value), nil
-}
-
 // address is where the letter goes. It is a secret, since many of them are.
 func (s *sender) address() (secret.Value, error) {
 	given, where := secret.New(s.cfg.URL), "url"
 	if given.IsZero() {
-		read, err := readFile(s.cfg.URLFile)
+		read, err := config.ReadSecret(s.cfg.URLFile)
 		if err != nil {
 			return secret.Value{}, err
 		}

@@ -90,7 +90,7 @@ func (s *sender) send(ctx context.Context, m Message, write func(Message, secret
 	}
 	var key secret.Value
 	if s.form.keyFile != "" {
-		if key, err = readFile(s.form.keyFile); err != nil {
+		if key, err = config.ReadSecret(s.form.keyFile); err != nil {
 			return err
 		}
 	}

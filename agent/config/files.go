@@ -1,0 +1,79 @@
+package config
+
+import (
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"regexp"
+	"strings"
+	"unicode"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// maxSecretFile is the size limit of a file with a secret, in bytes.
+const maxSecretFile = 64 << 10
+
+// ErrEmpty reports that a secret's file has no visible character.
+var ErrEmpty = errors.New("is empty")
+
+// ReadSecret returns the secret in a file, however an editor saved it. It removes white space and invisible characters around
+// each line, because a file may list several keys.
+func ReadSecret(path string) (secret.Value, error) {
+	file, err := os.Open(path) //nolint:gosec // the operator names the file
+	if err != nil {
+		return secret.Value{}, fmt.Errorf("cannot read %s (%w): create the file, and allow the agent's user to read it", path, errors.Unwrap(err))
+	}
+	defer file.Close() //nolint:errcheck // it was only read
+	raw, err := io.ReadAll(io.LimitReader(file, maxSecretFile+1))
+	switch {
+	case err != nil:
+		return secret.Value{}, fmt.Errorf("cannot read %s (%w): check that it is a file", path, errors.Unwrap(err))
+	case len(raw) > maxSecretFile:
+		return secret.Value{}, fmt.Errorf("%s is too large for a secret: name the right file", path)
+	}
+	text := trimLines(raw)
+	if text == "" {
+		return secret.Value{}, fmt.Errorf("%s %w: put the token or secret into it", path, ErrEmpty)
+	}
+	return secret.New(text), nil
+}
+
+// trimLines decodes a file and removes the invisible characters around it and around each line.
+func trimLines(raw []byte) string {
+	lines := strings.Split(string(Text(raw)), "\n")
+	for i, line := range lines {
+		lines[i] = strings.TrimFunc(line, func(r rune) bool {
+			return unicode.In(r, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point, unicode.Variation_Selector)
+		})
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
+}
+
+// ReadPEM returns a file of certificates or keys in the form that encoding/pem reads.
+func ReadPEM(path string) ([]byte, error) {
+	raw, err := os.ReadFile(path) //nolint:gosec // the operator names the file
+	return pemText(raw), err
+}
+
+var pemBoundary = regexp.MustCompile(`-----(BEGIN|END) [A-Z0-9 ]+-----`)
+
+// pemText puts each boundary on a line of its own, which files that were joined without a line break lack.
+func pemText(raw []byte) []byte {
+	return []byte(trimLines(pemBoundary.ReplaceAll(Text(raw), []byte("\n$0\n"))) + "\n")
+}
+
+// ReadKeyPair is tls.LoadX509KeyPair for the files that ReadPEM accepts.
+func ReadKeyPair(certificateFile, keyFile string) (tls.Certificate, error) {
+	certificate, err := ReadPEM(certificateFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	key, err := ReadPEM(keyFile)
+	if err != nil {
+		return tls.Certificate{}, err
+	}
+	return tls.X509KeyPair(certificate, key)
+}
