@@ -75,12 +75,25 @@ func signerStep(r row) (text, command string) {
 			return "The signer " + signer.Name + " can get tokens for its user, but the identity domain does not trust it yet. Import its certificate:",
 				fmt.Sprintf("vault read %s/signers/%s/certificate", here, typed(signer.Name))
 		}
+		if signer.Name == "null" { // vault patch reads this name as no signer
+			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", ""
+		}
 		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
 			fmt.Sprintf("vault patch %s/integrations/%s signer=%s", here, typed(r.Name), typed(signer.Name))
 	}
-	return "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one:",
+	text = "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
+	if !literal(r.Username) || !literal(hostName(r.ServerURL)) {
+		return text + ". Check the user name first: a command would read it as a file, a list or a pattern.", ""
+	}
+	return text + ":",
 		fmt.Sprintf("vault write %s/signers/NAME url=https://DOMAIN.identity.oraclecloud.com allowed_usernames=%s allowed_server_hosts=%s",
 			here, typed(r.Username), typed(hostName(r.ServerURL)))
+}
+
+// literal reports whether vault and a list of patterns both read value as one exact name. To vault, @ starts a file name, a
+// backslash escapes it, and - is standard input.
+func literal(value string) bool {
+	return value != "-" && !strings.HasPrefix(value, "@") && !strings.ContainsAny(value, `,*\`) && value == strings.TrimSpace(value)
 }
 
 // hostName is the name of a server, without its port.
