@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 	"time"
@@ -24,13 +25,14 @@ type Directory struct {
 	Written       bool        // somebody has just sent the secret, and another one is stored, or none
 	// WatchedBy is the ID of the directory that knows of its user, where an integration of the same user names
 	// one: what that said binds this directory's own logins, too.
-	WatchedBy          string
-	Phase              Phase // of the rotation of its own password
-	Rotating           bool  // and which of its passwords is live is not settled
-	RotatingSince      time.Time
-	ProbeUser          string   // whom to look up as a verification
-	AllowedUsernames   []string // globs
-	AllowedServerHosts []string // patterns as oracle.ParseHostPattern returns them
+	WatchedBy           string
+	Phase               Phase // of the rotation of its own password
+	Rotating            bool  // and which of its passwords is live is not settled
+	RotatingSince       time.Time
+	ProbeUser           string   // whom to look up as a verification
+	AllowedUsernames    []string // globs
+	AllowedServerHosts  []string // host patterns, or exact addresses with a port
+	AllowedIntegrations []string // patterns; empty: all
 }
 
 // Account names the directory's own user, whose logins are counted like any other's.
@@ -59,11 +61,16 @@ func (d Directory) Permits(username, serverURL string) error {
 		return ErrUserNotAllowed
 	}
 	served := d.Kind == oracle.FusionDirectory && oracle.Host(serverURL) == oracle.Host(d.URL) ||
-		d.Kind == oracle.IdentityDomain && oracle.HostAllowed(d.AllowedServerHosts, serverURL)
+		d.Kind == oracle.IdentityDomain && servesHost(d.AllowedServerHosts, serverURL)
 	if !served {
 		return ErrHostNotServed
 	}
 	return nil
+}
+
+// Serves returns an error if this integration may not use the directory for a user.
+func (d Directory) Serves(integration, username, serverURL string) error {
+	return cmp.Or(allowsIntegration(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
 }
 
 // matchesAny compares without regard to case, as Oracle does.

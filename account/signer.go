@@ -1,7 +1,9 @@
 package account
 
 import (
+	"cmp"
 	"errors"
+	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -26,6 +28,10 @@ type Signer struct {
 	RenewBefore        time.Duration `json:"renew_before"`
 	Directory          string        `json:"directory,omitempty"` // whose client imports certificates; empty: a person does
 
+	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	// Pod is the address of the first pod that accepted a token. It outlives the integration that sent the token.
+	Pod string `json:"pod,omitempty"`
+
 	Keys   []SigningKey `json:"-"` // the oldest first
 	Health SignerHealth `json:"health,omitzero"`
 }
@@ -42,10 +48,25 @@ func (s Signer) Permits(username, serverURL string) error {
 	switch {
 	case !matchesAny(s.AllowedUsernames, username):
 		return ErrUserNotSigned
-	case !oracle.HostAllowed(s.AllowedServerHosts, serverURL):
+	case !servesHost(s.AllowedServerHosts, serverURL):
 		return ErrHostNotSigned
 	}
 	return nil
+}
+
+// Serves returns an error if the signer may not name a user for this integration.
+func (s Signer) Serves(integration, username, serverURL string) error {
+	return cmp.Or(allowsIntegration(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
+}
+
+// PermitsAddress returns an error if another pod has accepted the signer's tokens and serverURL is not listed exactly.
+// The server at that address could use a token at the other pod.
+func (s Signer) PermitsAddress(serverURL string) error {
+	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
+		return nil
+	}
+	return fmt.Errorf("the signer's tokens open %s, so another address must be listed exactly: ask the signer's administrator to add %s to allowed_server_hosts",
+		oracle.Host(s.Pod), oracle.Host(serverURL))
 }
 
 // Configured says whether everything is known that a token needs besides a trusted key.

@@ -21,6 +21,8 @@ type Snapshot struct {
 	// ConfigModified is when the mount's settings last changed.
 	ConfigModified time.Time
 	PasswordsEnd   time.Time // when Oracle ends password logins, as the settings have it; zero: never
+
+	Violations []string // rules that the stored entry breaks, each a sentence with the next step
 }
 
 // Current gives the record as far as it speaks of what is stored. A process that died between two writes

@@ -28,6 +28,8 @@ type TokenAccess struct {
 	Signer    Signer
 	NotServed error  // why the signer does not name this user any more; nil: it does
 	Record    Record // of checks with a token
+
+	StandbyNotServed error // NotServed for the standby account of a pair
 }
 
 // Access is how applications get in with this integration.

@@ -1,12 +1,8 @@
 package backend
 
 import (
-	"errors"
-	"fmt"
-	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -31,23 +27,16 @@ func mergeDirectory(old rotation.DirectoryEntry, found bool, f fields, now time.
 			return rotation.DirectoryChange{}, err
 		}
 	}
-	set(f, "timeout", &m.Entry.Timeout, defaultTimeout)
-	if m.Entry.Timeout < time.Second || m.Entry.Timeout > maxTimeout {
-		return rotation.DirectoryChange{}, usererror.BadRequest("timeout must be from 1 to %d seconds", seconds(maxTimeout))
+	set(f, "policy", &m.Entry.Policy, "")
+	if err := rotation.CheckSecretsSent(old, m.Entry, f.has); err != nil {
+		return rotation.DirectoryChange{}, err
 	}
 	_, secretField := rotation.SecretOf(m.Entry.Kind)
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User || m.Entry.CACert != old.CACert
-	_, sent := f[secretField]
-	if !sent && found && moved {
-		return rotation.DirectoryChange{}, usererror.BadRequest("%s must be sent again when url, username, client_id or ca_cert changes", secretField)
-	}
 	m.Changed = !found || moved || m.Entry.Secret != old.Secret
-	m.Verification = m.Changed || sent
+	m.Verification = m.Changed || f.has(secretField)
 	if err := keepDirectoryPasswords(&m, old, found, now); err != nil {
 		return rotation.DirectoryChange{}, err
-	}
-	if slices.ContainsFunc(m.Entry.AllowedUsernames, func(p string) bool { return strings.Trim(p, "*") == "" }) {
-		m.Warnings = append(m.Warnings, "allowed_usernames matches every user, so everybody who can write integrations can have any user of the pod read and changed: list only the integration users")
 	}
 	return m, nil
 }
@@ -80,7 +69,7 @@ func emptied(f fields, names ...string) error {
 }
 
 func mergeKind(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found bool, f fields) error {
-	if err := emptied(f, "type", "url"); err != nil {
+	if err := emptied(f, "type"); err != nil {
 		return err
 	}
 	kind := oracle.DirectoryKind(get(f, "type", string(m.Entry.Kind)))
@@ -97,19 +86,8 @@ func mergeKind(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found b
 }
 
 func mergeURL(m *rotation.DirectoryChange, _ rotation.DirectoryEntry, _ bool, f fields) error {
-	text, sent := f["url"].(string)
-	if !sent && m.Entry.URL == "" {
-		return usererror.BadRequest("url is required: the pod's address for fusion, the identity domain's for identity_domain")
-	}
-	if sent {
-		parsed, err := oracle.ParseServerURL(text)
-		if err != nil {
-			return usererror.BadRequest("%s", strings.Replace(err.Error(), "server_url", "url", 1))
-		}
-		m.Entry.URL = parsed
-	}
-	caCert, warnings, err := readCACert(f, m.Entry.CACert)
-	m.Entry.CACert, m.Warnings = caCert, append(m.Warnings, warnings...)
+	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address for fusion, the identity domain's for identity_domain")
+	m.Entry.URL, m.Entry.CACert, m.Entry.Timeout, m.Warnings = e.URL, e.CACert, e.Timeout, append(m.Warnings, warnings...)
 	return err
 }
 
@@ -144,26 +122,12 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old rotation.DirectoryEntry
 	return nil
 }
 
-func mergeAllowed(m *rotation.DirectoryChange, old rotation.DirectoryEntry, _ bool, f fields) error {
-	set(f, "allowed_usernames", &m.Entry.AllowedUsernames, nil)
-	set(f, "allowed_server_hosts", &m.Entry.AllowedServerHosts, nil)
-	if err := checkUsernames(m.Entry.AllowedUsernames); err != nil {
-		return usererror.BadRequest("allowed_usernames %v", err)
-	}
-	for _, pattern := range m.Entry.AllowedUsernames {
-		if slices.Contains(old.AllowedUsernames, pattern) {
-			continue
-		}
-		if err := checkSeen("allowed_usernames", pattern); err != nil {
-			return err
-		}
-	}
-	hosts, err := readHostPatterns(m.Entry.AllowedServerHosts)
-	if err != nil {
-		return usererror.BadRequest("allowed_server_hosts: %v", err)
-	}
-	m.Entry.AllowedServerHosts = hosts
-	switch {
+func mergeAllowed(m *rotation.DirectoryChange, _ rotation.DirectoryEntry, _ bool, f fields) error {
+	warnings, err := allowlist{&m.Entry.AllowedUsernames, &m.Entry.AllowedServerHosts, &m.Entry.AllowedIntegrations}.merge(f)
+	m.Warnings = append(m.Warnings, warnings...)
+	switch hosts := m.Entry.AllowedServerHosts; {
+	case err != nil:
+		return err
 	case m.Entry.Kind == oracle.IdentityDomain && len(hosts) == 0:
 		return usererror.BadRequest("allowed_server_hosts is required for an identity_domain: list the hosts of the pods whose users are in it, such as abcd.fa.us2.oraclecloud.com")
 	case m.Entry.Kind == oracle.FusionDirectory && len(hosts) > 0:
@@ -172,44 +136,5 @@ func mergeAllowed(m *rotation.DirectoryChange, old rotation.DirectoryEntry, _ bo
 	return nil
 }
 
-// checkUsernames completes the sentence "allowed_usernames …".
-func checkUsernames(patterns []string) error {
-	if len(patterns) == 0 {
-		return errors.New("is required: list the users that may be read and changed through this directory, such as API_GL or INT_*")
-	}
-	if len(patterns) > maxPatterns {
-		return fmt.Errorf("must have at most %d patterns", maxPatterns)
-	}
-	for _, pattern := range patterns {
-		if len(pattern) > maxUsername || strings.ContainsFunc(pattern, unicode.IsControl) || strings.TrimSpace(pattern) != pattern {
-			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", maxUsername)
-		}
-		if unaskable(pattern) {
-			return errors.New("must not contain a quotation mark or a backslash, because directories cannot look such a user up")
-		}
-		if pattern == "" {
-			return errors.New("must not contain an empty pattern")
-		}
-	}
-	return nil
-}
-
 // unaskable says whether a user name could be read as a part of the question about it.
 func unaskable(name string) bool { return strings.ContainsAny(name, `"\`) }
-
-func readHostPatterns(patterns []string) ([]string, error) {
-	if len(patterns) > maxPatterns {
-		return nil, fmt.Errorf("must have at most %d patterns", maxPatterns)
-	}
-	var hosts []string
-	for _, pattern := range patterns {
-		host, err := oracle.ParseHostPattern(pattern)
-		if err != nil {
-			return nil, err //nolint:wrapcheck // a sentence for the person who wrote it
-		}
-		if !slices.Contains(hosts, host) {
-			hosts = append(hosts, host)
-		}
-	}
-	return hosts, nil
-}

@@ -24,7 +24,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 		if err != nil {
 			return rotation.DirectoryChange{}, err
 		}
-		m.Unconfirmed = keepsDirectoryUser(old, m.Entry, found, sent)
+		m.Unconfirmed = keepsLogins(old, m.Entry, sent, "replace_user=true")
 		return m, nil
 	})
 	if err != nil {
@@ -36,7 +36,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 // directoryResponse is the answer to a write.
 func (b *backend) directoryResponse(name string, m rotation.DirectoryChange) *logical.Response {
 	if barred := b.engine.NotServed(name); len(barred) > 0 {
-		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, because it does not allow their users or hosts")
+		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, because it does not allow their users or hosts, or their names")
 	}
 	known, _ := b.engine.Directory(name)
 	answer := &logical.Response{Data: map[string]any{"state": string(b.engine.DirectoryStatus(name, known, time.Now()).State)}}

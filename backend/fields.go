@@ -283,3 +283,6 @@ func get[T any](f fields, name string, byDefault T) T {
 	set(f, name, &value, byDefault)
 	return value
 }
+
+// has reports whether the request has a value other than null for a field.
+func (f fields) has(name string) bool { return f[name] != nil }

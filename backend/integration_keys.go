@@ -60,9 +60,6 @@ func mergeStandby(m *rotation.IntegrationChange, old rotation.IntegrationEntry, 
 	_, passwordTold := f["standby_password"]
 	switch {
 	case !nameTold && !passwordTold:
-		if m.Entry.Standby != nil && (m.Entry.ServerURL != old.ServerURL || m.Entry.CACert != old.CACert) {
-			return usererror.BadRequest("standby_password must be sent again when server_url or ca_cert changes")
-		}
 		return checkStandby(m)
 	case name == "" && password == "" && (nameTold || old.Standby == nil):
 		m.Entry.Standby = nil
@@ -74,8 +71,8 @@ func mergeStandby(m *rotation.IntegrationChange, old rotation.IntegrationEntry, 
 	if old.Standby != nil {
 		standby = *old.Standby
 	}
-	if nameSent && name != standby.Username && !passwordSent {
-		return usererror.BadRequest("standby_password must be sent again when standby_username changes")
+	if old.Standby == nil && !passwordSent {
+		return usererror.BadRequest("standby_username needs standby_password: send both")
 	}
 	if nameSent && name != standby.Username {
 		if err := checkSeen("standby_username", name); err != nil && fitsUsername(name) {

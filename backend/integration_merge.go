@@ -56,9 +56,6 @@ func merge(old rotation.IntegrationEntry, found bool, f fields, now time.Time) (
 	if err := mergePause(&m, f, now); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	if err := secretSentAgain(&m, old, found, f); err != nil {
-		return rotation.IntegrationChange{}, err
-	}
 	if err := mergePasswordTime(&m, old, found, f, now); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
@@ -71,6 +68,9 @@ func merge(old rotation.IntegrationEntry, found bool, f fields, now time.Time) (
 	m.Verification = !found || m.NewPassword || otherAccount(&m, old) || m.Entry.CACert != old.CACert ||
 		!sameModules(m.Entry.Modules, old.Modules) || fmt.Sprint(m.Entry.Probes) != fmt.Sprint(old.Probes)
 	if err := mergeAccess(&m, old, found, f); err != nil {
+		return rotation.IntegrationChange{}, err
+	}
+	if err := rotation.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	m.StandbyVerification = m.Entry.Standby != nil && (m.NewStandby || m.Entry.ServerURL != old.ServerURL || m.Entry.CACert != old.CACert)
@@ -121,37 +121,9 @@ func readOnlyUnchanged(old rotation.IntegrationEntry, found bool, f fields) erro
 }
 
 func mergeAddress(f fields, m *rotation.IntegrationChange) error {
-	if text, sent := f["server_url"].(string); sent {
-		serverURL, err := oracle.ParseServerURL(text)
-		if err != nil {
-			return usererror.BadRequest("%v", err)
-		}
-		m.Entry.ServerURL = serverURL
-	}
-	caCert, warnings, err := readCACert(f, m.Entry.CACert)
-	m.Entry.CACert, m.Warnings = caCert, append(m.Warnings, warnings...)
+	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address")
+	m.Entry.ServerURL, m.Entry.CACert, m.Entry.Timeout, m.Warnings = e.URL, e.CACert, e.Timeout, append(m.Warnings, warnings...)
 	return err
-}
-
-// readCACert gives the certificates that were sent, or the old ones. Whatever is stored stays good: only what is new is held to
-// the rules.
-func readCACert(f fields, old string) (text string, warnings []string, err error) {
-	text = old
-	set(f, "ca_cert", &text, "")
-	text = strings.TrimSpace(text)
-	if text == strings.TrimSpace(asTyped(old)) {
-		return old, nil, nil
-	}
-	if len(text) > maxCACert {
-		return "", nil, usererror.BadRequest("ca_cert must be at most %d bytes of PEM", maxCACert)
-	}
-	if _, err := oracle.ParseCACert(text); err != nil {
-		return "", nil, usererror.BadRequest("%v", err)
-	}
-	if read, all := oracle.CountCACert(text); read < all {
-		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, and the engine does not trust the others: replace them", read, all))
-	}
-	return text, warnings, nil
 }
 
 // fitsUsername says whether a name can be sent with Basic authentication and was not slipped in by accident.
@@ -184,16 +156,12 @@ func mergeUser(f fields, m *rotation.IntegrationChange) error {
 }
 
 func mergeLimits(f fields, m *rotation.IntegrationChange) error {
-	set(f, "timeout", &m.Entry.Timeout, defaultTimeout)
 	set(f, "retry_attempts", &m.Entry.RetryAttempts, defaultRetries)
 	set(f, "policy", &m.Entry.Policy, rotation.DefaultPolicyName)
 	set(f, "directory", &m.Entry.Directory, "")
 	set(f, "signer", &m.Entry.Signer, "")
 	if m.Entry.Policy == "" {
 		m.Entry.Policy = rotation.DefaultPolicyName
-	}
-	if m.Entry.Timeout < time.Second || m.Entry.Timeout > maxTimeout {
-		return usererror.BadRequest("timeout must be from 1 to %d seconds", seconds(maxTimeout))
 	}
 	if m.Entry.RetryAttempts < 0 || m.Entry.RetryAttempts > maxRetries {
 		return usererror.BadRequest("retry_attempts must be from 0 to %d", maxRetries)
@@ -240,18 +208,6 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	m.Entry.PauseReason = strings.TrimSpace(m.Entry.PauseReason)
 	if m.Entry.PauseReason == "" || len(m.Entry.PauseReason) > maxPauseReason || strings.ContainsFunc(m.Entry.PauseReason, unicode.IsControl) {
 		return usererror.BadRequest("a pause needs pause_reason: one line of at most %d characters that explains it", maxPauseReason)
-	}
-	return nil
-}
-
-// secretSentAgain stops somebody who may write, but not read, from sending the stored password to a host
-// or over a trust of their own choice.
-func secretSentAgain(m *rotation.IntegrationChange, old rotation.IntegrationEntry, found bool, f fields) error {
-	if _, sent := f["password"]; sent || !found || old.NoPassword {
-		return nil
-	}
-	if m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username || m.Entry.CACert != old.CACert {
-		return usererror.BadRequest("password must be sent again when server_url, username or ca_cert changes")
 	}
 	return nil
 }

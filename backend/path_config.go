@@ -60,13 +60,13 @@ func (b *backend) pathConfig() *framework.Path {
 			logical.UpdateOperation: &framework.PathOperation{
 				Callback: handle(b.configWrite), Summary: "Change the settings of the mount. Omitted fields keep their values.",
 				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "configure"},
-				Responses:                 noAnswer(),
+				Responses:                 noAnswerOrWarnings(),
 				ForwardPerformanceStandby: true,
 			},
 			logical.DeleteOperation: &framework.PathOperation{
 				Callback: handle(b.configDelete), Summary: "Restore the default settings.",
 				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "reset", OperationSuffix: "configuration"},
-				Responses:                 noAnswer(),
+				Responses:                 noAnswerOrWarnings(),
 				ForwardPerformanceStandby: true,
 			},
 		},
@@ -74,8 +74,8 @@ func (b *backend) pathConfig() *framework.Path {
 		HelpDescription: `
 The engine sends passwords only to hosts that allowed_hosts matches. List your pods by their
 exact names: with a pattern, everybody who can write integrations can choose any host that
-it matches. A write replaces the whole list, and warns if a stored integration or directory
-uses a host that is no longer allowed.
+it matches. A write replaces the whole list, and warns if a stored integration, directory
+or signer uses a host that is no longer allowed.
 
     vault write oracle-financials/config allowed_hosts=abcd.fa.us2.oraclecloud.com
     vault read oracle-financials/config
@@ -157,8 +157,7 @@ func mergeConfig(config rotation.Settings, f fields) (rotation.Settings, error) 
 }
 
 func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Response, error) {
-	err := b.engine.ChangeSettings(ctx, func(rotation.Settings) (rotation.Settings, error) { return rotation.DefaultSettings(), nil })
-	if err != nil {
+	if err := b.engine.ResetSettings(ctx); err != nil {
 		return nil, err
 	}
 	return b.cutOffAnswer(), nil
@@ -180,6 +179,13 @@ func answers(description string, content map[string]*framework.FieldSchema) map[
 // noAnswer describes a 204.
 func noAnswer() map[int][]framework.Response {
 	return map[int][]framework.Response{http.StatusNoContent: {{Description: http.StatusText(http.StatusNoContent)}}}
+}
+
+// noAnswerOrWarnings describes a 204 that becomes a 200 if there are warnings.
+func noAnswerOrWarnings() map[int][]framework.Response {
+	responses := noAnswer()
+	responses[http.StatusOK] = []framework.Response{{Description: "Done, with warnings and no data."}}
+	return responses
 }
 
 // nameField is the schema of a path's name.

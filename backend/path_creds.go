@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"maps"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -65,7 +66,17 @@ func (b *backend) readPath(noun, suffix, synopsis string, content map[string]*fr
 }
 
 func (b *backend) pathCredsList() *framework.Path {
-	return b.listPath(nounCreds, "List the integrations that have a password.", b.integrationList)
+	return b.listPath(nounCreds, "List the integrations that have a password.", b.credsList)
+}
+
+func (b *backend) credsList(ctx context.Context, _ request) (*logical.Response, error) {
+	if err := b.engine.Load(ctx); err != nil {
+		return nil, err
+	}
+	return logical.ListResponse(slices.DeleteFunc(b.engine.Names(), func(name string) bool {
+		entry, _ := b.engine.EntryOf(name)
+		return entry.NoPassword
+	})), nil
 }
 
 func (b *backend) pathConnector() *framework.Path {

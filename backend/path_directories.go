@@ -26,6 +26,8 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"client_id":            text("identity_domain: ID of an OAuth client that is allowed to read users."),
 		"allowed_usernames":    {Type: framework.TypeCommaStringSlice, Description: "The only users that the engine may read and change through this directory. * matches any characters. The directory's own user never matches. Required."},
 		"allowed_server_hosts": {Type: framework.TypeCommaStringSlice, Description: "identity_domain: hosts of the pods whose users are in this domain. Required for this type. A fusion directory serves only its own host."},
+		"allowed_integrations": allowedIntegrationsField(),
+		"policy":               text("Name of the policy for the directory's own password (default none)."),
 		"ca_cert":              text("PEM certificates to trust for this directory in addition to the system's."),
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
@@ -152,6 +154,12 @@ func (b *backend) readableDirectory(name string, k rotation.CachedDirectory, now
 	}
 	if e.Kind == oracle.IdentityDomain {
 		data["allowed_server_hosts"] = e.AllowedServerHosts
+	}
+	if len(e.AllowedIntegrations) > 0 {
+		data["allowed_integrations"] = e.AllowedIntegrations
+	}
+	if e.Policy != "" {
+		data["policy"] = e.Policy
 	}
 	if e.CACert != "" {
 		data["ca_cert"] = e.CACert

@@ -161,7 +161,7 @@ func (b *backend) pathPolicies() *framework.Path {
 	sent["name"] = nameField("policy")
 	write := func(verb, summary string) *framework.PathOperation {
 		return &framework.PathOperation{
-			Callback: handle(b.policyWrite), Summary: summary, Responses: noAnswer(), ForwardPerformanceStandby: true,
+			Callback: handle(b.policyWrite), Summary: summary, Responses: noAnswerOrWarnings(), ForwardPerformanceStandby: true,
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "policy"},
 		}
 	}
@@ -181,7 +181,7 @@ func (b *backend) pathPolicies() *framework.Path {
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "policy"},
 			},
 			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.policyDelete), Summary: "Delete a policy that no integration uses.", Responses: noAnswer(),
+				Callback: handle(b.policyDelete), Summary: "Delete a policy that no integration or directory uses.", Responses: noAnswerOrWarnings(),
 				ForwardPerformanceStandby: true,
 				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "policy"},
 			},

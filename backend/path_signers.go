@@ -23,12 +23,13 @@ func signerContent() map[string]*framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeDurationSecond, Description: description}
 	}
 	return map[string]*framework.FieldSchema{
-		"url":                  text("Address of the identity domain. Required."),
+		"url":                  text("Address of the identity domain. Another address replaces the keys, so a new certificate must be imported. Required."),
 		"client_id":            text("ID of the confidential application in that domain that requests the tokens. You can add it later, because the application needs the signer's certificate first."),
-		"scope":                text("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). The engine removes white space from it."),
+		"scope":                text("Scope that Oracle's console shows under Oracle Applications Cloud (Fusion). The engine removes white space from it, except one space before " + expiryScope + "SECONDS."),
 		"audience":             text("Audience of the assertions (default " + defaultAudience + ")."),
 		"allowed_usernames":    {Type: framework.TypeCommaStringSlice, Description: "The only users for whom the signer may request tokens. * matches any characters, but * alone is refused. Required."},
-		"allowed_server_hosts": {Type: framework.TypeCommaStringSlice, Description: "Hosts of the pods whose users are in this domain. Required."},
+		"allowed_server_hosts": {Type: framework.TypeCommaStringSlice, Description: "Hosts of the pods whose users are in this domain. Once a pod has accepted a token, every other address must be listed exactly, with its port unless that is 443. Required."},
+		"allowed_integrations": allowedIntegrationsField(),
 		"token_ttl":            duration("Lifetime of a token, 2m to 1h (default 15m)."),
 		"certificate_ttl":      duration("Lifetime of a certificate (default 365d)."),
 		"renew_before":         duration("How long before a certificate expires the engine creates the next key (default 30d)."),
@@ -73,7 +74,7 @@ func (b *backend) pathSigners() *framework.Path {
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "signer"},
 			},
 			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.signerDelete), Summary: "Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.", Responses: noAnswer(),
+				Callback: handle(b.signerDelete), Summary: "Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.", Responses: noAnswerOrWarnings(),
 				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "signer"},
 			},
@@ -114,11 +115,13 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	for _, field := range ofSigner {
 		delete(sent, field)
 	}
-	err := b.engine.WriteSigner(ctx, req.name, func(old rotation.SignerEntry, found bool) (rotation.SignerEntry, error) {
+	var warnings []string
+	err := b.engine.WriteSigner(ctx, req.name, func(old rotation.SignerEntry, found bool) (next rotation.SignerEntry, err error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.SignerEntry{}, usererror.UnknownSigner(req.name)
 		}
-		return mergeSigner(old, found, sent)
+		next, warnings, err = mergeSigner(old, found, sent)
+		return next, err
 	})
 	if err != nil {
 		return nil, err
@@ -127,7 +130,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	if err != nil {
 		return nil, err
 	}
-	return withWarnings(answer, b.signerWarnings(req.name)), nil
+	return withWarnings(answer, append(warnings, b.signerWarnings(req.name)...)), nil
 }
 
 // signerOf reads a signer that has to be there.
@@ -166,6 +169,9 @@ func readableSigner(name string, e rotation.SignerEntry, now time.Time) map[stri
 		if text != "" {
 			data[field] = text
 		}
+	}
+	if len(s.AllowedIntegrations) > 0 {
+		data["allowed_integrations"] = s.AllowedIntegrations
 	}
 	addTimes(data, map[string]time.Time{"state_since": e.StateSince(), "last_success_time": s.Health.LastSuccess})
 	return data

@@ -50,13 +50,7 @@ func (b *backend) statusOf(name string) (*logical.Response, error) {
 		return nil, usererror.UnknownIntegration(name)
 	}
 	entry, _ := b.engine.EntryOf(name)
-	answer := &logical.Response{Data: b.status(snapshot, entry, time.Now())}
-	if entry.ProxyURL != "" { // an earlier release may have stored it under looser rules
-		if _, err := parseProxyURL(entry.ProxyURL, entry.ServerURL); err != nil {
-			answer.AddWarning(err.Error())
-		}
-	}
-	return answer, nil
+	return &logical.Response{Data: b.status(snapshot, entry, time.Now()), Warnings: snapshot.Violations}, nil
 }
 
 func (b *backend) statusList(ctx context.Context, _ request) (*logical.Response, error) {

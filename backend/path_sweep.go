@@ -36,7 +36,7 @@ func (b *backend) pathSweep() *framework.Path {
 				Responses: answers("Progress of the sweep.", map[string]*framework.FieldSchema{
 					"due": number("Number of due checks and rotations."), "checked": number("Checks made."), "rotated": number("Rotations made."),
 					"skipped": number("Integrations that were skipped because they are paused or held."), "failed": number("Rotations that failed, and checks that could not run or could not be stored."),
-					"remaining": number("Checks and rotations that are not finished."),
+					"remaining": number("Checks and rotations that are not finished, including those that limit left out."),
 					"results":   {Type: framework.TypeSlice, Required: true, Description: "For each integration: name, action, state, reason, due_since."},
 				}),
 			},
@@ -75,7 +75,11 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	case <-time.After(wait):
 	case <-ctx.Done():
 	}
-	return sweepAnswer(running.Progress()), nil
+	progress := running.Progress()
+	if limit > 0 {
+		progress.Remaining = max(progress.Remaining, planned(b.engine.Plan(time.Now()), 0).Remaining)
+	}
+	return sweepAnswer(progress), nil
 }
 
 // planned is a plan in the form of a sweep that has not begun.
@@ -84,14 +88,13 @@ func planned(plan []sweep.Result, limit int) sweep.Progress {
 	for _, result := range plan {
 		if result.Action == account.ActionSkip {
 			p.Skipped++
-		} else if limit == 0 || p.Due < limit {
+		} else if p.Remaining++; limit == 0 || p.Due < limit {
 			p.Due++
 		} else {
 			continue
 		}
 		p.Results = append(p.Results, result)
 	}
-	p.Remaining = p.Due
 	return p
 }
 

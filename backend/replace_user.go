@@ -1,9 +1,10 @@
 package backend
 
 import (
+	"fmt"
+
 	"github.com/hashicorp/vault/sdk/framework"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -16,35 +17,26 @@ func replaceUserField() *framework.FieldSchema {
 	}
 }
 
-// keepsUsers refuses a write that puts another user, or one of another pod, in the place of a stored one and does not say that
-// it means to. Two teams may have chosen the same name, and the engine may be the only one who knows the password that would be
-// forgotten. cas says it as well: its writer has seen what is there.
+// keepsUsers refuses a write that loses a password, unless replace_user or cas confirms it. Two teams may have chosen one name.
 func keepsUsers(old, next rotation.IntegrationEntry, found bool, f fields) error {
-	_, versioned := f["cas"].(int) // casAllows has held it against the stored version
-	if !found || versioned || get(f, "replace_user", false) {
+	if !found || f.has("cas") { // casAllows has compared it with the stored version
 		return nil
 	}
-	otherwise := "cas=%d (its credential_version) or replace_user=true"
-	if old.Account() != next.Account() {
-		if old.Standby != nil && account.IDOf(old.Standby.Username, old.ServerURL) == next.Account() {
-			return usererror.BadRequest("nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: omit both user names and their passwords, or send "+
-				otherwise+" to replace them", old.CredentialVersion)
-		}
-		return usererror.BadRequest("nothing was stored, because this would delete the password of the user %s on %s: write the other user under another name, or send "+
-			otherwise+" to replace the user", old.Username, oracle.Host(old.ServerURL), old.CredentialVersion)
+	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
+	err := keepsLogins(old, next, f, confirmation)
+	if err != nil && old.Standby != nil && old.Accounts()[1] == next.Account() {
+		return usererror.BadRequest("nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
+			"omit both user names and their passwords, or send %s to replace them", confirmation)
 	}
-	if old.Standby != nil && next.Standby != nil && old.Accounts()[1] != next.Accounts()[1] {
-		return usererror.BadRequest("nothing was stored, because this would delete the password of the standby account %s: send "+otherwise+" to replace it",
-			old.Standby.Username, old.CredentialVersion)
-	}
-	return nil
+	return err
 }
 
-// keepsDirectoryUser is keepsUsers of a directory, which has no version to send.
-func keepsDirectoryUser(old, next rotation.DirectoryEntry, found bool, f fields) error {
-	if !found || old.Account() == next.Account() || get(f, "replace_user", false) {
+// keepsLogins refuses a write of any kind of entry that loses a password without replace_user.
+func keepsLogins(old, next rotation.Entry, f fields, confirmation string) error {
+	login, lost := rotation.LostLogin(old, next)
+	if !lost || get(f, "replace_user", false) {
 		return nil
 	}
-	return usererror.BadRequest("nothing was stored, because this would delete the secret of %s on %s, with which the directory logs in: write the other one under another name, or send replace_user=true to replace it",
-		old.User, oracle.Host(old.URL))
+	return usererror.BadRequest("nothing was stored, because this would delete the password of the user %s on %s: write the other user under another name, or send %s to replace the user",
+		login.Username, oracle.Host(old.Endpoint().URL), confirmation)
 }

@@ -1,9 +1,10 @@
 package backend
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
-	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -28,58 +29,61 @@ const (
 )
 
 // mergeSigner lays what was sent over a signer, and checks every field. It decides only; found is false for a create.
-func mergeSigner(old rotation.SignerEntry, found bool, f fields) (rotation.SignerEntry, error) {
-	next := old.Clone()
+func mergeSigner(old rotation.SignerEntry, found bool, f fields) (next rotation.SignerEntry, warnings []string, err error) {
+	next = old.Clone()
 	if !found {
 		next.Timeout = defaultTimeout
 		next.Signer = account.Signer{
 			ID: rand.Text(), Audience: defaultAudience, TokenTTL: defaultTokenTTL, CertificateTTL: defaultCertificateTTL, RenewBefore: defaultRenewBefore,
 		}
 	}
-	for _, part := range []func(*rotation.SignerEntry, fields) error{signerAddress, signerApplication, signerPermissions, signerTimes} {
-		if err := part(&next, f); err != nil {
-			return rotation.SignerEntry{}, err
+	e, warnings, err := mergeEndpoint(next.Endpoint(), f, "the identity domain's address, such as https://idcs-0123.identity.oraclecloud.com")
+	next.Signer.URL, next.CACert, next.Timeout = e.URL, e.CACert, e.Timeout
+	broad, listErr := allowlist{&next.Signer.AllowedUsernames, &next.Signer.AllowedServerHosts, &next.Signer.AllowedIntegrations}.merge(f)
+	if err := cmp.Or(err, signerApplication(&next, f), listErr, checkSignerLists(next.Signer), signerTimes(&next, f)); err != nil {
+		return rotation.SignerEntry{}, nil, err
+	}
+	if found && next.Signer.URL != old.Signer.URL {
+		warnings = append(warnings, newKeyWarning(old))
+	}
+	changed := !found || !sameAccess(old, next)
+	if changed {
+		next.Signer.Revision++ // cached tokens are dropped
+		next.Signer.Health = account.SignerHealth{}
+	}
+	if changed || !slices.Equal(old.Signer.AllowedUsernames, next.Signer.AllowedUsernames) {
+		for i := range next.Keys { // a refused trial may succeed now
+			next.Keys[i].Tried, next.Keys[i].ImportTried = time.Time{}, time.Time{}
 		}
 	}
-	if found && sameAccess(old, next) {
-		return next, nil
-	}
-	next.Signer.Revision++ // tokens of before are used no more
-	next.Signer.Health = account.SignerHealth{}
-	for i := range next.Keys { // what the domain refused may be right now
-		next.Keys[i].Tried, next.Keys[i].ImportTried = time.Time{}, time.Time{}
-	}
-	return next, nil
+	return next, append(warnings, broad...), nil
 }
 
-// sameAccess says whether nothing has changed that a token depends on.
+// sameAccess reports whether both signers request the same tokens. The allowlists do not count: each read checks them.
 func sameAccess(old, next rotation.SignerEntry) bool {
-	plain := func(e rotation.SignerEntry) account.Signer {
-		s := e.Signer
-		s.CertificateTTL, s.RenewBefore, s.Directory, s.Health = 0, 0, "", account.SignerHealth{}
-		return s
-	}
-	return old.CACert == next.CACert && reflect.DeepEqual(plain(old), plain(next))
+	a, b := old.Signer, next.Signer
+	return old.CACert == next.CACert && a.URL == b.URL && a.ClientID == b.ClientID && a.Scope == b.Scope && a.Audience == b.Audience && a.TokenTTL == b.TokenTTL
 }
 
-func signerAddress(s *rotation.SignerEntry, f fields) error {
-	if err := emptied(f, "url"); err != nil {
-		return err
+// newKeyWarning explains the effect of a new address on a signer's keys.
+func newKeyWarning(old rotation.SignerEntry) string {
+	var aliases []string
+	for _, key := range old.Keys {
+		aliases = append(aliases, key.Alias)
 	}
-	text, sent := f["url"].(string)
-	if !sent && s.Signer.URL == "" {
-		return usererror.BadRequest("url is required: the identity domain's address, such as https://idcs-0123.identity.oraclecloud.com")
-	}
-	if sent {
-		parsed, err := oracle.ParseServerURL(text)
-		if err != nil {
-			return usererror.BadRequest("%s", strings.Replace(err.Error(), "server_url", "url", 1))
-		}
-		s.Signer.URL = parsed
-	}
-	caCert, _, err := readCACert(f, s.CACert)
-	s.CACert = caCert
-	return err
+	return fmt.Sprintf("url changed, so the signer has a new key and gets no tokens until the domain trusts it: import its new certificate, "+
+		"unless its directory does, and remove %s from %s", strings.Join(aliases, ", "), oracle.Host(old.Signer.URL))
+}
+
+// expiryScope asks for a token's lifetime. It is a scope of its own, so a space separates it from Fusion's.
+const expiryScope = "urn:opc:resource:expiry="
+
+var expiryScopes = regexp.MustCompile(expiryScope + `\d*`)
+
+// parseScope removes the white space that a copy from the console adds, except around expiryScope.
+func parseScope(text string) string {
+	joined := strings.Join(strings.Fields(text), "")
+	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(joined, " $0 ")), " ")
 }
 
 // signerApplication reads the application in the domain, which may come later than the signer: so the certificate can be had first.
@@ -88,17 +92,12 @@ func signerApplication(s *rotation.SignerEntry, f fields) error {
 	set(f, "scope", &s.Signer.Scope, "")
 	set(f, "audience", &s.Signer.Audience, defaultAudience)
 	set(f, "directory", &s.Signer.Directory, "")
-	s.Signer.Scope = strings.Map(func(r rune) rune { // as it is copied from the console, over two lines
-		if unicode.IsSpace(r) {
-			return -1
-		}
-		return r
-	}, s.Signer.Scope)
+	s.Signer.Scope = parseScope(s.Signer.Scope)
 	s.Signer.ClientID = strings.TrimSpace(s.Signer.ClientID)
 	if s.Signer.Audience == "" {
 		s.Signer.Audience = defaultAudience
 	}
-	for field, text := range map[string]string{"client_id": s.Signer.ClientID, "scope": s.Signer.Scope, "audience": s.Signer.Audience} {
+	for field, text := range map[string]string{"client_id": s.Signer.ClientID, "scope": strings.ReplaceAll(s.Signer.Scope, " ", ""), "audience": s.Signer.Audience} {
 		if len(text) > maxOAuthText || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r == '"' || r == '\\' || r > unicode.MaxASCII }) {
 			return usererror.BadRequest("%s must be copied from Oracle's console: at most %d ASCII characters, without quotation marks", field, maxOAuthText)
 		}
@@ -106,24 +105,14 @@ func signerApplication(s *rotation.SignerEntry, f fields) error {
 	return nil
 }
 
-// signerPermissions reads who may be named. A key that could name everybody is refused: it can name any Fusion user.
-func signerPermissions(s *rotation.SignerEntry, f fields) error {
-	set(f, "allowed_usernames", &s.Signer.AllowedUsernames, nil)
-	set(f, "allowed_server_hosts", &s.Signer.AllowedServerHosts, nil)
-	if err := checkUsernames(s.Signer.AllowedUsernames); err != nil {
-		return usererror.BadRequest("allowed_usernames %s", strings.Replace(err.Error(), "may be read and changed through this directory", "this signer may request tokens for", 1))
-	}
-	if slices.ContainsFunc(s.Signer.AllowedUsernames, func(p string) bool { return strings.Trim(p, "*") == "" }) {
+// checkSignerLists requires a signer to name its users and hosts, because its key can name any Fusion user.
+func checkSignerLists(s account.Signer) error {
+	if slices.ContainsFunc(s.AllowedUsernames, matchesAll) {
 		return usererror.BadRequest("allowed_usernames must list the integration users, because with * the signer could get tokens for any user of Fusion")
 	}
-	hosts, err := readHostPatterns(s.Signer.AllowedServerHosts)
-	if err != nil {
-		return usererror.BadRequest("allowed_server_hosts: %v", err)
-	}
-	if len(hosts) == 0 {
+	if len(s.AllowedServerHosts) == 0 {
 		return usererror.BadRequest("allowed_server_hosts is required: list the hosts of the pods whose users are in this domain, such as abcd.fa.us2.oraclecloud.com")
 	}
-	s.Signer.AllowedServerHosts = hosts
 	return nil
 }
 
@@ -131,7 +120,6 @@ func signerTimes(s *rotation.SignerEntry, f fields) error {
 	set(f, "token_ttl", &s.Signer.TokenTTL, defaultTokenTTL)
 	set(f, "certificate_ttl", &s.Signer.CertificateTTL, defaultCertificateTTL)
 	set(f, "renew_before", &s.Signer.RenewBefore, defaultRenewBefore)
-	set(f, "timeout", &s.Timeout, defaultTimeout)
 	for _, field := range []struct {
 		name               string
 		value, least, most time.Duration
@@ -139,7 +127,6 @@ func signerTimes(s *rotation.SignerEntry, f fields) error {
 		{"token_ttl", s.Signer.TokenTTL, minTokenTTL, maxTokenTTL},
 		{"certificate_ttl", s.Signer.CertificateTTL, 2 * account.Day, maxCertificateTTL},
 		{"renew_before", s.Signer.RenewBefore, account.Day, s.Signer.CertificateTTL / 2}, //nolint:mnd // a next certificate is made once in the life of one
-		{"timeout", s.Timeout, time.Second, maxTimeout},
 	} {
 		if field.value < field.least || field.value > field.most {
 			return usererror.BadRequest("%s must be from %s to %s", field.name, inWords(field.least), inWords(field.most))

@@ -10,7 +10,7 @@ import (
 )
 
 // unitWarnings names the durations that were sent as a small number without a unit, which may have been meant as days, hours or
-// minutes, and are seconds.
+// minutes, and are seconds. A warning turns a 204 into a 200, so check_period, where the mistake is harmless, gets none.
 func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any) []string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
@@ -47,7 +47,7 @@ func likelyUnits(name string, n int) string {
 		if n < mostDays && n%hour != 0 {
 			return fmt.Sprintf("days: send %dd for days, or %ds to confirm seconds", n, n)
 		}
-	case "check_period", "hold_period", "unlock_delay", "operator_login_window":
+	case "hold_period", "unlock_delay", "operator_login_window":
 		if n < fewSeconds && n%60 != 0 {
 			return fmt.Sprintf("minutes or hours: send %dm or %dh for those, or %ds to confirm seconds", n, n, n)
 		}

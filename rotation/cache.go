@@ -55,6 +55,8 @@ type mountData struct {
 	owners               map[account.ID]string // which integration holds an account
 	directoriesByAccount map[account.ID]int    // how many directories log in with an account
 	signers              map[string]SignerEntry
+	signedUsers          map[signedUser][]string // the integrations that get tokens for a user
+	damagedPolicies      map[string]bool
 }
 
 // CachedIntegration is one integration in memory.
@@ -129,17 +131,21 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 		standby := c.snapshotFor(k.Entry.decidedStandby(name), k.Entry, k.standby())
 		snapshot.Standby = &standby
 	}
-	snapshot.Token = c.tokenAccess(k)
+	snapshot.Token = c.tokenAccess(name, k)
+	snapshot.Violations = violations(c, name, k.Entry)
 	return snapshot
 }
 
 // tokenAccess is an integration's access by tokens; nil: it has none.
-func (c *Cache) tokenAccess(k CachedIntegration) *account.TokenAccess {
+func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAccess {
 	if k.Entry.Signer == "" {
 		return nil
 	}
 	access := account.TokenAccess{Name: k.Entry.Signer, Signer: c.signers[k.Entry.Signer].Decided()}
-	access.NotServed = access.Signer.Permits(k.Entry.Username, k.Entry.ServerURL)
+	access.NotServed = signerServes(access.Signer, name, k.Entry, k.Entry.Username)
+	if k.Entry.Standby != nil {
+		access.StandbyNotServed = signerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
+	}
 	if k.token != nil {
 		access.Record = *k.token
 	}
@@ -149,11 +155,11 @@ func (c *Cache) tokenAccess(k CachedIntegration) *account.TokenAccess {
 func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
-		policy = account.DefaultPolicy() // not reachable: a policy in use is not deleted
+		policy = account.DefaultPolicy() // the stored one is damaged, which violations reports
 	}
 	if known, found := c.directories[entry.Directory]; found {
 		integration.DirectoryID, integration.DirectoryKind = known.Entry.ID, known.Entry.Kind
-		integration.NotServed = known.Entry.decided(entry.Directory).Permits(integration.Username, entry.ServerURL)
+		integration.NotServed = known.Entry.decided(entry.Directory).Serves(integration.Name, integration.Username, entry.ServerURL)
 	}
 	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())
 	return account.Snapshot{
@@ -201,11 +207,6 @@ func (c *Cache) Names() []string {
 	}
 	slices.Sort(names)
 	return names
-}
-
-// usersOf lists the integrations that a policy serves.
-func (c *Cache) usersOf(policy string) []string {
-	return c.namesWith(func(e IntegrationEntry) bool { return e.Policy == policy })
 }
 
 func (c *Cache) namesWith(fits func(IntegrationEntry) bool) []string {
@@ -263,8 +264,9 @@ func (c *Cache) update(name string, change func(*CachedIntegration)) {
 
 func (c *Cache) updateLocked(name string, change func(*CachedIntegration)) {
 	k := c.integrations[name]
-	before := k.Entry.Accounts()
+	before, signed := k.Entry.Accounts(), k.Entry.signedUsers()
 	change(&k)
+	c.markChangedLocked(indexSignedUsers(c.signedUsers, name, signed, k.Entry.signedUsers()))
 	k.Entry = k.Entry.withoutPassword()
 	k.revision = c.nextRevision(name)
 	c.integrations[name] = k
@@ -313,6 +315,7 @@ func (c *Cache) removeLocked(name string) {
 		return
 	}
 	delete(c.integrations, name)
+	c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
 	c.disown(name, k.Entry.Accounts(), nil)
 	if len(c.deleted) >= maxTombstones {
 		c.epoch, c.deleted = rand.Text()[:8], map[string]int64{}
@@ -325,6 +328,10 @@ func (c *Cache) removeLocked(name string) {
 func (c *Cache) markChanged(names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+	c.markChangedLocked(names)
+}
+
+func (c *Cache) markChangedLocked(names []string) {
 	for _, name := range names {
 		if k, found := c.integrations[name]; found {
 			k.revision = c.nextRevision(name)

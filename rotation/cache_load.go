@@ -104,14 +104,11 @@ func (c *Cache) readAround(ctx context.Context, entry IntegrationEntry) error {
 	if _, err := c.store.get(ctx, configKey, &c.config); err != nil {
 		return err
 	}
-	policy := policyEntry{Policy: account.DefaultPolicy()}
-	found, err := c.store.get(ctx, policyPrefix+entry.Policy, &policy)
+	take, err := readPolicy(ctx, c, entry.Policy)
 	if err != nil {
 		return err
 	}
-	if found {
-		c.policies[entry.Policy] = policy.Policy
-	}
+	take(&c.mountData)
 	if entry.Directory != "" {
 		if err := c.readDirectory(ctx, &c.mountData, entry.Directory); err != nil {
 			return err
@@ -136,6 +133,7 @@ func emptyMount() mountData {
 		config: DefaultSettings(), policies: map[string]account.Policy{}, integrations: map[string]CachedIntegration{},
 		directories: map[string]CachedDirectory{}, ledgers: map[account.ID]account.Ledger{},
 		owners: map[account.ID]string{}, directoriesByAccount: map[account.ID]int{}, signers: map[string]SignerEntry{},
+		signedUsers: map[signedUser][]string{}, damagedPolicies: map[string]bool{},
 	}
 }
 
@@ -178,13 +176,40 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 func (c *Cache) readPolicies(ctx context.Context, m *mountData) error {
 	names, err := c.store.list(ctx, policyPrefix)
 	for _, name := range names {
-		entry := policyEntry{Policy: account.DefaultPolicy()} // a field of a later version has its default
-		if _, err := c.store.get(ctx, policyPrefix+name, &entry); err != nil {
+		take, err := readPolicy(ctx, c, name)
+		if err != nil {
 			return err
 		}
-		m.policies[name] = entry.Policy
+		take(m)
 	}
 	return err
+}
+
+// readPolicy reads one policy and returns the function that caches it. A damaged one is left out, so that the mount opens.
+func readPolicy(ctx context.Context, c *Cache, name string) (take func(*mountData), err error) {
+	entry := policyEntry{Policy: account.DefaultPolicy()} // a field of a later version has its default
+	found, err := c.store.get(ctx, policyPrefix+name, &entry)
+	damaged := errors.Is(err, errUndecodable)
+	if damaged {
+		c.complain("a policy cannot be read and is left out; deleting it by name is possible", "policy", name, "error", err)
+		err = nil
+	}
+	return func(m *mountData) {
+		m.damagedPolicies[name] = damaged
+		if m.policies[name] = entry.Policy; !found {
+			delete(m.policies, name)
+		}
+	}, err
+}
+
+// readLedger reads a ledger for the cache, and leaves a damaged one out. Logins read it from storage, and so still fail.
+func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
+	found, err = c.store.get(ctx, key, &entry)
+	if errors.Is(err, errUndecodable) {
+		c.complain("a login ledger cannot be read, so its user is not checked; deleting the user's integration or directory removes it")
+		return ledgerEntry{}, false, nil
+	}
+	return entry, found, err
 }
 
 func (c *Cache) readLedgers(ctx context.Context, m *mountData) error {
@@ -193,8 +218,7 @@ func (c *Cache) readLedgers(ctx context.Context, m *mountData) error {
 		return err
 	}
 	return readEach(ctx, keys, func(ctx context.Context, key string) (func(), error) {
-		var entry ledgerEntry
-		_, err := c.store.get(ctx, ledgerPrefix+key, &entry)
+		entry, _, err := readLedger(ctx, c, ledgerPrefix+key)
 		return func() { m.ledgers[entry.Account] = entry.Ledger }, err
 	})
 }
@@ -215,6 +239,7 @@ func (c *Cache) readIntegrations(ctx context.Context, m *mountData) error {
 				return
 			}
 			m.integrations[name] = k
+			indexSignedUsers(m.signedUsers, name, nil, k.Entry.signedUsers())
 			for _, user := range k.Entry.Accounts() {
 				m.owners[user] = name
 			}

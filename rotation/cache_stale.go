@@ -113,12 +113,9 @@ func (c *Cache) readKey(ctx context.Context, key string) (take func(), err error
 			})
 		}, err
 	case policyPrefix:
-		entry := policyEntry{Policy: account.DefaultPolicy()}
-		found, err := c.store.get(ctx, key, &entry)
+		take, err := readPolicy(ctx, c, name)
 		return func() {
-			if c.policies[name] = entry.Policy; !found {
-				delete(c.policies, name)
-			}
+			take(&c.mountData)
 			c.revise(func(_ string, e IntegrationEntry) bool { return e.Policy == name })
 		}, err
 	case signerPrefix:
@@ -131,8 +128,7 @@ func (c *Cache) readKey(ctx context.Context, key string) (take func(), err error
 			c.setSignerLocked(name, &entry)
 		}, err
 	case ledgerPrefix:
-		var entry ledgerEntry
-		found, err := c.store.get(ctx, key, &entry)
+		entry, found, err := readLedger(ctx, c, key)
 		return func() {
 			if !found {
 				entry.Account = c.accountOfLedger(key)

@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"context"
+	"errors"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -17,14 +18,8 @@ func (e *Engine) DeleteDirectory(ctx context.Context, name string, force bool) e
 		return err
 	}
 	defer unlock()
-	users := e.usersOfDirectory(name)
-	for _, signer := range e.SignerNames() {
-		if s, _ := e.Signer(signer); s.Signer.Directory == name {
-			users = append(users, signerPrefix+signer)
-		}
-	}
-	if len(users) > 0 {
-		return usererror.BadRequest("directory %q is used by %s: choose another directory for them, or none, first", name, usererror.SomeOf(users))
+	if err := checkUnused(e.Cache, Reference{directoryPrefix, name}); err != nil {
+		return err
 	}
 	if entry, _ := e.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
 		return usererror.BadRequest("a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, or delete with force=true, which deletes every password that may be valid", name)
@@ -64,6 +59,9 @@ func (e *Engine) DeleteIntegration(ctx context.Context, name string, force bool)
 	if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
 		return usererror.BadRequest("a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
 	}
+	if err := pinPod(ctx, e, entry.Signer); err != nil {
+		return err
+	}
 	// A record without its integration cannot be taken for another's: it names the integration's ID.
 	for _, key := range []string{integrationPrefix + name, recordPrefix + name, historyPrefix + name} {
 		if err := e.store.delete(ctx, key); err != nil {
@@ -91,7 +89,11 @@ func (e *Engine) forgetAccount(ctx context.Context, user account.ID, name string
 	}
 	brief, cancel := context.WithTimeout(ctx, rereadLimit)
 	defer cancel()
-	if err := e.Verifier.Forget(brief, user); err != nil {
+	err := e.Verifier.Forget(brief, user)
+	if errors.Is(err, errUndecodable) {
+		err = e.DeleteLedger(brief, user)
+	}
+	if err != nil {
 		e.vault.Logger().Info("the login ledger of what was deleted stays", "name", name, "error", err)
 	}
 }

@@ -37,6 +37,9 @@ type DirectoryEntry struct {
 	Timeout            time.Duration        `json:"timeout"`
 	Modified           time.Time            `json:"modified"`
 	Revision           int64                `json:"writes"`
+
+	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	Policy              string   `json:"policy,omitempty"`               // of its own password; empty: none is named
 }
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
@@ -71,7 +74,7 @@ func (e DirectoryEntry) OpenRotation() bool { return e.Rotation.state(e.Password
 // Clone keeps a change from writing into the entry that memory holds.
 func (e DirectoryEntry) Clone() DirectoryEntry {
 	e.AllowedUsernames, e.AllowedServerHosts = slices.Clone(e.AllowedUsernames), slices.Clone(e.AllowedServerHosts)
-	e.Candidates = slices.Clone(e.Candidates)
+	e.AllowedIntegrations, e.Candidates = slices.Clone(e.AllowedIntegrations), slices.Clone(e.Candidates)
 	return e
 }
 
@@ -79,7 +82,7 @@ func (e DirectoryEntry) Clone() DirectoryEntry {
 func (e DirectoryEntry) decided(name string) account.Directory {
 	return account.Directory{
 		Name: name, ID: e.ID, LoginRevision: e.LoginRevision, Kind: e.Kind, URL: e.URL, User: e.User,
-		AllowedUsernames: e.AllowedUsernames, AllowedServerHosts: e.AllowedServerHosts,
+		AllowedUsernames: e.AllowedUsernames, AllowedServerHosts: e.AllowedServerHosts, AllowedIntegrations: e.AllowedIntegrations,
 		Phase: e.Rotation.Phase(), Rotating: e.OpenRotation(), RotatingSince: e.Rotation.progress().Began, ProbeUser: probeUser(e),
 	}
 }

@@ -79,7 +79,7 @@ var errDirectoryHeld = errors.New("the lockout guard holds the directory's own l
 
 // isPermission says whether a directory must not be used for a user, which asking again does not change.
 func isPermission(err error) bool {
-	for _, forbids := range []error{account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable} {
+	for _, forbids := range []error{account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed} {
 		if errors.Is(err, forbids) {
 			return true
 		}
@@ -141,7 +141,7 @@ func (v *DirectoryClient) permitted(ctx context.Context, i account.Integration) 
 	case d.Rotating:
 		err = errDirectoryRotating
 	default:
-		err = d.Permits(i.Username, i.ServerURL)
+		err = d.Serves(i.Name, i.Username, i.ServerURL)
 	}
 	return d, target, policy, err
 }

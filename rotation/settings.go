@@ -3,13 +3,12 @@ package rotation
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 const (
@@ -72,16 +71,14 @@ func (e *Engine) ChangeSettings(ctx context.Context, change func(Settings) (Sett
 	return e.storeConfig(ctx, config)
 }
 
-// CutOff lists the integrations and directories whose hosts the settings do not permit.
-func (e *Engine) CutOff() (integrations, directories []string) {
-	hosts := e.Settings().AllowedHosts
-	integrations = e.namesWith(func(i IntegrationEntry) bool { return !oracle.HostAllowed(hosts, i.ServerURL) })
-	for _, name := range e.DirectoryNames() {
-		if known, found := e.Directory(name); found && !oracle.HostAllowed(hosts, known.Entry.URL) {
-			directories = append(directories, name)
+// ResetSettings restores the default settings. It also replaces damaged ones, with which the mount does not open.
+func (e *Engine) ResetSettings(ctx context.Context) error {
+	if _, err := e.store.get(ctx, configKey, &Settings{}); errors.Is(err, errUndecodable) {
+		if err := e.store.delete(ctx, configKey); err != nil {
+			return err
 		}
 	}
-	return integrations, directories
+	return e.ChangeSettings(ctx, func(Settings) (Settings, error) { return DefaultSettings(), nil })
 }
 
 // DefaultPolicyName always exists.
@@ -97,7 +94,7 @@ func (e *Engine) storePolicy(ctx context.Context, name string, p account.Policy)
 	return nil
 }
 
-// RemovePolicy forgets a policy that no integration uses. The default one gets its defaults back.
+// RemovePolicy forgets a policy that no integration or directory uses. The default one gets its defaults back.
 func (e *Engine) RemovePolicy(ctx context.Context, name string) error {
 	if err := e.Load(ctx); err != nil {
 		return err
@@ -110,8 +107,8 @@ func (e *Engine) RemovePolicy(ctx context.Context, name string) error {
 	if name == DefaultPolicyName {
 		return e.storePolicy(ctx, name, account.DefaultPolicy())
 	}
-	if users := e.usersOf(name); len(users) > 0 {
-		return usererror.BadRequest("policy %q is used by %s: choose another policy for them first", name, usererror.SomeOf(users))
+	if err := checkUnused(e.Cache, Reference{policyPrefix, name}); err != nil {
+		return err
 	}
 	if err := e.store.delete(ctx, policyPrefix+name); err != nil {
 		e.invalidate()
@@ -125,9 +122,10 @@ func (e *Engine) RemovePolicy(ctx context.Context, name string) error {
 func (e *Engine) policyChanged(name string, change func()) {
 	e.mu.Lock()
 	change()
+	delete(e.damagedPolicies, name)
 	e.writes++
 	e.mu.Unlock()
-	users := e.usersOf(name)
+	users := referrers(e.Cache, Reference{policyPrefix, name})
 	e.markChanged(users)
 	for _, user := range users {
 		e.Sweeper.Reschedule(user)

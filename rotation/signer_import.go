@@ -78,7 +78,10 @@ func (e *Engine) certify(ctx context.Context, signer SignerEntry, key SigningKey
 	do func(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool),
 ) oracle.Answer {
 	certificate := oracle.Certificate{ClientID: signer.Signer.ClientID, Alias: key.Alias, DER: key.Certificate}
-	_, directory, _, err := e.LoadDirectory(ctx, signer.Signer.Directory)
+	stored, directory, _, err := e.LoadDirectory(ctx, signer.Signer.Directory)
+	if err == nil {
+		err = checkSameDomain(signer, stored)
+	}
 	if err != nil {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
 	}

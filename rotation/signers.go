@@ -80,6 +80,7 @@ func (e SignerEntry) withoutSecrets() SignerEntry {
 func (e SignerEntry) Clone() SignerEntry {
 	e.Keys = slices.Clone(e.Keys)
 	e.Signer.AllowedUsernames, e.Signer.AllowedServerHosts = slices.Clone(e.Signer.AllowedUsernames), slices.Clone(e.Signer.AllowedServerHosts)
+	e.Signer.AllowedIntegrations = slices.Clone(e.Signer.AllowedIntegrations)
 	return e
 }
 
@@ -217,6 +218,7 @@ func (e *Engine) putSigner(ctx context.Context, name string, entry SignerEntry) 
 }
 
 // WriteSigner stores what change makes of a signer. A new one gets its first key at once, so that its certificate can be read.
+// So does one with another address, whose old keys the same write destroys.
 func (e *Engine) WriteSigner(ctx context.Context, name string, change func(old SignerEntry, found bool) (SignerEntry, error)) error {
 	if err := e.Load(ctx); err != nil {
 		return err
@@ -235,8 +237,11 @@ func (e *Engine) WriteSigner(ctx context.Context, name string, change func(old S
 	if err != nil {
 		return err
 	}
-	if err := e.checkSigner(next); err != nil {
+	if err := checkSigner(e.Cache, next); err != nil {
 		return err
+	}
+	if next.Signer.URL != old.Signer.URL {
+		next.Keys = nil // the new address could use their assertions at the old domain
 	}
 	if len(next.Keys) == 0 {
 		if next, err = withNewKey(next, name, time.Now()); err != nil {
@@ -247,22 +252,13 @@ func (e *Engine) WriteSigner(ctx context.Context, name string, change func(old S
 	return e.putSigner(ctx, name, next)
 }
 
-// checkSigner holds a signer against the mount's settings and directories.
-func (e *Engine) checkSigner(s SignerEntry) error {
-	if !oracle.HostAllowed(e.Settings().AllowedHosts, s.Signer.URL) {
-		return usererror.BadRequest("allowed_hosts does not allow the host of url: add it to config first")
+// checkSigner returns an error if a signer does not fit the mount's settings and directories.
+func checkSigner(c *Cache, s SignerEntry) error {
+	if err := checkEntry(c, s); err != nil || s.Signer.Directory == "" {
+		return err
 	}
-	if s.Signer.Directory == "" {
-		return nil
-	}
-	directory, found := e.Directory(s.Signer.Directory)
-	switch {
-	case !found:
-		return usererror.BadRequest("the directory does not exist: list directories/ to see the names")
-	case directory.Entry.Kind != oracle.IdentityDomain || oracle.Host(directory.Entry.URL) != oracle.Host(s.Signer.URL):
-		return usererror.BadRequest("directory must be of type identity_domain and of the same domain as url")
-	}
-	return nil
+	directory, _ := c.Directory(s.Signer.Directory)
+	return checkSameDomain(s, directory.Entry.decided(s.Signer.Directory))
 }
 
 // Distrust is what a deleted signer leaves in its identity domain.
@@ -283,7 +279,7 @@ func (e *Engine) DeleteSigner(ctx context.Context, name string) (Distrust, error
 		return Distrust{}, err
 	}
 	defer unlock()
-	if err := e.unusedSigner(name); err != nil {
+	if err := checkUnused(e.Cache, Reference{signerPrefix, name}); err != nil {
 		return Distrust{}, err
 	}
 	signer, err := e.loadSigner(ctx, name)
@@ -291,7 +287,7 @@ func (e *Engine) DeleteSigner(ctx context.Context, name string) (Distrust, error
 		return Distrust{}, err
 	}
 	left := e.distrust(ctx, signer)
-	if err := e.unusedSigner(name); err != nil { // somebody began to use it meanwhile
+	if err := checkUnused(e.Cache, Reference{signerPrefix, name}); err != nil { // somebody began to use it meanwhile
 		return Distrust{}, err
 	}
 	if err := e.store.delete(ctx, signerPrefix+name); err != nil {
@@ -303,14 +299,7 @@ func (e *Engine) DeleteSigner(ctx context.Context, name string) (Distrust, error
 	return left, nil
 }
 
-func (e *Engine) unusedSigner(name string) error {
-	if users := e.UsersOfSigner(name); len(users) > 0 {
-		return usererror.BadRequest("signer %q is used by %s: remove it from them first", name, usererror.SomeOf(users))
-	}
-	return nil
-}
-
 // signerPermits returns an error if a signer may not issue tokens for an integration's current user.
-func (c *Cache) signerPermits(signer SignerEntry, _ string, entry IntegrationEntry) error {
-	return signer.Signer.Permits(entry.Username, entry.ServerURL)
+func (c *Cache) signerPermits(signer SignerEntry, name string, entry IntegrationEntry) error {
+	return signerServes(signer.Signer, name, entry, entry.Username)
 }

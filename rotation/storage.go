@@ -94,6 +94,9 @@ type IntegrationEntry struct {
 	PausedUntil       time.Time         `json:"paused_until,omitzero"`
 	PauseReason       string            `json:"pause_reason,omitempty"`
 	Modified          time.Time         `json:"modified"`
+	// StrictAddress is set by every write that gives the entry a signer or an address for tokens. Entries of earlier releases
+	// lack it, and are served even if account.Signer.PermitsAddress objects.
+	StrictAddress bool `json:"strict_address,omitempty"`
 	// Revision counts the writes of this entry, so that two of them never overwrite each other unseen.
 	Revision int64 `json:"writes"`
 }

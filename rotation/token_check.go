@@ -148,6 +148,7 @@ func (e *Engine) checkToken(ctx context.Context, name string, options CheckOptio
 	verified := e.verifyByToken(limited, entry, name, plans)
 	late, cancelLate := context.WithTimeout(context.WithoutCancel(limited), settleTime)
 	defer cancelLate()
+	defer tryPinPod(late, e, entry.Signer)
 	return e.saveTokenRecord(late, name, snapshot.TokenSubject(), account.Change{
 		At: time.Now(), Kind: options.Kind, Actor: options.Actor,
 		Decide: func(s account.Snapshot) account.Record {

@@ -9,7 +9,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Where a password_set_time came from. The list is closed.
@@ -71,55 +70,12 @@ func errHeldBy(owner string) error {
 	return usererror.BadRequest("integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
 
-// checkReferences holds an entry against the mount's settings and policies.
-func (e *Engine) checkReferences(entry IntegrationEntry) error {
-	if !oracle.HostAllowed(e.Settings().AllowedHosts, entry.ServerURL) {
-		return usererror.BadRequest("allowed_hosts does not allow the host of server_url: add it to config first")
-	}
-	if _, found := e.Policy(entry.Policy); !found {
-		return usererror.BadRequest("the policy does not exist: list policies/ to see the names")
-	}
-	if entry.Signer != "" {
-		signer, found := e.Signer(entry.Signer)
-		if !found {
-			return usererror.BadRequest("the signer does not exist: list signers/ to see the names")
-		}
-		if err := signer.Signer.Permits(entry.Username, entry.ServerURL); err != nil {
-			return usererror.BadRequest("signer: %v", err)
-		}
-	}
-	if entry.Directory == "" {
-		return nil
-	}
-	directory, found := e.Directory(entry.Directory)
-	if !found {
-		return usererror.BadRequest("the directory does not exist: list directories/ to see the names")
-	}
-	permitted := directory.Entry.decided(entry.Directory)
-	if err := permitted.Permits(entry.Username, entry.ServerURL); err != nil {
-		return usererror.BadRequest("directory: %v", err)
-	}
-	if entry.Standby != nil {
-		if err := permitted.Permits(entry.Standby.Username, entry.ServerURL); err != nil {
-			return usererror.BadRequest("standby_username: %v", err)
-		}
-	}
-	return nil
-}
-
 // commit stores the entry and then its record. A process that dies between the two leaves a record of
 // another revision, which is not believed: the integration shows as unchecked, and the next check verifies it.
 func (e *Engine) commit(ctx context.Context, req Write, seen IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name
-	// So that neither the policy nor the directory is deleted meanwhile.
-	locks := []string{name, policyPrefix + m.Entry.Policy}
-	if m.Entry.Directory != "" {
-		locks = append(locks, directoryPrefix+m.Entry.Directory)
-	}
-	if m.Entry.Signer != "" {
-		locks = append(locks, signerPrefix+m.Entry.Signer)
-	}
-	unlock, err := e.lockAll(ctx, locks...)
+	// The locks of the references keep them from being deleted, and two integrations from taking one user of a signer.
+	unlock, err := e.lockAll(ctx, append([]string{name}, labels(m.Entry.References())...)...)
 	if err != nil {
 		return err
 	}
@@ -183,7 +139,7 @@ func (e *Engine) stillAsSeen(ctx context.Context, name string, seen, next Integr
 	if stored.ID != seen.ID || stored.Revision != seen.Revision {
 		return usererror.BadRequest("nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
 	}
-	if err := e.checkReferences(next); err != nil {
+	if err := checkIntegration(e.Cache, name, seen, next); err != nil {
 		return err
 	}
 	return e.claimAll(next, name)
@@ -284,7 +240,12 @@ func (e *Engine) WriteIntegration(ctx context.Context, req Write, change func(ol
 	if err != nil {
 		return IntegrationChange{}, err
 	}
-	if err := cmp.Or(e.checkReferences(m.Entry), m.Unconfirmed); err != nil {
+	if err := cmp.Or(pinPod(ctx, e, old.Signer), pinPod(ctx, e, m.Entry.Signer)); err != nil {
+		return IntegrationChange{}, err
+	}
+	m.Entry.StrictAddress = m.Entry.Signer != "" && old.StrictAddress ||
+		slices.ContainsFunc(m.Entry.Logins(), func(l Login) bool { return addsSignedUser(old, m.Entry, l.Username) })
+	if err := cmp.Or(checkIntegration(e.Cache, req.Name, old, m.Entry), m.Unconfirmed); err != nil {
 		return IntegrationChange{}, err
 	}
 	defer func() { e.release(req.Name, old, m.Entry) }()
@@ -295,11 +256,8 @@ func (e *Engine) WriteIntegration(ctx context.Context, req Write, change func(ol
 		m.Entry.ID = rand.Text()
 	}
 	verifications, err := e.verifyWrite(ctx, req, old, &m)
-	if err == nil && m.TokenVerification {
-		verifications.token, err = e.verifyToken(ctx, req, &m)
-	}
-	if err == nil && m.RemovesPassword {
-		err = e.mayRemovePassword(req, &m, verifications.token)
+	if err == nil {
+		verifications.token, err = e.verifyTokens(ctx, req, old, &m)
 	}
 	if err != nil {
 		return IntegrationChange{}, err
@@ -307,6 +265,7 @@ func (e *Engine) WriteIntegration(ctx context.Context, req Write, change func(ol
 	if err := e.commit(ctx, req, old, &m, verifications); err != nil {
 		return IntegrationChange{}, err
 	}
+	tryPinPod(ctx, e, m.Entry.Signer)
 	if m.NewPassword && verifications.current == nil {
 		e.permitTry(ctx, m.Entry.PasswordsEntry, &m)
 	}

@@ -23,13 +23,6 @@ type DirectoryChange struct {
 	Warnings     []string
 }
 
-func (e *Engine) checkDirectoryHost(entry DirectoryEntry) error {
-	if !oracle.HostAllowed(e.Settings().AllowedHosts, entry.URL) {
-		return usererror.BadRequest("allowed_hosts does not allow the host of url: add it to config first")
-	}
-	return nil
-}
-
 // verifyDirectory looks a user up. It returns nothing when that was not needed or not wanted.
 func (e *Engine) verifyDirectory(ctx context.Context, req Write, old DirectoryEntry, m *DirectoryChange) (*oracle.LookUp, error) {
 	if !m.Verification {
@@ -118,7 +111,7 @@ func directoryRefusal(entry DirectoryEntry, look oracle.LookUp) error {
 }
 
 func (e *Engine) commitDirectory(ctx context.Context, name string, seen DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
-	unlock, err := e.locks.Lock(ctx, directoryPrefix+name)
+	unlock, err := e.lockAll(ctx, append(labels(m.Entry.References()), directoryPrefix+name)...)
 	if err != nil {
 		return err
 	}
@@ -130,7 +123,7 @@ func (e *Engine) commitDirectory(ctx context.Context, name string, seen Director
 	if stored.ID != seen.ID || stored.Revision != seen.Revision {
 		return usererror.BadRequest("nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
 	}
-	if err := e.checkDirectoryHost(m.Entry); err != nil {
+	if err := checkEntry(e.Cache, m.Entry); err != nil {
 		return err
 	}
 	now := time.Now().UTC()
@@ -188,7 +181,7 @@ func (e *Engine) WriteDirectory(ctx context.Context, req Write, change func(old 
 	if err != nil {
 		return DirectoryChange{}, err
 	}
-	if err := cmp.Or(e.checkDirectoryHost(m.Entry), m.Unconfirmed); err != nil {
+	if err := cmp.Or(checkEntry(e.Cache, m.Entry), m.Unconfirmed); err != nil {
 		return DirectoryChange{}, err
 	}
 	if m.Entry.ID == "" {
@@ -210,21 +203,13 @@ func (e *Engine) WriteDirectory(ctx context.Context, req Write, change func(old 
 	if m.Changed && look == nil {
 		e.permitDirectory(ctx, req.Name, &m)
 	}
+	e.Sweeper.Reschedule(directoryPrefix + req.Name)
 	users := e.usersOfDirectory(req.Name) // they are looked at anew
 	e.markChanged(users)
 	for _, user := range users {
 		e.Sweeper.Reschedule(user)
 	}
 	return m, nil
-}
-
-// NotServed lists the integrations that name a directory which does not serve their users.
-func (e *Engine) NotServed(name string) []string {
-	known, _ := e.Directory(name)
-	d := known.Entry.decided(name)
-	return e.namesWith(func(i IntegrationEntry) bool {
-		return i.Directory == name && d.Permits(i.Username, i.ServerURL) != nil
-	})
 }
 
 // SecretOf names the fields that hold a kind's user and secret.

@@ -10,6 +10,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
+// verifyTokens verifies the signer for each account that a write affects, and returns the result for the current one.
+func (e *Engine) verifyTokens(ctx context.Context, req Write, old IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
+	stored, _ := e.Snapshot(req.Name)
+	// The removal of a password cannot be undone, so an earlier proof is repeated.
+	if m.TokenVerification || m.RemovesPassword && req.Verify && stored.OpenedModule() {
+		if verified, err = e.verifyToken(ctx, req, m); err != nil {
+			return nil, err
+		}
+	}
+	if req.Verify && m.Entry.Standby != nil && addsSignedUser(old, m.Entry, m.Entry.Standby.Username) {
+		if _, err := e.verifyToken(ctx, req, &IntegrationChange{Entry: m.Entry.swapped()}); err != nil {
+			return nil, standbyError(err)
+		}
+	}
+	if m.RemovesPassword && !tokensProven(e.Cache, req.Name, m, verified) {
+		return nil, usererror.BadRequest("nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
+	}
+	return verified, nil
+}
+
 // verifyToken gets a token of the user as it would be stored, and asks the selected modules with it.
 func (e *Engine) verifyToken(ctx context.Context, req Write, m *IntegrationChange) (*tokenVerification, error) {
 	if !req.Verify {
@@ -54,17 +74,16 @@ func (e *Engine) trustBy(ctx context.Context, entry IntegrationEntry) error {
 	return err
 }
 
-// mayRemovePassword keeps the password until a token of the user has opened a module.
-func (e *Engine) mayRemovePassword(req Write, m *IntegrationChange, verified *tokenVerification) error {
-	snapshot, found := e.Snapshot(req.Name)
-	if verified != nil {
-		snapshot = e.snapshotWith(req.Name, m.Entry)
-		snapshot.Token.Record = account.TokenChecked(snapshot, verified.findings, verified.refusal, false, time.Now())
-	}
-	if !found || snapshot.Token == nil || !snapshot.OpenedModule() {
-		return usererror.BadRequest("nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
-	}
-	return nil
+// tokensProven reports whether a token has opened a module with the entry and the signer as they will be stored.
+func tokensProven(c *Cache, name string, m *IntegrationChange, verified *tokenVerification) bool {
+	cached, _ := c.Cached(name)
+	cached.Entry = m.Entry
+	snapshot := c.SnapshotOfCached(name, cached)
+	signer := snapshot.Token.Signer
+	// A change of the signer resets its health, so a proof from before Health.Since may be one of other settings.
+	outdated := m.TokenVerification || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
+	snapshot.Token.Record = verified.after(snapshot, time.Now())
+	return (verified != nil || !outdated) && signer.State() == account.SignerOK && snapshot.OpenedModule()
 }
 
 // after is the record of access by tokens after a write.

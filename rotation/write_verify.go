@@ -65,11 +65,18 @@ func (e *Engine) verifyCurrent(ctx context.Context, req Write, old IntegrationEn
 func (e *Engine) verifyStandby(ctx context.Context, req Write, m *IntegrationChange) (*account.Verification, error) {
 	standby := e.snapshotWith(req.Name, m.Entry).Standby
 	verification, err := e.verifyAccount(ctx, req, m, standby.Integration, account.Subject{}, *m.Entry.Standby)
+	return verification, standbyError(err)
+}
+
+// standbyError marks a refusal as one of the standby account.
+func standbyError(err error) error {
 	var user *usererror.Error
-	if errors.As(err, &user) {
-		err = &usererror.Error{Status: user.Status, Text: "standby account: " + user.Text, Login: user.Login}
+	if !errors.As(err, &user) {
+		return err
 	}
-	return verification, err
+	marked := *user
+	marked.Text = "standby account: " + user.Text
+	return &marked
 }
 
 // verifyAccount spends one login on an account as it would be stored. What keeps it from being stored is the error.
@@ -80,6 +87,7 @@ func (e *Engine) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 		return nil, err
 	}
 	verification, err := e.Verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
+		stored, _ := e.EntryOf(req.Name)
 		policy, _ = e.Policy(m.Entry.Policy)
 		credential := e.endpointOf(m.Entry) // with allowed_hosts as they are when its turn has come
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
@@ -90,7 +98,7 @@ func (e *Engine) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 				return e.oracle.Survey(ctx, credential.Endpoint, login, integration.Plans())
 			},
 			Directory: integration.DirectoryID, Look: e.DirectoryClient.Looker(integration),
-		}, e.checkReferences(m.Entry)
+		}, checkIntegration(e.Cache, req.Name, stored, m.Entry)
 	})
 	if err != nil {
 		return nil, err //nolint:wrapcheck // Verify says what failed

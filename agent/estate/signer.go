@@ -22,8 +22,9 @@ type Signer struct {
 	RenewBefore  int64               `json:"renew_before"` // in seconds
 	Certificates []Certificate       `json:"certificates"` // the oldest first
 
-	AllowedUsernames   []string `json:"allowed_usernames"`
-	AllowedServerHosts []string `json:"allowed_server_hosts"`
+	AllowedUsernames    []string `json:"allowed_usernames"`
+	AllowedServerHosts  []string `json:"allowed_server_hosts"`
+	AllowedIntegrations []string `json:"allowed_integrations"`
 
 	Said json.RawMessage `json:"-"`
 }
@@ -37,8 +38,8 @@ type Certificate struct {
 
 // Permits says whether the signer may name the user of an integration, by the engine's own rule.
 func (s Signer) Permits(status Status) bool {
-	rule := account.Signer{AllowedUsernames: s.AllowedUsernames, AllowedServerHosts: s.AllowedServerHosts}
-	return rule.Permits(status.Username, status.ServerURL) == nil
+	rule := account.Signer{AllowedUsernames: s.AllowedUsernames, AllowedServerHosts: s.AllowedServerHosts, AllowedIntegrations: s.AllowedIntegrations}
+	return rule.Serves(status.Name, status.Username, status.ServerURL) == nil
 }
 
 // CertificateEnds is when the certificate ends with which tokens are got; nil while there is none.

@@ -2,6 +2,7 @@
 # passwords, and settles holds and rotations. An operator does not read passwords or tokens, does not choose the
 # hosts to which they may be sent, and does not write directories or signers, which decide whose accounts are in
 # reach. But whoever imports a signer's certificate into Oracle may read it, have it tried, and have the next one made.
+# An operator who can also read a token, or reach a proxy, can act as any user whom a signer allows.
 #
 # To name a Vault password policy in a policy, no right on sys/policies/password/ is needed: the engine draws
 # from it by itself.

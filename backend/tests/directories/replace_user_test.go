@@ -65,7 +65,6 @@ func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 	}
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "ADMIN_2", Password: mounttest.AdminSecret, IdentityAdmin: true}))
 	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
-	m.Ok(logical.UpdateOperation, "directories/domain", m.Domain(nil))
 	m.Write(map[string]any{"directory": "fusion", "standby_username": "API_B", "standby_password": mounttest.Password})
 	m.Sim.Pod().ResetLogs()
 	for path, step := range map[string]struct {
@@ -74,7 +73,6 @@ func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 	}{
 		"integrations/gl":    {map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password}, "API_B"},
 		"directories/fusion": {m.Fusion(map[string]any{"username": "ADMIN_2"}), mounttest.AdminUser},
-		"directories/domain": {m.Domain(map[string]any{"client_id": "other"}), mounttest.ClientID},
 	} {
 		if text := m.Refused(400, logical.UpdateOperation, path, step.sent); !strings.Contains(text, step.says) || !strings.Contains(text, "replace_user=true") {
 			t.Errorf("%s: it says %q", path, text)

@@ -1,0 +1,53 @@
+package backend
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation"
+)
+
+// mergeEndpoint reads the address, ca_cert and timeout of any kind of entry. hint describes a missing address.
+func mergeEndpoint(e rotation.Endpoint, f fields, hint string) (_ rotation.Endpoint, warnings []string, err error) {
+	if err := emptied(f, e.Field); err != nil {
+		return e, nil, err
+	}
+	if text, sent := f[e.Field].(string); sent {
+		if e.URL, err = oracle.ParseServerURL(text); err != nil {
+			return e, nil, usererror.BadRequest("%s%s", e.Field, strings.TrimPrefix(err.Error(), "server_url"))
+		}
+	}
+	if e.URL == "" {
+		return e, nil, usererror.BadRequest("%s is required: %s", e.Field, hint)
+	}
+	set(f, "timeout", &e.Timeout, defaultTimeout)
+	if e.Timeout < time.Second || e.Timeout > maxTimeout {
+		return e, nil, usererror.BadRequest("timeout must be from 1 to %d seconds", seconds(maxTimeout))
+	}
+	e.CACert, warnings, err = readCACert(f, e.CACert)
+	return e, warnings, err
+}
+
+// readCACert gives the certificates that were sent, or the old ones. Whatever is stored stays good: only what is new is held to
+// the rules.
+func readCACert(f fields, old string) (text string, warnings []string, err error) {
+	text = old
+	set(f, "ca_cert", &text, "")
+	text = strings.TrimSpace(text)
+	if text == strings.TrimSpace(asTyped(old)) {
+		return old, nil, nil
+	}
+	if len(text) > maxCACert {
+		return "", nil, usererror.BadRequest("ca_cert must be at most %d bytes of PEM", maxCACert)
+	}
+	if _, err := oracle.ParseCACert(text); err != nil {
+		return "", nil, usererror.BadRequest("%v", err)
+	}
+	if read, all := oracle.CountCACert(text); read < all {
+		warnings = append(warnings, fmt.Sprintf("ca_cert: only %d of the %d certificates can be read, and the engine does not trust the others: replace them", read, all))
+	}
+	return text, warnings, nil
+}

@@ -1,0 +1,141 @@
+package rules_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+)
+
+func listAlias(m *mounttest.Mount) {
+	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(alias(m.Sim.URL()), "https://")})
+}
+
+func TestSignerServesAUserInOneIntegration(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	listAlias(m)
+	m.Ok(patch, "integrations/single", fields{"signer": nil})
+	elsewhere := fields{"server_url": alias(m.Sim.URL()), "verify_connection": false}
+	for user, owner := range map[string]string{"api_t": "keyless", "API_B": "twins", "API_GL": "single"} {
+		mentions(t, m.Refused(400, write, "integrations/second", tokenOnly(m, user, elsewhere)), owner)
+	}
+	m.Ok(remove, "integrations/keyless", nil)
+	m.Ok(write, "integrations/second", tokenOnly(m, "API_T", elsewhere))
+	m.Restart()
+	mentions(t, m.Refused(400, write, "integrations/keyless", tokenOnly(m, "API_T", nil)), "second")
+}
+
+func TestTokensReachOnlyListedAddresses(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	for _, name := range []string{"single", "twins", "keyless"} {
+		m.Ok(remove, "integrations/"+name, nil)
+	}
+	m.Restart()
+	m.Sim.Pod().ResetLogs()
+	for _, address := range []string{alias(m.Sim.URL()), m.Sim.DomainURL()} {
+		mentions(t, m.Refused(400, write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": address})), "allowed_server_hosts")
+	}
+	if n := len(m.Sim.Pod().Requests()); n > 0 {
+		t.Errorf("%d requests were sent", n)
+	}
+	listAlias(m)
+	m.Ok(write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": alias(m.Sim.URL())}))
+	warns(t, m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
+	m.Refused(400, read, "token/x", nil)
+}
+
+func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	entry := mounttest.Laid(m.Entry("integration/keyless"), fields{"id": "old", "server_url": alias(m.Sim.URL()), "proxy_url": alias(m.Sim.URL())})
+	delete(entry, "strict_address")
+	m.Puts("integration/old", entry)
+	m.Restart()
+	m.Ok(patch, "integrations/old", fields{"timeout": 9})
+	m.Read("token/old")
+	for _, want := range []string{"keyless", "allowed_server_hosts", "proxy_url"} {
+		warns(t, m.Ok(read, "status/old", nil), want)
+	}
+	listAlias(m)
+	m.Ok(remove, "integrations/keyless", nil)
+	m.Ok(patch, "integrations/old", fields{"proxy_url": nil})
+	if warnings := m.Ok(read, "status/old", nil).Warnings; len(warnings) > 0 {
+		t.Errorf("after the repairs: %v", warnings)
+	}
+}
+
+func TestNewAddressReplacesTheKeys(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	old := fmt.Sprint(m.Read("signers/fin/certificate")["alias"])
+	warns(t, m.Ok(patch, "signers/fin", fields{"url": alias(m.Sim.DomainURL())}), old)
+	if m.Ok(write, "signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
+		t.Error("the old key is still in use")
+	}
+	m.Refused(400, read, "token/keyless", nil)
+	m.Refused(400, patch, "signers/fin", fields{"directory": "iam"})
+	m.Trusts("fin")
+	m.Ok(write, "signers/fin/check", nil)
+	m.Read("token/keyless")
+}
+
+func TestMovedDirectoryGetsNoCertificates(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	m.Ok(write, "signers/other", m.Signer(fields{"directory": "iam"}))
+	warns(t, m.Ok(patch, "directories/iam", fields{"url": alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
+	m.Sim.Pod().ResetLogs()
+	m.Ok(remove, "signers/other", nil) // removals and imports take the same way
+	if n := len(m.Sim.Pod().Requests()); n > 0 {
+		t.Errorf("%d requests were sent", n)
+	}
+}
+
+func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	token := m.Read("token/keyless")["token"]
+	answer := m.Ok(patch, "signers/fin", fields{"allowed_integrations": "key*", "allowed_usernames": "API_*,INT_*"})
+	if answer.Data["state"] != "ok" || m.Read("token/keyless")["token"] != token {
+		t.Errorf("the permitted token did not survive; the signer is %v", answer.Data["state"])
+	}
+	m.Refused(400, read, "token/single", nil)
+	m.Ok(patch, "directories/iam", fields{"allowed_integrations": "key*"})
+	m.Refused(400, write, "rotate/single", nil)
+	if keys := fmt.Sprint(m.Ok(logical.ListOperation, "creds/", nil).Data["keys"]); keys != "[single twins]" {
+		t.Errorf("creds/ lists %s", keys)
+	}
+}
+
+func TestSignerIsVerifiedForTheStandby(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	m.Ok(patch, "integrations/single", fields{"signer": nil, "standby_username": "API_UNKNOWN", "standby_password": mounttest.Password, "verify_connection": false})
+	mentions(t, m.Refused(400, patch, "integrations/single", fields{"signer": "fin"}), "API_UNKNOWN")
+}
+
+func TestPasswordIsNotRemovedOnAnOldProof(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	m.Ok(write, "signers/new", m.Signer(nil))
+	for _, more := range []fields{{"signer": "new"}, {"username": "API_X", "replace_user": true}, {"ca_cert": nil}} {
+		m.Refused(400, patch, "integrations/single", mounttest.Laid(fields{"password": nil, "verify_connection": false}, more))
+	}
+	m.Ok(patch, "signers/fin", fields{"client_id": "unknown"})
+	for _, verify := range []bool{false, true} {
+		m.Refused(400, patch, "integrations/single", fields{"password": nil, "verify_connection": verify})
+	}
+	m.Read("creds/single")
+}
+
+func TestScopeKeepsTheSpaceBeforeItsExpiry(t *testing.T) {
+	t.Parallel()
+	m := newMount(t)
+	answer := m.Ok(patch, "signers/fin", fields{"scope": " urn:a\n urn:b \t urn:opc:resource:expiry=300\n"})
+	mounttest.HasFields(t, answer.Data, fields{"scope": "urn:aurn:b urn:opc:resource:expiry=300"})
+}

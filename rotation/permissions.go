@@ -1,0 +1,160 @@
+package rotation
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// checkIntegration returns an error if next may not replace old under this name.
+func checkIntegration(c *Cache, name string, old, next IntegrationEntry) error {
+	if err := checkEntry(c, next); err != nil {
+		return err
+	}
+	directory, hasDirectory := c.Directory(next.Directory)
+	for i, login := range next.Logins() {
+		field, err := "signer", checkSignerUse(c, name, old, next, login.Username)
+		if err == nil && hasDirectory {
+			field, err = "directory", directory.Entry.decided(next.Directory).Serves(name, login.Username, next.ServerURL)
+		}
+		if i > 0 {
+			field = login.UserField
+		}
+		if err != nil {
+			return usererror.BadRequest("%s: %v", field, err)
+		}
+	}
+	return nil
+}
+
+// checkSignerUse returns an error if next may not get tokens for one of its users. A rule that the stored entry already breaks
+// does not refuse a write of other fields: status reports it.
+func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	signer, isNew := c.signers[next.Signer].Signer, addsSignedUser(old, next, username)
+	if next.Signer == "" || !isNew && username != next.Username {
+		return nil
+	}
+	if err := signerServes(signer, name, next, username); err != nil || !isNew {
+		return err
+	}
+	// The token opens the signer's pod, even if the user's integration there has only a password.
+	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
+		checkSoleUser(name, c.owners[account.IDOf(username, signer.Pod)]))
+}
+
+// addsSignedUser reports whether a write combines a signer, a user and an address that the stored entry does not.
+func addsSignedUser(old, next IntegrationEntry, username string) bool {
+	return next.Signer != "" && (next.Signer != old.Signer || !slices.Contains(old.Accounts(), account.IDOf(username, next.ServerURL)))
+}
+
+// signerServes returns an error if the signer may not issue tokens for one user of an integration.
+func signerServes(signer account.Signer, name string, entry IntegrationEntry, username string) error {
+	if err := signer.Serves(name, username, entry.ServerURL); err != nil || !entry.StrictAddress {
+		return err
+	}
+	return signer.PermitsAddress(entry.ServerURL)
+}
+
+// checkSoleUser returns an error if an integration other than name is among the holders of a user.
+func checkSoleUser(name string, holders ...string) error {
+	for _, other := range holders {
+		if other != name && other != "" {
+			return fmt.Errorf("integration %q already has this user, and a signer serves a user in one integration only: use another user, or delete one of the two", other)
+		}
+	}
+	return nil
+}
+
+// signedUser is a user of a signer at any address: a token does not depend on the integration's server_url.
+type signedUser struct {
+	signer string
+	user   account.ID
+}
+
+func signedUserOf(signer, username string) signedUser {
+	return signedUser{signer, account.IDOf(username, "")}
+}
+
+func (e IntegrationEntry) signedUsers() []signedUser {
+	if e.Signer == "" {
+		return nil
+	}
+	var users []signedUser
+	for _, login := range e.Logins() {
+		users = append(users, signedUserOf(e.Signer, login.Username))
+	}
+	return users
+}
+
+// indexSignedUsers updates the index for one integration, and returns the others with which it shared a user.
+func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
+	if slices.Equal(before, after) {
+		return nil
+	}
+	for _, user := range before {
+		index[user] = slices.DeleteFunc(index[user], func(holder string) bool { return holder == name })
+		if others = append(others, index[user]...); len(index[user]) == 0 {
+			delete(index, user)
+		}
+	}
+	for _, user := range after {
+		index[user] = append(index[user], name)
+		slices.Sort(index[user])
+	}
+	return others
+}
+
+// pinPod stores in a signer the first pod that has accepted its tokens, as the records of its integrations show. It also runs
+// before an integration is changed or deleted, so that the evidence is not lost after a crash or an upgrade.
+func pinPod(ctx context.Context, e *Engine, name string) error {
+	if signer, found := e.Signer(name); !found || signer.Signer.Pod != "" {
+		return nil
+	}
+	for _, integration := range e.UsersOfSigner(name) {
+		if snapshot, _ := e.Snapshot(integration); !snapshot.TokenRecord().LastSuccess.IsZero() {
+			_, err := e.changeSigner(ctx, name, func(s SignerEntry) (SignerEntry, error) {
+				s.Signer.Pod = cmp.Or(s.Signer.Pod, snapshot.Integration.ServerURL)
+				return s, nil
+			})
+			return err
+		}
+	}
+	return nil
+}
+
+// tryPinPod is pinPod after a record was stored. The next check or write repeats a failed attempt.
+func tryPinPod(ctx context.Context, e *Engine, name string) {
+	if err := pinPod(ctx, e, name); err != nil {
+		e.complain("the pod of a signer could not be stored", "signer", name, "error", err)
+	}
+}
+
+// NotServed returns the integrations and signers that name a directory which does not serve them.
+func (e *Engine) NotServed(name string) []string {
+	known, _ := e.Directory(name)
+	directory := known.Entry.decided(name)
+	integrations := slices.DeleteFunc(e.usersOfDirectory(name), func(integration string) bool {
+		entry, _ := e.EntryOf(integration)
+		return !slices.ContainsFunc(entry.Logins(), func(l Login) bool { return directory.Serves(integration, l.Username, entry.ServerURL) != nil })
+	})
+	return append(integrations, labels(findEntries(e.Cache, func(entry Entry) bool {
+		signer, is := entry.(SignerEntry)
+		return is && signer.Signer.Directory == name && checkSameDomain(signer, directory) != nil
+	}))...)
+}
+
+// checkSameDomain returns an error unless the directory manages the signer's own domain. Another domain must not trust the
+// key, because the signer's address could use its assertions there.
+func checkSameDomain(signer SignerEntry, directory account.Directory) error {
+	if directory.Kind != oracle.IdentityDomain || directory.URL != signer.Signer.URL {
+		return usererror.BadRequest("directory must be of type identity_domain and of the same domain as url")
+	}
+	return nil
+}
