@@ -178,6 +178,7 @@ func TestControlOfSwitches(t *testing.T) {
 		`"password_logins_ended":true,"bearer_refusals_count":true,"locked_user_token_refused":true,` +
 		`"client_credentials_for_fusion":true,"domain_audience":"generic","domain_locked_user_gets_token":true,` +
 		`"domain_token_life":"10m0s","domain_error_form":"bare","partner_certificate_enough":true,` +
+		`"domain_tokens_per_minute":9,"partner_certificate_limit":20,"console_replaces_certificate":true,` +
 		`"lock_threshold":3,"lock_duration":"2h0m0s","api_lock_lag":"1d","no_api_lock_lag":true,` +
 		`"lag_after_timed_unlock":true,"locked_logins_extend_lock":true,"lock_ends_at_login":true,"password_delay":"8s","expired_accepted_until_report":true,` +
 		`"expiry_report_off":true,"daily_expiry_report":true,"forbidden_body":"html","resource_before_login":true,` +
@@ -194,6 +195,7 @@ func TestControlOfSwitches(t *testing.T) {
 		ActiveFlipsOnLock: true, PatchUnlocks: true, ResetForcesChange: true, ScimPasswordIgnored: true,
 		ScimRefusalText: "No", Maintenance: oraclesim.MaintenancePage, LocationAccess: oraclesim.LocationForbidden,
 		LocationAccessCountsLogin: true, RateLimit: 5, RateLimitEvery: 6, DomainRateLimit: 7, RetryAfter: "30",
+		DomainTokensPerMinute: 9, PartnerCertificateLimit: 20, ConsoleReplacesCertificate: true,
 		DomainNotLoginStore: true, DomainPolicyUnreadable: true, TokenLifetime: 5 * time.Minute,
 		EmptyListOmitted: true, CommaIsCharacter: true, RepeatedInARow: true, UniqueIsDifferent: true,
 		PasswordLoginsEnded: true, BearerRefusalsCount: true, LockedUserTokenRefused: true, ClientCredentialsForFusion: true,

@@ -3,8 +3,10 @@ package domain
 import (
 	"crypto/rand"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
@@ -35,7 +37,8 @@ func NewAPI(d *Domain) *API { return &API{domain: d} }
 // Serve carries out a request that no fault concerns.
 func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	a.identify(w)
-	if a.domain.throttles() {
+	w.Header().Set("Date", a.domain.users.Now().UTC().Format(http.TimeFormat))
+	if a.domain.throttles() || r.URL.Path == OAuthPath && a.domain.throttlesToken() {
 		wire.RetryAfter(w, a.domain.users.Switches())
 		failDomain(w, http.StatusTooManyRequests, "Too many requests.", "")
 		return
@@ -57,6 +60,22 @@ func (d *Domain) throttles() bool {
 	_, inSecond := d.counted.Add(d.users.Now)
 	limit := d.users.Switches().DomainRateLimit
 	return limit > 0 && inSecond > limit
+}
+
+// throttlesToken reports whether a token request exceeds the limit per minute, and counts it otherwise.
+func (d *Domain) throttlesToken() bool {
+	limit, now := d.users.Switches().DomainTokensPerMinute, d.users.Now()
+	if limit == 0 {
+		return false
+	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.tokenRequests = slices.DeleteFunc(d.tokenRequests, func(at time.Time) bool { return now.Sub(at).Abs() >= time.Minute })
+	if len(d.tokenRequests) >= limit {
+		return true
+	}
+	d.tokenRequests = append(d.tokenRequests, now)
+	return false
 }
 
 // WithLogin lets a request pass whose access token is good.

@@ -118,7 +118,16 @@ func (d *Domain) ImportCertificate(alias string, certificate []byte) error {
 	if err != nil {
 		return err
 	}
-	return d.partnerCertificates.add(imported)
+	return d.addPartner(imported)
+}
+
+// addPartner adds a trusted partner certificate if the domain has room. It needs the lock.
+func (d *Domain) addPartner(c *certificate) error {
+	limit := d.users.Switches().PartnerCertificateLimit
+	if limit > 0 && len(d.partnerCertificates) >= limit && d.partnerCertificates.find(c.alias) == nil {
+		return fmt.Errorf("the domain has reached its limit of %d partner certificates", limit)
+	}
+	return d.partnerCertificates.add(c)
 }
 
 // RemoveCertificate takes a certificate off the domain's trusted partner certificates.
@@ -139,6 +148,12 @@ func (d *Domain) AssignCertificate(id, alias string, certificate []byte) error {
 		if known == nil || a.names(alias) || !known.Equal(assigned.Certificate) {
 			if err := d.clientCertificates.add(assigned); err != nil {
 				return err
+			}
+		}
+		if d.users.Switches().ConsoleReplacesCertificate {
+			for _, old := range slices.Clone(a.aliases) {
+				a.forget(old)
+				d.forgetUnassigned(old)
 			}
 		}
 		a.aliases = append(a.aliases, alias)

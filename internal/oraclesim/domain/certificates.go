@@ -13,6 +13,7 @@ import (
 type certificatePlace struct {
 	schema string // its resource type is the plural
 	in     func(*Domain) certificates
+	add    func(*Domain, *certificate) error
 	// users lists who still names a certificate of the place by its alias.
 	users func(d *Domain, alias string) []string
 }
@@ -21,7 +22,7 @@ type certificatePlace struct {
 func partnerPlace() certificatePlace {
 	return certificatePlace{
 		schema: "OAuthPartnerCertificate", in: func(d *Domain) certificates { return d.partnerCertificates },
-		users: func(*Domain, string) []string { return nil },
+		users: func(*Domain, string) []string { return nil }, add: (*Domain).addPartner,
 	}
 }
 
@@ -29,7 +30,7 @@ func partnerPlace() certificatePlace {
 func clientPlace() certificatePlace {
 	return certificatePlace{
 		schema: "OAuthClientCertificate", in: func(d *Domain) certificates { return d.clientCertificates },
-		users: (*Domain).applicationsNaming,
+		users: (*Domain).applicationsNaming, add: func(d *Domain, c *certificate) error { return d.clientCertificates.add(c) },
 	}
 }
 
@@ -90,7 +91,7 @@ func (s certificatePlace) create(c *call) {
 	c.domain.mu.Lock()
 	created, err := newCertificate(body.Alias, der, c.domain.users.Now())
 	if err == nil {
-		err = s.in(c.domain).add(created)
+		err = s.add(c.domain, created)
 	}
 	c.domain.mu.Unlock()
 	switch {

@@ -34,6 +34,7 @@ type Domain struct {
 	clientCertificates  certificates               // those that applications may name
 	usedAssertions      map[users.Digest]time.Time // until when each would be good
 	userTokens          map[string]UserToken       // the good ones, by their ids
+	tokenRequests       []time.Time                // of the last minute, while there is a limit
 	// tokenKey signs the access tokens for the pod, and nothing else. A domain's own is RSA, which takes long to make for a pod
 	// that lives for one test.
 	tokenKey *ecdsa.PrivateKey

@@ -4,6 +4,8 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/go-jose/go-jose/v4/jwt"
@@ -158,7 +160,9 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	if _, ok := d.applications[id]; !ok {
 		return "", 0, grantError{"unauthorized_client", "The client may not name users."}
 	}
-	if q.scope != fusionScope {
+	scope, expiry, limited := strings.Cut(q.scope, " urn:opc:resource:expiry=")
+	seconds, _ := strconv.ParseInt(expiry, 10, 32) // 0 if malformed
+	if scope != fusionScope || limited && seconds <= 0 {
 		return "", 0, grantError{"invalid_scope", "The scope must be " + fusionScope + "."}
 	}
 	claims, err := d.checkAssertion(q.assertion, q.domain)
@@ -172,7 +176,11 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 		return "", 0, grantError{"invalid_grant", "The assertion " + err.Error() + "."}
 	}
 	asked := min(max(claims.Expiry.Time().Sub(d.users.Now()), minTokenLife), maxTokenLife)
-	return d.issueUserToken(UserToken{User: claims.Subject, Application: id}, subjectUser, d.users.Switches().TokenLife(asked))
+	life = d.users.Switches().TokenLife(asked)
+	if limited { // OCI IAM, Token Expiry Table
+		life = min(life, time.Duration(seconds)*time.Second)
+	}
+	return d.issueUserToken(UserToken{User: claims.Subject, Application: id}, subjectUser, life)
 }
 
 // checkSubject holds the user of an assertion against the domain. His name has to be spelled as there (guides for connectors

@@ -74,7 +74,10 @@ func (s Switches) Validate() error {
 	if s.DomainTokenLife < 0 {
 		return errors.New("domain token life must not be negative")
 	}
-	if s.RateLimit < 0 || s.RateLimitEvery < 0 || s.DomainRateLimit < 0 {
+	if s.PartnerCertificateLimit < 0 {
+		return errors.New("partner certificate limit must not be negative")
+	}
+	if s.RateLimit < 0 || s.RateLimitEvery < 0 || s.DomainRateLimit < 0 || s.DomainTokensPerMinute < 0 {
 		return errors.New("rate limits must not be negative")
 	}
 	if s.PasswordMaxAge < 0 && s.PasswordMaxAge != NeverExpires {

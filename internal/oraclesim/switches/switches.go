@@ -188,4 +188,13 @@ type Switches struct {
 	// PartnerCertificateEnough takes an assertion whose certificate the domain trusts, though its application does not have it.
 	// Default: it has to be at both places.
 	PartnerCertificateEnough bool `json:"partner_certificate_enough"`
+	// DomainTokensPerMinute is how many token requests the domain answers in any 60 seconds. Default 0: no limit. A domain of the
+	// type Oracle Apps has 1,000.
+	DomainTokensPerMinute int `json:"domain_tokens_per_minute"`
+	// PartnerCertificateLimit is how many trusted partner certificates the domain holds. Default 0: no limit. A domain of the type
+	// Oracle Apps has 20.
+	PartnerCertificateLimit int `json:"partner_certificate_limit"`
+	// ConsoleReplacesCertificate makes a certificate that a person assigns to an application replace its others. The API still adds.
+	// Default: both add.
+	ConsoleReplacesCertificate bool `json:"console_replaces_certificate"`
 }
