@@ -23,6 +23,7 @@ func parts() []part {
 	return []part{
 		{"creds", "Reading a credential", (*bench).measureCreds},
 		{"tokens", "Reading an access token", (*bench).measureTokens},
+		{"coldstart", "Reading tokens after a restart", (*bench).measureColdStart},
 		{"proxy", "Requests through the proxy", (*bench).measureProxy},
 		{"ceiling", "Round trip to a plugin", (*bench).measureCeiling},
 		{"sweep", "Running due checks", (*bench).measureSweep},

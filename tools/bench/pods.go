@@ -35,7 +35,8 @@ type pods struct {
 	all   []*pod
 	roots string // the file with the authority that signed their certificates
 
-	tokens atomic.Int64 // given as an identity domain
+	tokens atomic.Int64 // requested of it as an identity domain
+	limit  tokenLimit
 }
 
 // pod is one of them.
