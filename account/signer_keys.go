@@ -32,6 +32,11 @@ type SignerHealth struct {
 	Refusal     oracle.Refusal `json:"refusal,omitempty"`
 	Detail      string         `json:"detail,omitempty"`
 	Named       string         `json:"named,omitempty"` // whom the last trial asked a token for
+	// Throttled is set if the domain is unreachable because it keeps answering 429.
+	Throttled bool `json:"throttled,omitempty"`
+	// NextTrial postpones a trial that could not be finished. NeedsUser is set if that was for lack of a user to name.
+	NextTrial time.Time `json:"next_trial,omitzero"`
+	NeedsUser bool      `json:"needs_user,omitempty"`
 }
 
 // KeyPhase is where a signing key stands. The list is closed.
@@ -59,6 +64,11 @@ type SigningKey struct {
 	// domain.
 	Over      time.Time `json:"over,omitzero"`
 	Destroyed bool      `json:"destroyed,omitempty"`
+	// TrialError is why its last trial failed, and DirectoryError why the last import or removal of its certificate did.
+	TrialError     string `json:"trial_error,omitempty"`
+	DirectoryError string `json:"directory_error,omitempty"`
+	// Unplanned is when it was created, if that was to replace a key that the domain had stopped trusting.
+	Unplanned time.Time `json:"unplanned,omitzero"`
 }
 
 const (
@@ -66,6 +76,10 @@ const (
 	keyRetry = time.Hour
 	// longestToken is how long a token may live, whatever a signer asks for.
 	longestToken = time.Hour
+	// confirmDelay is how long after a loss of trust the current key is tried once more, before it is replaced.
+	confirmDelay = 5 * time.Second
+	// maxCertificates bounds a signer's certificates in the domain, which has room for 20 of all its systems together.
+	maxCertificates = 3
 )
 
 // Key gives the key in a phase.
@@ -96,6 +110,9 @@ func SignerSteps() []SignerStep { return []SignerStep{MakeKey, ImportKey, TryKey
 func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	step, at := SignerRests, time.Time{}
 	first := func(what SignerStep, when time.Time) {
+		if what == TryKey && s.Health.NextTrial.Before(now.Add(keyRetry+clock.MaxStep)) {
+			when = clock.Later(when, s.Health.NextTrial)
+		}
 		if when = clock.Later(when, time.Unix(0, 0)); step == SignerRests || when.Before(at) {
 			step, at = what, when
 		}
@@ -105,13 +122,14 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	switch {
 	case !waits && !trusted:
 		first(MakeKey, time.Time{})
-	case !waits && s.Directory != "" && s.lostTrust(): // as after an old snapshot was restored
-		first(MakeKey, time.Time{})
 	case !waits:
 		first(MakeKey, current.NotAfter.Add(-s.RenewBefore))
+		if s.Directory != "" && s.LostTrust() { // as after an old snapshot was restored
+			first(s.regainTrust(current))
+		}
 	case s.Stale(next, now): // nobody imported it in all its life
 		first(MakeKey, time.Time{})
-	case s.Directory != "" && s.Configured() && (!next.Imported || !next.Tried.IsZero()): // somebody may have taken it out again
+	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // somebody may have taken it out again
 		first(ImportKey, afterTry(next.ImportTried, now))
 	}
 	if trusted && s.Health.State == "" && s.Configured() { // it was changed
@@ -132,18 +150,29 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	return step, at
 }
 
-// lostTrust says whether the domain refuses what it took before, and the key may be why.
-func (s Signer) lostTrust() bool {
-	return s.Health.State == SignerRefused && s.Health.Refusal != oracle.ScopeRefused
+// LostTrust reports whether the domain refuses the client with an OAuth error. No other refusal is evidence against the key.
+func (s Signer) LostTrust() bool {
+	return s.Health.State == SignerRefused && s.Health.Refusal == oracle.ClientRefused
 }
+
+// regainTrust returns the step after a loss of trust: another trial of the current key, and then a new key, at most once a day.
+func (s Signer) regainTrust(current SigningKey) (SignerStep, time.Time) {
+	if !current.Tried.After(s.Health.Since) {
+		return TryKey, s.Health.Since.Add(confirmDelay)
+	}
+	return MakeKey, current.Unplanned.Add(Day)
+}
+
+// domainFull reports whether the import of the next certificate must wait for the removal of an old one.
+func (s Signer) domainFull() bool { return len(s.Keys) > maxCertificates }
 
 // retiredDue is when a retired key is destroyed, and then when its certificate is taken out of the domain, or forgotten.
 func (s Signer) retiredDue(k SigningKey) time.Time {
 	switch {
 	case !k.Destroyed:
 		return k.Over
-	case k.Imported && s.Directory != "":
-		return clock.Earlier(k.ImportTried.Add(keyRetry), k.NotAfter)
+	case s.Directory != "":
+		return k.ImportTried.Add(keyRetry)
 	}
 	return k.Forgotten()
 }
@@ -153,6 +182,12 @@ const retiredShown = 30 * Day
 
 // Forgotten is when nothing is known any more of a retired key.
 func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
+
+// MayForget reports whether a destroyed key may be dropped although its certificate may still be in the domain. One that the
+// directory imported counts towards maxCertificates until it is removed.
+func (s Signer) MayForget(k SigningKey, now time.Time) bool {
+	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
+}
 
 // Stale says whether a key that waits to be trusted ends too soon to be of use.
 func (s Signer) Stale(next SigningKey, now time.Time) bool {
@@ -175,6 +210,7 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 		switch {
 		case k.Alias == alias:
 			s.Keys[i].Phase, s.Keys[i].Tried = KeyCurrent, time.Time{}
+			s.Keys[i].TrialError, s.Keys[i].DirectoryError = "", ""
 		case k.Phase == KeyCurrent:
 			s.Keys[i].Phase, s.Keys[i].Over = KeyRetired, now.Add(longestToken)
 		}
@@ -197,13 +233,11 @@ func (s Signer) Discarded(alias string, now time.Time) Signer {
 // healthEveryHour keeps the date of the last success from costing a write with each token.
 const healthEveryHour = time.Hour
 
-// After is what is remembered after the domain was asked for a token, and whether the difference is worth storing. A refused
-// assertion may be the fault of the one user that it names: while others get tokens, the signer is not to blame.
+// After returns the health after an answer that concerns the signer and not just one user, and reports whether the change is worth
+// storing.
 func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worth bool) {
-	if refusal == oracle.AssertionRefused && h.State == SignerOK && now.Sub(h.LastSuccess) < 2*healthEveryHour {
-		return h, false
-	}
 	next = h
+	next.Throttled, next.NeedsUser, next.NextTrial = answer.Outcome == oracle.Throttled, false, time.Time{}
 	next.State, next.Refusal, next.Detail = SignerOK, refusal, ""
 	switch {
 	case answer.Outcome == oracle.Rows:
@@ -213,11 +247,11 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 	default:
 		next.State, next.Detail = SignerUnreachable, AnswerWords(answer)
 	}
-	if next.State != h.State {
+	if next.State != h.State || h.Since.After(now) {
 		next.Since = now
 	}
 	worth = next.State != h.State || next.Refusal != h.Refusal || next.LastSuccess.Sub(h.LastSuccess) >= healthEveryHour || now.Before(h.LastSuccess)
-	return next, worth
+	return next, worth || h.NeedsUser || next.Throttled != h.Throttled
 }
 
 // State is how the signer is.
@@ -244,15 +278,4 @@ func (s Signer) WarnFrom() time.Time {
 		return ends
 	}
 	return ends.Add(-s.RenewBefore).Add(min(certificateGrace, s.RenewBefore/2))
-}
-
-// Refused notes that the domain does not trust a key yet.
-func (s Signer) Refused(alias string, now time.Time) Signer {
-	s.Keys = slices.Clone(s.Keys)
-	for i, k := range s.Keys {
-		if k.Alias == alias {
-			s.Keys[i].Tried = now
-		}
-	}
-	return s
 }

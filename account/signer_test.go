@@ -72,7 +72,6 @@ func TestAPromotedKey(t *testing.T) {
 	}
 }
 
-// Whoever is refused alone is not the signer's trouble.
 func TestHowASignerIs(t *testing.T) {
 	t.Parallel()
 	hour := accounttest.Start.Add(time.Hour)
@@ -89,7 +88,6 @@ func TestHowASignerIs(t *testing.T) {
 		"a token":                       {account.SignerHealth{}, "", oracle.Answer{Outcome: oracle.Rows}, hour, account.SignerOK, true},
 		"another one a minute later":    {well, "", oracle.Answer{Outcome: oracle.Rows}, accounttest.Start.Add(time.Minute), account.SignerOK, false},
 		"another one an hour later":     {well, "", oracle.Answer{Outcome: oracle.Rows}, hour, account.SignerOK, true},
-		"one user refused":              {well, oracle.AssertionRefused, refused, hour, account.SignerOK, false},
 		"all refused":                   {well, oracle.AssertionRefused, refused, hour.Add(account.Day), account.SignerRefused, true},
 		"the application refused":       {well, oracle.ClientRefused, refused, hour, account.SignerRefused, true},
 		"the scope refused":             {well, oracle.ScopeRefused, refused, hour, account.SignerRefused, true},

@@ -25,6 +25,8 @@ func response(err error) (*logical.Response, error) {
 		return nil, logical.CodedError(user.Status, user.Text)
 	case errors.Is(err, rotation.ErrOvertaken), errors.Is(err, rotation.ErrOtherAccount):
 		return logical.ErrorResponse("somebody else changed this name or its rotation at the same time: read the status, then try again"), nil
+	case errors.As(err, new(rotation.PacedError)): // Vault's clients retry a 503
+		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
 	case rotation.DomainGaveNone(err): // Vault's word for what a third party answered
 		return nil, logical.CodedError(http.StatusBadGateway, err.Error())
 	case errors.Is(err, context.DeadlineExceeded):

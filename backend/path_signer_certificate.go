@@ -62,7 +62,7 @@ func importSteps(name string, s rotation.SignerEntry, key rotation.SigningKey) [
 	if _, trusted := s.Decided().Key(account.KeyCurrent); trusted {
 		return []string{
 			partner,
-			fmt.Sprintf("Under Integrated applications, open the application with the client ID %s. In its OAuth configuration, import the same certificate with the same alias.", s.Signer.ClientID),
+			fmt.Sprintf("Under Integrated applications, open the application with the client ID %s. In its OAuth configuration, import the same certificate with the same alias. Do this second: the upload may replace the old certificate, and the engine then changes to the new key at once.", s.Signer.ClientID),
 			check + " (otherwise the engine notices it within an hour).",
 		}
 	}

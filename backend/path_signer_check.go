@@ -6,8 +6,6 @@ import (
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
-
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 func (b *backend) signerPath(verb string, do operation, synopsis, help string) *framework.Path {
@@ -28,8 +26,9 @@ func (b *backend) signerPath(verb string, do operation, synopsis, help string) *
 
 func (b *backend) pathSignerCheck() *framework.Path {
 	return b.signerPath("check", b.signerCheck, "Test now whether the identity domain trusts the signer's key.", `
-The engine requests one token. As soon as the domain trusts the next key, the engine uses that
-key for all tokens.
+The engine requests a token with the next key, and if that fails with the current one. After a
+refusal it tries other permitted users. As soon as the domain trusts the next key, the engine
+uses that key for all tokens.
 
     vault write -f oracle-financials/signers/fin/check
 `)
@@ -59,14 +58,10 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 		return nil, err
 	}
 	answer, err := b.signerRead(ctx, req)
-	if err != nil || !trial.Asked || trial.Answer.Outcome == oracle.Rows {
-		return answer, err
+	if err != nil {
+		return nil, err
 	}
-	if trial.Refusal == oracle.NotRefused {
-		answer.AddWarning("the identity domain could not be queried: " + trial.Answer.Detail)
-	} else {
-		answer.AddWarning(fmt.Sprintf("the identity domain issued no token for the user %s (%s)", trial.User, trial.Answer.Detail))
-	}
+	answer.Warnings = append(answer.Warnings, trial.Warnings...)
 	return answer, nil
 }
 

@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -40,7 +41,7 @@ lifetime left.
     vault read oracle-financials/token/gl-prod min_ttl=5m
 `)
 	path.Fields["min_ttl"] = &framework.FieldSchema{
-		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 60s). If the identity domain is down, the engine also returns a token with less.",
+		Type: framework.TypeDurationSecond, Query: true, Description: "Minimum remaining lifetime of the token, up to 1h (default 60s). If tokens live shorter or the identity domain is down, the engine returns one with less, and a warning.",
 	}
 	return path
 }
@@ -73,11 +74,30 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
-	left := time.Until(token.Expires)
-	return &logical.Response{Data: map[string]any{
+	left := token.Left(time.Now())
+	life, warnings := tokenLifetime(entry.Signer, b.engine.TokenLife(entry), token.Life)
+	if left < atLeast {
+		advice := "read again later, because the engine has no newer one now"
+		if atLeast >= life {
+			advice = fmt.Sprintf("tokens live %s, so ask for less or raise token_ttl of signers/%s", life, entry.Signer)
+		}
+		warnings = append(warnings, fmt.Sprintf("the token expires in %s, sooner than min_ttl: %s", left.Truncate(time.Second), advice))
+	}
+	return &logical.Response{Warnings: warnings, Data: map[string]any{
 		"token": token.Token.Reveal(), "token_type": "Bearer", "expires_time": clock.Stamp(token.Expires),
-		"ttl": max(1, seconds(left*2/3)), "rotation_period": seconds(b.engine.TokenLife(entry)), //nolint:mnd // as the contract has it
+		"ttl": max(1, seconds(left*2/3)), "rotation_period": seconds(life), //nolint:mnd // as the contract has it
 		"username": entry.Username, "server_url": entry.ServerURL, "rest_api_url": oracle.RESTAPIURL(entry.ServerURL),
 		"timeout": seconds(entry.Timeout), "retry_attempts": entry.RetryAttempts, "modules": moduleCodes(entry.Modules),
 	}}, nil
+}
+
+// tokenLifetime returns the lifetime to report, with a warning if the domain ignored token_ttl. Less than a minute's difference is
+// put down to the clocks.
+func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, []string) {
+	if (granted - asked).Abs() < time.Minute {
+		return asked, nil
+	}
+	return granted, []string{fmt.Sprintf(
+		"the identity domain issues tokens for %s, although token_ttl is %s: set token_ttl of signers/%s to match, or end its scope with a space and urn:opc:resource:expiry=%d",
+		granted.Round(time.Second), asked, signer, seconds(asked))}
 }

@@ -46,23 +46,24 @@ func (c *Client) ImportCertificate(ctx context.Context, directory Directory, cer
 	})
 }
 
-// RemoveCertificate is the contrary of ImportCertificate. What is gone already is no mistake.
+// RemoveCertificate undoes ImportCertificate. It tries each place whatever the others answer, and returns the first failure. A
+// certificate or application that is gone already is no failure.
 func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
 	return c.administer(ctx, directory, func(by credential) Answer {
 		answer := c.patchApplication(ctx, directory.Endpoint, by, certificate.ClientID, map[string]any{
 			"op": "remove", "path": `certificates[certAlias eq "` + certificate.Alias + `"]`,
 		})
+		// The application is gone, or does not name the certificate (RFC 7644, 3.12: noTarget). The two removals below decide.
+		if answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest {
+			answer = Answer{Outcome: Rows, Delivery: Answered}
+		}
 		for _, place := range []string{clientCertificates, partnerCertificates} {
-			if answer.Outcome != Rows {
-				return answer
+			id, removal := c.findOne(ctx, directory.Endpoint, by, place, "certificateAlias", certificate.Alias)
+			if removal.Outcome == Rows {
+				removal = c.change(ctx, directory.Endpoint, by, http.MethodDelete, place+"/"+id, nil)
 			}
-			var id string
-			id, answer = c.findOne(ctx, directory.Endpoint, by, place, "certificateAlias", certificate.Alias)
-			if answer.Outcome == Rows {
-				answer = c.change(ctx, directory.Endpoint, by, http.MethodDelete, place+"/"+id, nil)
-			}
-			if answer.Outcome == NoRows {
-				answer.Outcome = Rows
+			if answer.Outcome == Rows && removal.Outcome != NoRows {
+				answer = removal
 			}
 		}
 		return answer
@@ -74,7 +75,7 @@ func (c *Client) administer(ctx context.Context, directory Directory, work func(
 	if directory.Kind != IdentityDomain {
 		return unsent("only an identity domain has certificates"), true
 	}
-	token, found := c.tokens.find(directory)
+	token, found := c.tokens.findRecent(directory)
 	if !found || ctx.Err() != nil {
 		return Answer{}, false
 	}
@@ -89,7 +90,7 @@ func (c *Client) administer(ctx context.Context, directory Directory, work func(
 func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, by credential, clientID string, operation map[string]any) Answer {
 	id, answer := c.findOne(ctx, endpoint, by, applications, "name", clientID)
 	if answer.Outcome == NoRows {
-		return Answer{Outcome: NotFound, Delivery: Answered, HTTPStatus: answer.HTTPStatus, Detail: "the domain has no application with this client id"}
+		return Answer{Outcome: NotFound, Delivery: Answered, Detail: "the domain has no application with this client id"}
 	}
 	if answer.Outcome != Rows {
 		return answer
@@ -128,8 +129,7 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, by credential, 
 	return id, answer
 }
 
-// change sends one change of a resource. What is as it should be already counts as done: 409 for what is there, 404 for what is
-// gone.
+// change sends one change of a resource. What is as it should be already counts as done: 409 to a POST, 404 to a DELETE.
 func (c *Client) change(ctx context.Context, endpoint Endpoint, by credential, method, place string, body any) Answer {
 	ask := request{method: method, place: place, accept: acceptSCIM, by: by, understand: func(int, []byte) (Outcome, string) { return UnexpectedContent, "" }}
 	if body != nil {
@@ -140,7 +140,7 @@ func (c *Client) change(ctx context.Context, endpoint Endpoint, by credential, m
 		ask.json = secret.New(string(text))
 	}
 	ask.judge = func(came reply, outcome Outcome) Outcome {
-		if came.status < http.StatusMultipleChoices || came.status == http.StatusConflict || method == http.MethodDelete && came.status == http.StatusNotFound {
+		if came.status < http.StatusMultipleChoices || method == http.MethodPost && came.status == http.StatusConflict || method == http.MethodDelete && came.status == http.StatusNotFound {
 			return Rows
 		}
 		return outcome

@@ -36,6 +36,13 @@ func (o object) text(name string) string {
 // number gives a whole number, and whether there is one.
 func (o object) number(name string) (int64, bool) { return member[int64](o, name) }
 
+// decimal returns a number that may have a fraction or be quoted, or 0 if there is none.
+func (o object) decimal(name string) float64 {
+	number, _ := member[json.Number](o, name)
+	value, _ := number.Float64()
+	return value
+}
+
 // fact gives what a boolean says.
 func (o object) fact(name string) Fact {
 	switch said, known := member[bool](o, name); {

@@ -5,6 +5,7 @@ import (
 	"mime"
 	"net/http"
 	"strings"
+	"time"
 )
 
 // Outcome is what one request came to. The list is closed: callers branch on these and never on text.
@@ -74,6 +75,8 @@ type Answer struct {
 	Delivery   Delivery
 	HTTPStatus int    // 0 when none came
 	Detail     string // Oracle's own words or the network's, bounded and scrubbed, for people
+	// RetryAfter is the pause that a domain asked for in place of a user's token, or 0.
+	RetryAfter time.Duration `json:"-"`
 }
 
 // classify says what an HTTP answer means, and the words of understand, if there are any. whole is false when the

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"context"
+	"encoding/base64"
 	"net/http"
 	"net/url"
 	"strings"
@@ -85,11 +86,24 @@ func understandToken(status int, body []byte) (granted, Outcome) {
 	if kind != "" && !strings.EqualFold(kind, "Bearer") { // another kind is used in another way
 		return granted{}, UnexpectedContent
 	}
-	grant := granted{token: secret.New(token)}
-	if seconds, known := said.number("expires_in"); known && seconds > 0 {
-		grant.life = time.Duration(min(seconds, int64(maxTokenLife/time.Second))) * time.Second
+	return granted{token: secret.New(token), life: grantedLife(said, token, time.Now())}, Rows
+}
+
+// grantedLife returns a token's lifetime from expires_in, or else from its own claims if it is a JWT, or else 0.
+func grantedLife(answer object, token string, now time.Time) time.Duration {
+	seconds := answer.decimal("expires_in")
+	if seconds <= 0 {
+		_, rest, _ := strings.Cut(token, ".")
+		encoded, _, _ := strings.Cut(rest, ".")
+		payload, _ := base64.RawURLEncoding.DecodeString(encoded) // an opaque token has no claims
+		claims := objectFrom(payload)
+		expires := claims.decimal("exp")
+		if expires <= 0 {
+			return 0
+		}
+		seconds = max(1, expires-max(claims.decimal("iat"), float64(now.Unix()+1)))
 	}
-	return grant, Rows
+	return time.Duration(min(seconds, maxTokenLife.Seconds()) * float64(time.Second))
 }
 
 // loginBehindToken says what an answer without a token says about the client's secret. Unlike at a resource, 403 says
@@ -126,6 +140,7 @@ type tokenSlot struct {
 	secret  secret.Value  // that the token was got with
 	token   secret.Value  // zero: none
 	useless time.Time     // from when on the token is used no more
+	issued  time.Time
 }
 
 // find gives the token in hand, if there is one that lives long enough.
@@ -139,12 +154,24 @@ func (t *tokens) find(directory Directory) (secret.Value, bool) {
 	return slot.token, true
 }
 
+// findRecent is like find, but also returns a token that was just issued with a short or unknown lifetime.
+func (t *tokens) findRecent(directory Directory) (secret.Value, bool) {
+	if token, found := t.find(directory); found {
+		return token, true
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	slot := t.slot(directory)
+	return slot.token, !slot.token.IsZero() && slot.secret.Equal(directory.Login.Password) && time.Since(slot.issued) < time.Minute
+}
+
 // keep remembers a token until shortly before it ends; one whose end is not known is not kept.
 func (t *tokens) keep(directory Directory, grant granted) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
 	slot.secret, slot.token = directory.Login.Password, grant.token
+	slot.issued = time.Now()
 	slot.useless = time.Now().Add(grant.life - tokenMargin)
 }
 

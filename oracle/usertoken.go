@@ -1,6 +1,7 @@
 package oracle
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"crypto/x509"
@@ -9,6 +10,8 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/go-jose/go-jose/v4"
@@ -46,7 +49,14 @@ type TokenRequest struct {
 // UserToken is what a domain gave.
 type UserToken struct {
 	Token   secret.Value
-	Expires time.Time // by our clock
+	Expires time.Time     // by our clock
+	Life    time.Duration // as the domain granted it
+}
+
+// Left returns the token's remaining lifetime by the monotonic clock, which stops while a machine is suspended, or by the wall clock,
+// whichever is less.
+func (t UserToken) Left(now time.Time) time.Duration {
+	return min(t.Expires.Sub(now), t.Expires.Round(0).Sub(now))
 }
 
 // Refusal is what an identity domain refused of a request for a token. The list is closed.
@@ -61,6 +71,9 @@ const (
 	OtherRefusal     Refusal = "refused" // without a code that says more
 )
 
+// MayConcernUser reports whether the same request could succeed for another user.
+func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == OtherRefusal }
+
 // UserToken asks for a token, once. With a refusal the answer says in Oracle's words what was wrong; without either, the
 // domain could not be asked.
 func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
@@ -74,7 +87,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
 	var grant granted
-	var code string
+	var last reply
 	once := r.Endpoint
 	once.RetryAttempts = 0 // a domain takes an assertion once
 	answer := c.do(ctx, once, request{
@@ -85,31 +98,60 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 		}.Encode(),
 		by: credential{signed: []secret.Value{user, client}}, yieldsSecret: true,
 		understand: func(status int, body []byte) (outcome Outcome, words string) {
-			code = objectFrom(body).text("error")
 			grant, outcome = understandToken(status, body)
 			return outcome, ""
 		},
+		judge: func(came reply, outcome Outcome) Outcome {
+			last = came
+			return outcome
+		},
 	})
 	if answer.Outcome == Rows {
-		return UserToken{Token: grant.token, Expires: began.Add(min(orElse(grant.life, r.Life), maxTokenLife))}, NotRefused, answer
+		life := min(cmp.Or(grant.life, r.Life), maxTokenLife)
+		return UserToken{Token: grant.token, Expires: began.Add(life), Life: life}, NotRefused, answer
 	}
-	return UserToken{}, refusalOf(answer, code), answer
+	now := time.Now()
+	domainTime, err := http.ParseTime(last.header.Get("Date"))
+	if err != nil {
+		domainTime = now
+	}
+	refusal := refusalOf(answer, objectFrom(last.body).text("error"))
+	if refusal != NotRefused {
+		answer.Detail = strings.TrimSpace(answer.Detail + clockAdvice(now.Sub(domainTime)))
+	} else if answer.Outcome == Throttled || answer.Outcome == Unavailable {
+		answer.RetryAfter = parseRetryAfter(last.header.Get("Retry-After"), domainTime)
+	}
+	return UserToken{}, refusal, answer
 }
 
-func orElse(d, otherwise time.Duration) time.Duration {
-	if d == 0 {
-		return otherwise
+// clockAdvice returns a sentence if our clock is far enough from the domain's to invalidate assertions.
+func clockAdvice(ahead time.Duration) string {
+	if ahead.Abs() <= assertionBackdate {
+		return ""
 	}
-	return d
+	direction := "ahead of"
+	if ahead < 0 {
+		direction = "behind"
+	}
+	return fmt.Sprintf(" Vault's clock is %s %s the domain's: correct it first.", ahead.Abs().Round(time.Second), direction)
 }
 
-// refusalOf reads what an answer without a token refuses. Some domains say 400 without a body.
+// parseRetryAfter returns the pause in a Retry-After header of either form, at most maxRetryAfter, or 0 if there is none.
+func parseRetryAfter(value string, serverTime time.Time) time.Duration {
+	if at, err := http.ParseTime(value); err == nil {
+		return min(max(0, at.Sub(serverTime)), maxRetryAfter)
+	}
+	seconds, _ := strconv.ParseInt(value, 10, 32) // 0 if malformed, the limit if too large
+	return min(max(0, time.Duration(seconds)*time.Second), maxRetryAfter)
+}
+
+// refusalOf classifies an answer without a token. Some domains and gateways refuse without an OAuth error code.
 func refusalOf(answer Answer, code string) Refusal {
 	switch {
-	case answer.Outcome == Refused || code == "unauthorized_client":
-		return ClientRefused
-	case answer.HTTPStatus != http.StatusBadRequest && answer.HTTPStatus != http.StatusForbidden:
+	case answer.Outcome != Refused && answer.HTTPStatus != http.StatusBadRequest && answer.HTTPStatus != http.StatusForbidden:
 		return NotRefused
+	case code == string(ClientRefused) || code == "unauthorized_client":
+		return ClientRefused
 	case code == string(AssertionRefused):
 		return AssertionRefused
 	case code == string(ScopeRefused):

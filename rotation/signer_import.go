@@ -28,13 +28,18 @@ func (e *Engine) importKey(ctx context.Context, name string, now time.Time) erro
 	}
 	answer := e.certify(ctx, signer, key, e.oracle.ImportCertificate)
 	done := answer.Outcome == oracle.Rows
+	failure := ""
 	if !done {
+		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
 		e.vault.Logger().Warn("a certificate could not be imported into the identity domain", "signer", name, "alias", key.Alias, "error", account.AnswerWords(answer))
 	}
-	_, err = e.changeSigner(ctx, name, func(s SignerEntry) (SignerEntry, error) {
+	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+	defer cancel()
+	_, err = e.changeSigner(late, name, func(s SignerEntry) (SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
 				s.Keys[i].Imported, s.Keys[i].ImportTried, s.Keys[i].Tried = done || k.Imported, now, time.Time{}
+				s.Keys[i].DirectoryError = failure
 			}
 		}
 		return s, nil
@@ -92,5 +97,8 @@ func (e *Engine) certify(ctx context.Context, signer SignerEntry, key SigningKey
 		return answer
 	}
 	answer, _ := do(ctx, directory, certificate)
+	if answer.Outcome == "" {
+		return oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.NotSent, Detail: "the directory got no token in time"}
+	}
 	return answer
 }

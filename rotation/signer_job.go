@@ -3,11 +3,12 @@ package rotation
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
@@ -32,9 +33,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 		result.Action, result.Reason = account.ActionSkip, string(account.DenyInFlight)
 		return result
 	}
-	limited, cancel := e.LoginContext(ctx)
-	defer cancel()
-	if err := e.stepSigner(limited, name); err != nil && !errors.Is(err, errSignerChanged) {
+	if err := e.stepSigner(ctx, name); err != nil && !errors.Is(err, errSignerChanged) {
 		result.Failed, result.Reason = true, "storage"
 		e.vault.Logger().Error("a signer could not be carried on", "signer", name, "error", err)
 	}
@@ -53,7 +52,10 @@ func (e *Engine) stepSigner(ctx context.Context, name string) error {
 		if step == account.SignerRests || at.After(now) {
 			return nil
 		}
-		if err := e.doSigner(ctx, name, step, now); err != nil {
+		limited, cancel := e.LoginContext(ctx) // for each step, so that a slow one does not fail the next
+		err := e.doSigner(limited, name, step, now)
+		cancel()
+		if err != nil || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -79,12 +81,20 @@ func (e *Engine) doSigner(ctx context.Context, name string, step account.SignerS
 // makeNextKey gives a signer its next key, unless there is one by now.
 func (e *Engine) makeNextKey(ctx context.Context, name string, now time.Time) error {
 	_, err := e.changeSigner(ctx, name, func(s SignerEntry) (SignerEntry, error) {
-		if next, there := s.key(account.KeyNext); there && !s.Signer.Stale(next.SigningKey, now) {
+		next, waits := s.key(account.KeyNext)
+		if waits && !s.Signer.Stale(next.SigningKey, now) {
 			return s, errSignerChanged
+		}
+		if !next.ImportTried.IsZero() { // its certificate may be in the domain
+			s = s.with(s.Decided().Discarded(next.Alias, now))
 		}
 		s.Keys = slices.DeleteFunc(slices.Clone(s.Keys), func(k SigningKey) bool { return k.Phase == account.KeyNext })
 		e.vault.Logger().Info("a signer was given its next key", "signer", name)
-		return withNewKey(s, name, now)
+		s, err := withNewKey(s, name, now)
+		if err == nil && s.Signer.LostTrust() {
+			s.Keys[len(s.Keys)-1].Unplanned = now
+		}
+		return s, err
 	})
 	return err
 }
@@ -114,8 +124,8 @@ func (e *Engine) RenewSigner(ctx context.Context, name string, discard bool) (di
 	return discarded, err
 }
 
-// destroyKeys destroys the retired keys of which no token lives. Where a directory's client imported a certificate, it is taken out of
-// the domain, again and again until that is done; else a person is asked to for a while.
+// destroyKeys destroys the retired keys whose tokens have expired. The signer's directory removes their certificates from the domain;
+// without one, the signer's message asks a person to.
 func (e *Engine) destroyKeys(ctx context.Context, name string, now time.Time) error {
 	signer, err := e.changeSigner(ctx, name, func(s SignerEntry) (SignerEntry, error) {
 		for i, k := range s.Keys {
@@ -129,99 +139,87 @@ func (e *Engine) destroyKeys(ctx context.Context, name string, now time.Time) er
 		return err
 	}
 	var gone []string
+	failures := map[string]string{}
 	for _, k := range signer.Keys {
-		switch {
-		case !k.Destroyed:
-		case !k.Forgotten().After(now):
-			gone = append(gone, k.Alias)
-		case k.Imported && signer.Signer.Directory != "":
-			if answer := e.withdraw(ctx, signer, k); answer.Outcome == oracle.Rows {
-				gone = append(gone, k.Alias)
-			} else {
+		if !k.Destroyed {
+			continue
+		}
+		removed := false
+		if signer.Signer.Directory != "" {
+			answer := e.withdraw(ctx, signer, k)
+			if removed = answer.Outcome == oracle.Rows; !removed {
+				failures[k.Alias] = account.DirectoryFailure(signer.Signer.Directory, answer)
 				e.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerWords(answer))
 			}
 		}
+		if removed || signer.Signer.MayForget(k.SigningKey, now) {
+			gone = append(gone, k.Alias)
+		}
 	}
-	if len(gone) == 0 {
+	if len(gone)+len(failures) == 0 {
 		return nil
 	}
-	_, err = e.changeSigner(ctx, name, func(s SignerEntry) (SignerEntry, error) {
+	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+	defer cancel()
+	_, err = e.changeSigner(late, name, func(s SignerEntry) (SignerEntry, error) {
 		s.Keys = slices.DeleteFunc(s.Keys, func(k SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
+		for i, k := range s.Keys {
+			if failure, failed := failures[k.Alias]; failed {
+				s.Keys[i].DirectoryError = failure
+			}
+		}
 		return s, nil
 	})
 	return err
 }
 
-// SignerTrial is what the domain said to a signer's keys.
+// SignerTrial is the result of a trial of a signer's keys.
 type SignerTrial struct {
-	Refusal oracle.Refusal
-	Answer  oracle.Answer
-	Asked   bool   // false: something is missing yet
-	User    string // whom it named
+	Warnings []string // one for each key that got no token, or why the domain was not asked
 }
 
-// TrySigner asks the domain for one token with the next key, or, without one, with the current. As soon as the domain takes it, the
-// next key is the current one.
+// TrySigner requests a token with the next key, which becomes current if it gets one, and otherwise with the current key.
 func (e *Engine) TrySigner(ctx context.Context, name string) (SignerTrial, error) {
 	return e.trySignerAs(ctx, name, "")
 }
 
-// trySignerAs is TrySigner for a token of a certain user; an empty name leaves the choice to the engine.
+// trySignerAs is TrySigner with the user to name first, if user is not empty.
 func (e *Engine) trySignerAs(ctx context.Context, name, user string) (SignerTrial, error) {
 	signer, err := e.loadSigner(ctx, name)
-	if err != nil {
+	if err != nil || !signer.Signer.Configured() {
 		return SignerTrial{}, err
 	}
-	if !signer.Signer.Configured() {
-		return SignerTrial{}, nil
+	trial := newKeyTrial(e, signer, account.KeyNext, account.KeyCurrent)
+	users := trial.candidates(e.Cache, name)
+	if user != "" {
+		users = slices.Insert(users, 0, user)
 	}
-	key, isNext := signer.key(account.KeyNext)
-	if current, trusted := signer.key(account.KeyCurrent); trusted && (!isNext || signer.Signer.Health.State == "") {
-		key, isNext = current, false // after a change the one in use comes first
+	if len(users) == 0 {
+		return SignerTrial{[]string{account.NoTrialUser(name)}}, e.noteSigner(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
+			return s.WithoutUser(clock.Now()), true
+		})
 	}
-	if user == "" {
-		user = e.namedUser(name, signer)
+	limited, cancel := context.WithTimeout(ctx, checkLimit)
+	defer cancel()
+	var result SignerTrial
+	var paced PacedError
+	var notBefore time.Time // an unfinished trial leaves keys due, and must not be repeated in a loop
+	if err := trial.tryUsers(limited, users); errors.As(err, &paced) {
+		result.Warnings, notBefore = []string{paced.Error()}, paced.RetryAt.UTC()
+	} else if err != nil {
+		notBefore = clock.Now().Add(time.Minute)
 	}
-	_, refusal, answer := e.oracle.UserToken(ctx, e.tokenRequest(signer, key, user))
-	trial := SignerTrial{refusal, answer, true, user}
-	now := time.Now().UTC()
-	_, err = e.changeSigner(ctx, name, func(s SignerEntry) (SignerEntry, error) {
-		inUse := slices.ContainsFunc(s.Keys, func(k SigningKey) bool { return k.Alias == key.Alias && k.Phase != account.KeyRetired })
-		if s.Signer.ID != signer.Signer.ID || s.Signer.Revision != signer.Signer.Revision || !inUse {
-			return s, errSignerChanged
+	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // says nothing about the domain
+		return result, fmt.Errorf("try the signer's keys: %w", err)
+	}
+	for _, key := range signer.Keys {
+		if r, asked := trial.results[key.Alias]; asked && r.Answer.Outcome != oracle.Rows {
+			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
 		}
-		decided := s.Decided()
-		_, trusted := decided.Key(account.KeyCurrent)
-		taken := answer.Outcome == oracle.Rows
-		switch {
-		case isNext && taken:
-			decided = decided.Promoted(key.Alias, now)
-			e.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", key.Alias)
-		case !taken:
-			decided = decided.Refused(key.Alias, now)
-		}
-		if taken || !isNext || !trusted { // what is said of the next key says nothing of the current one
-			decided.Health, _ = decided.Health.After(refusal, answer, now)
-			decided.Health.Named = user
-		}
-		return s.with(decided), nil
+	}
+	return result, e.noteSigner(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
+		s = s.AfterTrial(trial.results, clock.Now())
+		s.Health.NextTrial = notBefore
+		return s, true
 	})
-	return trial, err
-}
-
-// namedUser is whom a trial names: a user of an integration that gets tokens from the signer, else of one that could, else
-// one that it may name.
-func (e *Engine) namedUser(name string, s SignerEntry) string {
-	could := func(i IntegrationEntry) bool { return s.Signer.Permits(i.Username, i.ServerURL) == nil }
-	for _, user := range append(e.UsersOfSigner(name), e.namesWith(could)...) {
-		if entry, found := e.EntryOf(user); found {
-			return entry.Username
-		}
-	}
-	for _, pattern := range s.Signer.AllowedUsernames {
-		if !strings.Contains(pattern, "*") {
-			return pattern
-		}
-	}
-	return strings.ReplaceAll(s.Signer.AllowedUsernames[0], "*", "")
 }

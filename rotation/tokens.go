@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -17,90 +17,8 @@ type TokenGiver interface {
 	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
 }
 
-const (
-	// askPause is how long nobody asks a domain again, however many read: one that gave no token, or one whose tokens live
-	// shorter than a reader wants.
-	askPause = 15 * time.Second
-	// patience is how long a reader waits for another token while one is there that lives.
-	patience = 3 * time.Second
-	// earlyPart of its life is left of a token when another one is got, so that no reader notices a short outage.
-	earlyPart = 3
-	// maxUserTokens bounds the tokens kept: more than a mount has integrations.
-	maxUserTokens = 100_000
-)
-
-// userTokens keeps the tokens of integration users, in memory only. Its zero value is ready.
-type userTokens struct {
-	mu     sync.Mutex
-	byUser map[tokenOwner]*keptToken
-}
-
-// tokenOwner is whose a token is, and what it was got by: what depends on another revision of the signer is another token.
-type tokenOwner struct {
-	signer   string // its ID
-	revision int64
-	user     string
-}
-
-type keptToken struct {
-	token  oracle.UserToken
-	got    time.Time // when the domain gave it
-	failed time.Time // when the domain last gave none
-	why    error
-	asking *asking // nil: nobody asks the domain
-}
-
-// asking is one request for a token, which all who want it wait for.
-type asking struct {
-	done chan struct{}
-	err  error // once done
-}
-
-func (t *userTokens) of(owner tokenOwner) *keptToken {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	kept, found := t.byUser[owner]
-	if !found {
-		if t.byUser == nil || len(t.byUser) >= maxUserTokens {
-			t.byUser = map[tokenOwner]*keptToken{}
-		}
-		kept = &keptToken{}
-		t.byUser[owner] = kept
-	}
-	return kept
-}
-
-// peek gives what is known now.
-func (t *userTokens) peek(kept *keptToken) keptToken {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	return *kept
-}
-
-// join gives the request that is under way, or a new one, which the caller has to make.
-func (t *userTokens) join(kept *keptToken) (a *asking, makes bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if kept.asking == nil {
-		kept.asking, makes = &asking{done: make(chan struct{})}, true
-	}
-	return kept.asking, makes
-}
-
-// end lets those go on who waited.
-func (t *userTokens) end(kept *keptToken, err error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	kept.asking.err = err
-	close(kept.asking.done)
-	kept.asking = nil
-}
-
-func (t *userTokens) set(kept *keptToken, change func(*keptToken)) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	change(kept)
-}
+// patience is how long a reader waits for a new token while the cached one is still valid.
+const patience = 3 * time.Second
 
 // noTokenError is why there is no token to serve.
 type noTokenError struct {
@@ -117,113 +35,141 @@ func DomainGaveNone(err error) bool {
 func (e noTokenError) Error() string {
 	words := account.AnswerWords(e.answer)
 	if e.refusal == oracle.NotRefused {
-		return "the identity domain could not be queried for a token: " + words
+		return "the identity domain could not be queried for a token (" + words + "): try again in " + max(askPause, e.answer.RetryAfter).Round(time.Second).String()
 	}
 	return fmt.Sprintf("the identity domain issued no token (%s)", words)
 }
 
-// UserToken gives an access token of an integration's user that lives for at least so long: the one that is kept, or a new one.
-// One request asks the domain for all who read, and goes on when they hang up. While it gives none, the kept one is served for as
-// long as it lives: better than none.
+// UserToken returns a token of an integration's user that is valid for atLeast, from the cache or the domain. All readers of a user
+// share one request, which outlives them. If it fails, the cached token is served until it expires.
 func (e *Engine) UserToken(ctx context.Context, name string, entry IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
-	if err := e.Load(ctx); err != nil {
-		return oracle.UserToken{}, err
+	for {
+		signer, err := e.permittedSigner(ctx, name, entry)
+		if err != nil {
+			return oracle.UserToken{}, err
+		}
+		owner := ownerOf(signer, entry)
+		kept := e.tokens.of(owner)
+		if known := e.tokens.peek(kept); known.serves(atLeast) {
+			return known.token, nil
+		}
+		if _, trusted := signer.key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
+			return oracle.UserToken{}, usererror.BadRequest("the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
+		}
+		token, err := e.tokens.await(ctx, kept, e.ask(ctx, name, entry, kept, atLeast))
+		if err != nil {
+			return oracle.UserToken{}, err
+		}
+		// The signer may have been written during the wait.
+		if signer, err = e.permittedSigner(ctx, name, entry); err == nil && ownerOf(signer, entry) == owner {
+			return token, nil
+		}
 	}
-	signer, found := e.Signer(entry.Signer)
-	if !found {
-		return oracle.UserToken{}, usererror.BadRequest("integration %q has no access by tokens: add a signer first", name)
-	}
-	kept := e.tokens.of(tokenOwner{signer.Signer.ID, signer.Signer.Revision, string(entry.Account())})
-	known := e.tokens.peek(kept)
-	if err := e.signerPermits(signer, name, entry); err != nil {
-		return oracle.UserToken{}, usererror.BadRequest("signer %q: %v", entry.Signer, err)
-	}
-	if known.serves(atLeast) {
-		return known.token, nil
-	}
-	if _, trusted := signer.key(account.KeyCurrent); !trusted {
-		return oracle.UserToken{}, usererror.BadRequest("the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
-	}
-	waits := ctx
-	if known.lives() {
-		patient, cancel := context.WithTimeout(ctx, patience)
-		defer cancel()
-		waits = patient
-	}
-	return e.awaitToken(waits, kept, e.ask(ctx, entry, kept, atLeast))
 }
 
-// awaitToken waits for a request, and takes the token that lives by then.
-func (e *Engine) awaitToken(ctx context.Context, kept *keptToken, asked *asking) (oracle.UserToken, error) {
-	err := error(noTokenError{answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "the identity domain did not answer in time"}})
+// permittedSigner returns an integration's signer, or an error if it may not serve the integration.
+func (c *Cache) permittedSigner(ctx context.Context, name string, entry IntegrationEntry) (SignerEntry, error) {
+	if err := c.Load(ctx); err != nil {
+		return SignerEntry{}, err
+	}
+	signer, found := c.Signer(entry.Signer)
+	if !found {
+		return signer, usererror.BadRequest("integration %q has no access by tokens: add a signer first", name)
+	}
+	if err := c.signerPermits(signer, name, entry); err != nil {
+		return signer, usererror.BadRequest("signer %q: %v", entry.Signer, err)
+	}
+	return signer, nil
+}
+
+// await waits for a request and returns the token that is valid then. It gives up shortly before the deadline, so that the error
+// still reaches the reader.
+func (t *userTokens) await(ctx context.Context, kept *keptToken, flight *tokenFlight) (oracle.UserToken, error) {
+	const replyTime = 100 * time.Millisecond
+	limit := checkLimit + settleTime
+	if known := t.peek(kept); known.token.Left(time.Now()) > patience {
+		if time.Until(known.delayedUntil) > patience {
+			return known.token, nil
+		}
+		limit = patience
+	}
+	if deadline, bounded := ctx.Deadline(); bounded {
+		limit = min(limit, time.Until(deadline)-replyTime)
+	}
+	var err error
 	select {
-	case <-asked.done:
-		err = asked.err
+	case <-flight.done:
+		err = flight.err
+	case <-time.After(limit):
 	case <-ctx.Done():
 	}
-	if known := e.tokens.peek(kept); known.lives() {
+	switch known := t.peek(kept); {
+	case known.lives():
 		return known.token, nil
+	case err != nil:
+	case time.Since(known.delayedUntil) < answerTime:
+		err = known.delayErr
+	default:
+		err = noTokenError{answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "the identity domain did not answer in time"}}
 	}
 	return oracle.UserToken{}, err
 }
 
-func (k keptToken) lives() bool { return time.Until(k.token.Expires) > 0 }
-
-// serves says whether a token lives long enough, or lives at all and another one cannot be had now.
-func (k keptToken) serves(atLeast time.Duration) bool {
-	left := time.Until(k.token.Expires)
-	enough := left >= atLeast && left > k.token.Expires.Sub(k.got)/earlyPart
-	return left > 0 && (enough || time.Since(k.failed) < askPause || time.Since(k.got) < askPause)
-}
-
-// ask asks the domain for a token, unless somebody does already.
-func (e *Engine) ask(ctx context.Context, entry IntegrationEntry, kept *keptToken, atLeast time.Duration) *asking {
-	asked, makes := e.tokens.join(kept)
-	if !makes {
-		return asked
+// ask returns the user's request in progress, and starts one if there is none.
+func (e *Engine) ask(ctx context.Context, name string, entry IntegrationEntry, kept *keptToken, atLeast time.Duration) *tokenFlight {
+	flight, isNew := e.tokens.join(kept)
+	if !isNew {
+		return flight
 	}
 	if !e.life.begin() {
 		e.tokens.end(kept, errEnding)
-		return asked
+		return flight
 	}
 	own, _ := withOwnIndex(ctx)
 	go func() {
 		defer e.life.jobs.Done()
 		limited, cancel := e.LoginContext(own)
 		defer cancel()
-		if e.tokens.peek(kept).serves(atLeast) { // got since the reader looked
+		if e.tokens.peek(kept).serves(atLeast) { // cached since the reader looked
 			e.tokens.end(kept, nil)
 			return
 		}
-		e.tokens.end(kept, e.askToken(limited, entry, kept))
+		e.tokens.end(kept, e.askToken(limited, name, entry, kept))
 	}()
-	return asked
+	return flight
 }
 
-// askToken asks the domain, unless it gave none just now.
-func (e *Engine) askToken(ctx context.Context, entry IntegrationEntry, kept *keptToken) error {
-	if known := e.tokens.peek(kept); known.why != nil && time.Since(known.failed) < askPause {
-		return known.why
+// askToken requests a token and caches the result, unless a recent failure is cached.
+func (e *Engine) askToken(ctx context.Context, name string, entry IntegrationEntry, kept *keptToken) error {
+	if known := e.tokens.peek(kept); time.Since(known.failed) < askPause {
+		return known.err
 	}
 	signer, err := e.loadSigner(ctx, entry.Signer)
 	if err != nil {
 		return err
 	}
-	key, trusted := signer.key(account.KeyCurrent)
-	if !trusted {
-		return errSignerChanged
-	}
-	if err := signer.Signer.Permits(entry.Username, entry.ServerURL); err != nil { // written since the reader looked
+	if err := e.signerPermits(signer, name, entry); err != nil { // written since the reader looked
 		return usererror.BadRequest("signer %q: %v", entry.Signer, err)
 	}
-	token, refusal, answer := e.oracle.UserToken(ctx, e.tokenRequest(signer, key, entry.Username))
-	if answer.Outcome == oracle.Rows {
-		e.tokens.set(kept, func(k *keptToken) { k.token, k.got, k.failed, k.why = token, time.Now(), time.Time{}, nil })
-	} else {
-		err = noTokenError{refusal, answer}
-		e.tokens.set(kept, func(k *keptToken) { k.failed, k.why = time.Now(), err })
+	trial := newKeyTrial(e, signer, account.KeyCurrent, account.KeyNext)
+	trial.client.onDelay = func(until time.Time, err error) {
+		e.tokens.set(kept, func(k *keptToken) { k.delayedUntil, k.delayErr = until, err })
 	}
-	e.noteSigner(ctx, entry.Signer, signer, refusal, answer)
+	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(e.Cache, entry.Signer) })
+	e.tokens.set(kept, func(k *keptToken) {
+		if err == nil {
+			k.token, k.got, k.failed, k.err = token, time.Now(), time.Time{}, nil
+		} else if DomainGaveNone(err) {
+			k.failed, k.err = time.Now(), err
+		}
+	})
+	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
+	if _, changed := decide(signer.Decided()); changed {
+		// The token is valid whether or not this can be stored.
+		if err := e.noteSigner(ctx, entry.Signer, trial, decide); err != nil && !errors.Is(err, errSignerChanged) {
+			e.complain("the health of a signer could not be stored", "signer", entry.Signer, "error", err)
+		}
+	}
 	return err
 }
 
@@ -233,7 +179,7 @@ func (e *Engine) forgetToken(entry IntegrationEntry, refused oracle.UserToken) {
 	if !found {
 		return
 	}
-	kept := e.tokens.of(tokenOwner{signer.Signer.ID, signer.Signer.Revision, string(entry.Account())})
+	kept := e.tokens.of(ownerOf(signer, entry))
 	e.tokens.set(kept, func(k *keptToken) {
 		if k.token.Token.Equal(refused.Token) {
 			k.token = oracle.UserToken{}
@@ -241,29 +187,36 @@ func (e *Engine) forgetToken(entry IntegrationEntry, refused oracle.UserToken) {
 	})
 }
 
-// noteSigner remembers how the domain answered, on the node that may write. The token itself is good whether or not that can be
-// stored.
-func (e *Engine) noteSigner(ctx context.Context, name string, asked SignerEntry, refusal oracle.Refusal, answer oracle.Answer) {
-	now := time.Now().UTC()
-	if _, worth := asked.Signer.Health.After(refusal, answer, now); !worth || !e.vault.WriteSafeReplicationState() {
-		return
+// noteSigner stores what decide concludes from a trial, on the node that may write. If the trial got a token, the cached failures of
+// the signer's users are dropped.
+func (e *Engine) noteSigner(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
+	asked := trial.signer.Signer
+	if trial.issued {
+		e.tokens.dropFailures(asked.ID)
+	}
+	if !e.vault.WriteSafeReplicationState() {
+		return nil
 	}
 	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
 	defer cancel()
 	_, err := e.changeSigner(late, name, func(s SignerEntry) (SignerEntry, error) {
-		next, worth := s.Signer.Health.After(refusal, answer, now)
-		if s.Signer.ID != asked.Signer.ID || s.Signer.Revision != asked.Signer.Revision || !worth {
+		next, changed := decide(s.Decided())
+		if s.Signer.ID != asked.ID || s.Signer.Revision != asked.Revision || !changed {
 			return s, errSignerChanged
 		}
-		if next.State != s.Signer.Health.State {
-			e.vault.Logger().Info("signer changed state", "signer", name, "from", string(s.Signer.Health.State), "to", string(next.State))
+		latest := e.tokens.claimLatest(asked.ID, trial.sequence)
+		before, _ := s.key(account.KeyCurrent)
+		if current, _ := next.Key(account.KeyCurrent); current.Alias != before.Alias {
+			e.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", current.Alias)
+		} else if !latest { // a slow answer must not overwrite a newer one
+			next.Health = s.Signer.Health
 		}
-		s.Signer.Health = next
-		return s, nil
+		if next.Health.State != s.Signer.Health.State {
+			e.vault.Logger().Info("signer changed state", "signer", name, "from", string(s.Signer.Health.State), "to", string(next.Health.State))
+		}
+		return s.with(next), nil
 	})
-	if err != nil && !errors.Is(err, errSignerChanged) {
-		e.complain("the health of a signer could not be stored", "signer", name, "error", err)
-	}
+	return err
 }
 
 // TokenLife is how long a token of an integration's signer lives.

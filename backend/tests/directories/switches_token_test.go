@@ -115,6 +115,34 @@ var tokenSwitches = map[string]switched{
 		mounttest.Must(m.T, p.SetApplicationActive(mounttest.Application, false))
 		refusedSigner(m, "gives no reason", "both places", "active", "client_id", "scope")
 	}},
+	"DomainTokensPerMinute": {on: oraclesim.Switches{DomainTokensPerMinute: 3, RetryAfter: "60"}, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+		signed(m, nil)
+		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		if checked.Data["state"] != "ok" || len(checked.Warnings) != 1 {
+			m.T.Errorf("a throttled signer is %v, with the warnings %q", checked.Data["state"], checked.Warnings)
+		}
+		m.Read("token/gl")
+	}},
+	"PartnerCertificateLimit": {on: oraclesim.Switches{PartnerCertificateLimit: 1}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		signed(m, nil)
+		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		next := m.Read("signers/fin/certificate")
+		if p.ImportCertificate(next["alias"].(string), []byte(next["certificate"].(string))) == nil {
+			m.T.Error("a full domain accepted a certificate")
+		}
+		m.Restart()
+		m.Read("token/gl")
+	}},
+	"ConsoleReplacesCertificate": {on: oraclesim.Switches{ConsoleReplacesCertificate: true}, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+		signed(m, nil)
+		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
+		m.Trusts("fin")
+		m.Restart()
+		m.Read("token/gl")
+		mounttest.Shows(m.T, "after one read", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+	}},
 	"PartnerCertificateEnough": {on: oraclesim.Switches{PartnerCertificateEnough: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		signed(m, nil)
 		alias := m.Read("signers/fin/certificate")["alias"].(string)

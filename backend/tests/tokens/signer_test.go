@@ -68,7 +68,7 @@ func TestTheFirstUserOfAPattern(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Trusts("fin")
 	checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
-	if said := strings.Join(checked.Warnings, " "); !strings.Contains(said, "no token for the user API_ ") {
+	if said := strings.Join(checked.Warnings, " "); !strings.Contains(said, "needs a user") || m.Requests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
 		t.Errorf("a check that names nobody says %q", said)
 	}
 	fields := m.Fields(map[string]any{"signer": "fin"})
@@ -111,6 +111,7 @@ func TestWhatADomainRefuses(t *testing.T) {
 			says(m, "one that worked", "refused", row.places...)
 
 			first := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+			first.Write()
 			mounttest.Must(t, first.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
 			first.Ok(logical.UpdateOperation, "signers/fin", first.Signer(nil))
 			first.Trusts("fin")

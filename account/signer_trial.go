@@ -1,0 +1,60 @@
+package account
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// KeyResult is the domain's answer to a token request that was signed with one key.
+type KeyResult struct {
+	User    string
+	Refusal oracle.Refusal
+	Answer  oracle.Answer
+}
+
+// AfterRequests returns the signer after the domain's answers, which are keyed by alias, and reports whether the change is worth
+// storing. A next key that got a token becomes current. Its failure affects the signer's health only if there is no current key.
+func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Signer, bool) {
+	next, waits := s.Key(KeyNext)
+	promoted := waits && results[next.Alias].Answer.Outcome == oracle.Rows
+	if promoted {
+		s = s.Promoted(next.Alias, now)
+	}
+	key, trusted := s.Key(KeyCurrent)
+	if !trusted {
+		key = next
+	}
+	result, asked := results[key.Alias]
+	if !asked {
+		return s, false
+	}
+	health, changed := s.Health.After(result.Refusal, result.Answer, now)
+	s.Health, s.Health.Named = health, result.User
+	return s, changed || promoted
+}
+
+// AfterTrial is AfterRequests for a trial of the signer's keys. It also notes when and why each key failed, which schedules the next
+// trial.
+func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
+	s, _ = s.AfterRequests(results, now)
+	s.Keys = slices.Clone(s.Keys)
+	for i, k := range s.Keys {
+		if result, asked := results[k.Alias]; asked && result.Answer.Outcome != oracle.Rows {
+			s.Keys[i].Tried, s.Keys[i].TrialError = now, AnswerWords(result.Answer)
+		}
+	}
+	return s
+}
+
+// WithoutUser returns the signer after a trial found no user to name.
+func (s Signer) WithoutUser(now time.Time) Signer {
+	s.Health.NeedsUser, s.Health.NextTrial = true, now.Add(keyRetry)
+	return s
+}
+
+// WorkedRecently reports whether the signer got a token so recently that a refusal of its only user is more likely about that user.
+func (h SignerHealth) WorkedRecently(now time.Time) bool {
+	return h.State == SignerOK && now.Sub(h.LastSuccess) < 2*healthEveryHour
+}
