@@ -69,17 +69,18 @@ type Credential struct {
 	Rotations
 
 	// What surrounds it is read anew with each load, and never stored.
-	Method         Method
-	SetBy          string // who sets the password: another directory, or another address, is another one
-	Shared         bool   // somebody else in this mount logs in as the user whose password is set
-	Policy         Policy
-	Ledger         Ledger      // of the account that rotates, from before this work on it: what is shown was judged by it
-	Integration    Integration // of the account that rotates; zero for a directory
-	Directory      Directory   // of a directory
-	DirectoryLogin oracle.Directory
-	Endpoint       oracle.Endpoint
-	ServerURL      string
-	Announce       bool // a proxy may be using the password, so a change waits for RotationNotice
+	Method          Method
+	SetBy           string // who sets the password: another directory, or another address, is another one
+	Shared          bool   // somebody else in this mount logs in as the user whose password is set
+	Policy          Policy
+	Ledger          Ledger      // of the account that rotates, from before this work on it: what is shown was judged by it
+	Integration     Integration // of the account that rotates; zero for a directory
+	Directory       Directory   // of a directory
+	DirectoryLogin  oracle.Directory
+	Endpoint        oracle.Endpoint
+	ServerURL       string
+	ReplacesExpired bool // see Snapshot.ReplacesExpired
+	Announce        bool // a proxy may be using the password, so a change waits for RotationNotice
 	// PasswordRules is what the directory said of new passwords when this rotation asked it; nil: it did not yet, or says
 	// nothing of them.
 	PasswordRules *oracle.PasswordRules
@@ -238,7 +239,7 @@ func (h Credential) Settled() Credential {
 func (h Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
 	h.LastError, h.LastErrorDetail = why, detail
 	h.Retry = h.Retry.Failed(now, jitter)
-	if why == DirectorySilent { // an outage says nothing about this rotation: it is tried again however long that lasts
+	if why == DirectorySilent || why == NotDone || why == NotApplied || why == DirectoryRefused || why == LoginHeldBack { // an outage says nothing about this rotation: it is tried again however long that lasts
 		h.Retry.Failures, h.Retry.Stopped = min(h.Retry.Failures, MaxRotationRetries-1), false
 	}
 	return h

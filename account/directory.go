@@ -25,14 +25,16 @@ type Directory struct {
 	Written       bool        // somebody has just sent the secret, and another one is stored, or none
 	// WatchedBy is the ID of the directory that knows of its user, where an integration of the same user names
 	// one: what that said binds this directory's own logins, too.
-	WatchedBy           string
-	Phase               Phase // of the rotation of its own password
-	Rotating            bool  // and which of its passwords is live is not settled
-	RotatingSince       time.Time
-	ProbeUser           string   // whom to look up as a verification
-	AllowedUsernames    []string // globs
-	AllowedServerHosts  []string // host patterns, or exact addresses with a port
-	AllowedIntegrations []string // patterns; empty: all
+	WatchedBy             string
+	Phase                 Phase // of the rotation of its own password
+	Rotating              bool  // and which of its passwords is live is not settled
+	RotatingSince         time.Time
+	Password              PasswordAge // of a fusion directory
+	PasswordsMayHaveEnded bool        // password_end_date has passed, or an integration of its pod reports the end
+	ProbeUser             string      // whom to look up as a verification
+	AllowedUsernames      []string    // globs
+	AllowedServerHosts    []string    // host patterns, or exact addresses with a port
+	AllowedIntegrations   []string    // patterns; empty: all
 }
 
 // Account names the directory's own user, whose logins are counted like any other's.
@@ -102,6 +104,7 @@ type Health struct {
 	State         DirectoryState `json:"state"`
 	Since         time.Time      `json:"since,omitzero"`
 	LastSuccess   time.Time      `json:"last_success,omitzero"`
+	Checked       time.Time      `json:"-"` // the last request of this process
 	Detail        string         `json:"detail,omitempty"`
 }
 
@@ -115,7 +118,7 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 		h = Health{LoginRevision: d.LoginRevision}
 	}
 	next = h
-	next.State, next.Detail = directoryState(l), ""
+	next.State, next.Detail, next.Checked = directoryState(l), "", now
 	if next.State == DirectoryOK {
 		next.LastSuccess = now
 	} else {
@@ -166,5 +169,11 @@ func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time)
 		status.State, status.HeldSince = DirectoryHeld, d.RotatingSince
 	}
 	status.Message = directoryMessage(d, h, status, hold.Until)
+	switch refused := status.State == DirectoryHeld || status.State == DirectoryRejected; {
+	case status.State == DirectoryOK:
+		status.Message = strings.TrimSpace(status.Message + " " + d.Password.DirectoryWarning(d.Name, now))
+	case refused && d.Kind == oracle.FusionDirectory && d.PasswordsMayHaveEnded:
+		status.Message += " If Oracle has ended password logins, no password helps: remove this directory from its integrations, or replace it by one of type identity_domain."
+	}
 	return status
 }

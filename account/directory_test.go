@@ -101,7 +101,7 @@ func TestHealthAfter(t *testing.T) {
 	}
 	for name, tt := range tests {
 		got, worth := tt.before.After(d, tt.answer, tt.at)
-		if got != tt.want || worth != tt.worth {
+		if tt.want.Checked = tt.at; got != tt.want || worth != tt.worth {
 			t.Errorf("%s: %+v, worth storing: %v", name, got, worth)
 		}
 	}

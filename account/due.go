@@ -10,7 +10,7 @@ import (
 // Status, dry runs and the sweep itself ask it.
 func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if s.Integration.Rotation.Phase != PhaseIdle && s.Integration.Rotation.Phase != "" {
-		resume, check := s.ResumeAt(now), time.Time{}
+		resume, check := s.ResumeAt(now), s.TokenDueAt(now)
 		if s.Standby != nil { // applications read the other account
 			check = s.DueAt(now)
 		}
@@ -32,7 +32,7 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	return ActionCheck, check
 }
 
-// DirectoryDue is when the rotation of a directory's own password goes on; zero: not by itself.
+// DirectoryDue is when the rotation of a directory's own password begins or goes on; zero: not by itself.
 func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	switch {
 	case s.Integration.Rotation.Phase != PhaseIdle:
@@ -40,7 +40,7 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	case s.keptDue(now):
 		return s.keptAt(now)
 	}
-	return time.Time{}
+	return s.beginsAt(now)
 }
 
 // keptAt is when a kept password is tried next, of either account; zero: not now.
@@ -58,7 +58,7 @@ func (s Snapshot) keptAt(now time.Time) time.Time {
 // account, or the directory shows that nobody logs in. A check that ends this makes it due.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next, ledger := s.NextRotation(now), s.rotating().Ledger
-	if next.IsZero() || len(ledger.Charges) > 0 || ledger.shown() != Allowed {
+	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.shown() != Allowed {
 		return time.Time{}
 	}
 	return clock.Later(next, s.Integration.Rotation.FullUntil)
@@ -117,8 +117,13 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 func (s Snapshot) RotationBasis() RotationBasis {
 	i := s.Integration
 	set, _ := s.PasswordSet()
+	var standbyExpiry time.Time
+	if s.Standby != nil {
+		standbyExpiry = s.Standby.Expiry()
+	}
 	return RotationBasis{
-		Name: i.Name, Last: i.BecameCurrent, Rotated: !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent), Set: set, Expiry: s.Expiry(),
+		StandbyExpiry: standbyExpiry,
+		Name:          i.Name, Last: i.BecameCurrent, Rotated: !i.Rotation.Last.IsZero() && i.Rotation.Last.Equal(i.BecameCurrent), Set: set, Expiry: s.Expiry(),
 	}
 }
 

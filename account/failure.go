@@ -69,7 +69,7 @@ func (h Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 		return LoginHeldBack
 	case by == ByPerson && h.Method == MethodDirectory:
 		return NoFailure
-	case len(l.Charges) > 0 && (by != ByPerson || l.triedStored()):
+	case len(l.Charges) > 0 && !h.ReplacesExpired && (by != ByPerson || l.triedStored()):
 		return LoginsCharged
 	case l.shown() != Allowed:
 		return LoginHeldBack

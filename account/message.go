@@ -11,13 +11,31 @@ import (
 
 // message is a few sentences for a person: what is the case, and what to do next.
 func message(s Snapshot, r Record, v Verdict, now time.Time) string {
-	return v.Reason.row().words(telling{s, r, v, now, s.Integration.NoPassword}) + keptWords(s, v) + aboutDirectory(s, r, v, now) + inARowWords(s, now)
+	return v.Reason.row().words(telling{s, r, v, now, v.byToken}) + keptWords(s, v) + aboutDirectory(s, r, v, now) + inARowWords(s, now) +
+		tokenWayOut(s, v) + deadlineWords(s, v, now) + podReleaseWords(s, v, now)
+}
+
+// deadlineWords names the end of password logins as a possible cause of a refusal without a signer.
+func deadlineWords(s Snapshot, v Verdict, now time.Time) string {
+	if v.Reason != ReasonRefused && v.Reason != ReasonWrongPassword || s.Token != nil || s.PasswordsEnd.IsZero() || now.Before(s.PasswordsEnd) || s.othersLoggedIn() {
+		return ""
+	}
+	return fmt.Sprintf(" password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, and the integration needs a signer.", s.PasswordsEnd.Format(time.DateOnly))
+}
+
+// podReleaseWords names the command that releases a whole pod, if the guard waits for a person.
+func podReleaseWords(s Snapshot, v Verdict, now time.Time) string {
+	outage := v.Reason == ReasonRefused || v.Reason == ReasonLoginUnanswered || v.Reason == ReasonTokenRefused
+	if !outage || !s.heldForGood(now) {
+		return ""
+	}
+	return fmt.Sprintf(" If the whole pod had an outage that is over, write release server_url=%s count_reset=true.", s.Integration.ServerURL)
 }
 
 // inARowWords tells that nobody logs in any more, whatever else the message names, and what ends that.
 func inARowWords(s Snapshot, now time.Time) string {
 	if s.Integration.NoPassword || s.PasswordLoginsEnded() {
-		return tokenHeldWords(s, now)
+		return "" // the token's own message says it
 	}
 	if Allow(s.Ledger, s.Policy, ByPerson, now).Denial != DenyInARow {
 		return ""

@@ -22,15 +22,15 @@ func sighted(s Snapshot, r Record, reason Reason, now time.Time) string {
 	case ReasonMustChange:
 		return fmt.Sprintf("%s %s must change the password before the next login. Sign in as that user and set a new one, then write it to %s.", says, user, passwordPath(s))
 	case ReasonExpired:
-		return fmt.Sprintf("%s the password of %s has expired. Set a new one in Fusion, then write it to %s.", says, user, passwordPath(s))
+		return fmt.Sprintf("%s the password of %s has expired. %sSet a new one in Fusion, then write it to %s.", says, user, rotateAdvice(s), passwordPath(s))
 	case ReasonUnlockedWaiting:
 		return unlockedWords(s, r, now)
 	case ReasonNoSuchUser:
 		return fmt.Sprintf("Oracle refused the login on %s, and the directory %s does not know the user %s. Correct username, spelled as in Fusion.", refusedOn(s, r), s.Integration.Directory, user)
 	case ReasonSetElsewhere:
-		return fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, %s. Write the new one to %s. If the stored one is right again, write reconcile/%s action=release.", refusedOn(s, r), user, clock.Stamp(view.PasswordSet), setBy(s), passwordPath(s), reconciled(s))
+		return fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, %s. %sWrite the new one to %s. If the stored one is right again, write reconcile/%s action=release.", refusedOn(s, r), user, clock.Stamp(view.PasswordSet), setBy(s), rotateAdvice(s), passwordPath(s), reconciled(s))
 	case ReasonWrongPassword:
-		return fmt.Sprintf("Oracle refused the login on %s. The directory shows no other problem with %s, so the password is probably wrong. It is also possible that a sign-on policy asks for a second factor (MFA), or that the environment refuses all logins for a while. Write the right password to %s. If the stored one is right again, write reconcile/%s action=release.%s%s", refusedOn(s, r), user, passwordPath(s), reconciled(s), holdWords(s, now), leftWords(s))
+		return fmt.Sprintf("Oracle refused the login on %s. The directory shows no other problem with %s, so the password is probably wrong. It is also possible that a sign-on policy asks for a second factor (MFA), or that the environment refuses all logins for a while. %sWrite the right password to %s. If the stored one is right again, write reconcile/%s action=release.%s%s", refusedOn(s, r), user, rotateAdvice(s), passwordPath(s), reconciled(s), holdWords(s, now), leftWords(s))
 	case ReasonForeignFailures:
 		if s.Ledger.stopped(now) {
 			return fmt.Sprintf("The last login worked, but no login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
@@ -39,6 +39,15 @@ func sighted(s Snapshot, r Record, reason Reason, now time.Time) string {
 	default:
 		return ""
 	}
+}
+
+// rotateAdvice returns the advice to rotate if a directory can replace the password. The advice for doing it by hand follows.
+func rotateAdvice(s Snapshot) string {
+	i := s.Integration
+	if i.Rotation.Method != MethodDirectory || i.NotServed != nil || !i.Rotation.KnownUser || i.Rotation.Shared {
+		return ""
+	}
+	return fmt.Sprintf("To let the directory set a new password, write rotate/%s. Otherwise: ", i.Name)
 }
 
 // reconciled is the name, and of a pair the account, that reconcile takes for this account.

@@ -2,10 +2,12 @@ package account
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // rotationWords is the message for a rotation that needs a hand, or an eye.
@@ -21,12 +23,18 @@ func rotationWords(s Snapshot, reason Reason, now time.Time) string {
 		return fmt.Sprintf("It is unclear which password is valid after a rotation of %s that began on %s: %s. The engine keeps every one that may be. Look at the account in Fusion, then name the valid one: reconcile/%s%s action=use_pending (the new one), use_current (the one before), %sor set one by hand and send it with action=adopt. Each of these logs in once.",
 			target.Username, clock.Stamp(r.Begun), settleWords(s, now), name, user, previousWords(target.Rotation))
 	case ReasonUnverified:
-		serves := "applications still read the one before, which worked"
+		serves, ignored := "applications still read the one before, which worked", ""
 		if r.Served {
 			serves = "applications already read the new one"
+		} else if !r.Pair {
+			serves = "applications still read the one before, which Oracle may refuse by now"
+			ignored = fmt.Sprintf(" If applications still get in after some minutes, Oracle changed nothing: write reconcile/%s action=use_current instead.", name)
 		}
-		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. %s, or write reconcile/%s%s action=release to try now.",
-			target.Username, serves, tryWords(s, now), name, user)
+		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. %s, or write reconcile/%s%s action=release to try now.%s",
+			target.Username, serves, tryWords(s, now), name, user, ignored)
+	case ReasonUnsettled:
+		return fmt.Sprintf("The request to set a new password for %s got no answer, and no login could tell yet which one is valid: check whether the pod is up and the account is unlocked. %s.",
+			target.Username, tryWords(s, now))
 	case ReasonRotationStopped:
 		return fmt.Sprintf("The login works, but the engine stopped rotating after %d failed rotations in a row: %s. Solve that, then write rotate/%s.",
 			r.Retry.Failures, ErrorWords(s.Integration), name)
@@ -40,9 +48,11 @@ func rotationWords(s Snapshot, reason Reason, now time.Time) string {
 // renewWords says how a password that expires gets a successor.
 func renewWords(s Snapshot, now time.Time) string {
 	name, r := s.Integration.Name, s.Integration.Rotation
-	switch next := s.NextRotation(now); {
+	switch next := s.beginsAt(now); {
 	case r.Method == MethodNone:
 		return fmt.Sprintf("Set a new one for %s in Fusion, then write it to %s.", s.Integration.Username, passwordPath(s))
+	case r.Error != NoFailure && r.Retry.Failures > 0:
+		return fmt.Sprintf("The last rotation failed: %s. Solve that, then write rotate/%s.", ErrorWords(s.Integration), name)
 	case !next.IsZero() && next.Before(s.Expiry()):
 		return fmt.Sprintf("The engine rotates it at %s. To rotate now, write rotate/%s.", clock.Stamp(next), name)
 	}
@@ -52,7 +62,7 @@ func renewWords(s Snapshot, now time.Time) string {
 // keptWords names what a person can state when the stored password is refused and others are kept.
 func keptWords(s Snapshot, v Verdict) string {
 	r := s.Integration.Rotation
-	if v.State != StateRejected && v.Reason != ReasonRefusedPastAge || r.Kept == 0 && !r.Previous {
+	if v.byToken || v.State != StateRejected && v.Reason != ReasonRefusedPastAge || r.Kept == 0 && !r.Previous {
 		return ""
 	}
 	words := fmt.Sprintf(" If you know which password is valid, name it with reconcile/%s:", reconciled(s))
@@ -106,7 +116,7 @@ func tryWords(s Snapshot, now time.Time) string {
 // ErrorWords is the sentence for why the last rotation came to nothing; empty when it did not.
 func ErrorWords(i Integration) string {
 	r := i.Rotation
-	words := errorWords(r.Error, i.Directory)
+	words := errorWords(r.Error, i)
 	if words != "" && r.Detail != "" {
 		words += " (" + strings.TrimRight(r.Detail, ".") + ")"
 	}
@@ -114,9 +124,12 @@ func ErrorWords(i Integration) string {
 }
 
 // RefusedToRotate is the sentence for a person whose rotation did not begin.
-func RefusedToRotate(i Integration, why Failure) string { return errorWords(why, i.Directory) }
+func RefusedToRotate(i Integration, why Failure) string { return errorWords(why, i) }
 
-func errorWords(why Failure, directory string) string {
+var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
+
+func errorWords(why Failure, i Integration) string {
+	directory := i.Directory
 	switch why {
 	case NoWay:
 		return "nothing can set this password: add a directory to the integration, or let the user set its own with self_managed"
@@ -136,12 +149,18 @@ func errorWords(why Failure, directory string) string {
 		}
 		return fmt.Sprintf("the directory %s did not answer: read directories/%s", directory, directory)
 	case DirectoryRefused:
+		if i.DirectoryKind == oracle.IdentityDomain {
+			return fmt.Sprintf("the identity domain refused the directory's client: check that it exists, is active and has the app role User Administrator, and read directories/%s", directory)
+		}
 		return "the login that sets the password is not allowed to: check the login and the role (Use REST Service - Identity Integration) of the directory, or of the user if it sets its own"
 	case DirectoryForbids:
 		return fmt.Sprintf("the directory %s does not allow this user or host: correct its allowed_usernames or allowed_server_hosts", directory)
 	case NoSuchUser:
 		return "the directory does not know the user: correct username, spelled as in Fusion"
 	case PolicyRefused:
+		if minimumAge.MatchString(i.Rotation.Detail) {
+			return "the password is younger than Oracle's minimum password age: rotate later, or lower that age in Oracle"
+		}
 		return "Oracle's password rules refused the generated password: adjust password_policy or password_length in the policy"
 	case NotDone:
 		return "Oracle reported that it changed nothing, or the request could not be sent"

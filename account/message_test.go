@@ -188,7 +188,7 @@ func TestMessagesOfAnExpiringPassword(t *testing.T) {
 		"the engine, in time":               {[]accounttest.Change{monthly}, "The engine rotates it at 2026-05-"},
 		"the engine, but not by schedule":   {[]accounttest.Change{way}, "Write rotate/gl, or set rotate_before_expiry in the policy."},
 		"the engine, but only after it":     {[]accounttest.Change{monthly, func(s *account.Snapshot) { s.Policy.RotationPeriod = 300 * account.Day }}, "Write rotate/gl, or set"},
-		"the engine, but not while stopped": {[]accounttest.Change{monthly, afterTenFailures, func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") }}, "Write rotate/gl, or set"},
+		"the engine, but not while stopped": {[]accounttest.Change{monthly, afterTenFailures, func(s *account.Snapshot) { s.Record.Modules = accounttest.Findings("accessible", "accessible") }}, "Solve that, then write rotate/gl"},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()

@@ -2,6 +2,7 @@ package account
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -25,7 +26,7 @@ const (
 	StateExpiring    State = "expiring"    // the login works, but by its age the password expires soon or has expired already
 	StateOK          State = "ok"          // the login works, and every selected module answers
 	StateUnchecked   State = "unchecked"   // this password was never verified
-	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown
+	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
 )
 
 // States lists every state.
@@ -94,13 +95,16 @@ const (
 	ReasonWrongPassword       Reason = "wrong_password"         // Oracle answers 401, and the directory shows no other problem
 	ReasonForeignFailures     Reason = "foreign_failed_logins"  // the login works, but logins of another client with this user fail
 	ReasonUnresolved          Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
-	ReasonUnverified          Reason = "rotation_unverified"    // Oracle reported that it set the password, but no login has verified it yet
+	ReasonUnverified          Reason = "rotation_unverified"    // Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced or refused one
+	ReasonUnsettled           Reason = "rotation_unsettled"     // a password change got no answer, and no login could tell yet which password is valid
 	ReasonRotationStopped     Reason = "rotation_stopped"       // the login works, but the engine stopped rotating after many failures
 	ReasonStandby             Reason = "standby_trouble"        // the login works, but not that of the standby account
+	ReasonConfiguration       Reason = "configuration_trouble"  // the login works, but the entry breaks a newer rule, the signer does not allow the standby account, or the directory's own password expires
 	ReasonLoginsHeld          Reason = "logins_held"            // the login works, but the engine neither checks nor rotates after failed logins with other passwords
 
-	ReasonPasswordsEnded      Reason = "password_logins_ended" // Oracle refuses the password, but accepts a token of the same user
-	ReasonTokenTrouble        Reason = "token_trouble"         // the login works by password, but not by token
+	ReasonPasswordsEnded      Reason = "password_logins_ended" // Oracle refuses the password, but accepts a token of the same user; critical if the password was read in the last 35 days
+	ReasonPasswordTrouble     Reason = "password_trouble"      // the password does not work, but in the last 35 days applications read only tokens
+	ReasonTokenTrouble        Reason = "token_trouble"         // the login works by password, but not by token, and nobody read a token in the last 35 days
 	ReasonTokenRefused        Reason = "token_refused"         // the pod refuses a new token
 	ReasonTokenDenied         Reason = "token_denied"          // the identity domain issues no token for this user
 	ReasonNotSigned           Reason = "not_signed"            // the signer no longer allows this user or host
@@ -147,18 +151,18 @@ func passwordReasons() []reasonRow {
 			return fmt.Sprintf("The login works, but by its age the password expires on %s. %s", clock.Stamp(t.verdict.Expiry), renewWords(t.Snapshot, t.now))
 		}},
 		{ReasonPastExpiry, StateExpiring, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("The login still works, although by its age the password expired on %s, and Oracle may replace it any day. Set a new one for %s in Fusion now, then write it to %s, or correct password_set_time or the policy's password_max_age.", clock.Stamp(t.verdict.Expiry), t.Integration.Username, passwordPath(t.Snapshot))
+			return fmt.Sprintf("The login still works, although by its age the password expired on %s, and Oracle may replace it any day. %sSet a new one for %s in Fusion now, then write it to %s, or correct password_set_time or the policy's password_max_age.", clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot))
 		}},
 		{ReasonRefusedPastAge, StateExpired, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. Set a new one for %s in Fusion, then write it to %s. If the stored one is right again, write reconcile/%s action=release.%s", refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), t.Integration.Username, passwordPath(t.Snapshot), reconciled(t.Snapshot), holdWords(t.Snapshot, t.now))
+			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. %sSet a new one for %s in Fusion, then write it to %s. If the stored one is right again, write reconcile/%s action=release.%s", refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot), reconciled(t.Snapshot), holdWords(t.Snapshot, t.now))
 		}},
 		{ReasonRefused, StateRejected, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. The password may be wrong, the account %s may be locked, expired or disabled, or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console, then write the right password to %s. If you only had to unlock the account, write reconcile/%s action=release (%s).%s", refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnWords(t.Snapshot), passwordPath(t.Snapshot), reconciled(t.Snapshot), lagWords, holdWords(t.Snapshot, t.now))
+			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. The password may be wrong, the account %s may be locked, expired or disabled, or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. If you only had to unlock the account, write reconcile/%s action=release (%s). %sIf you know it, write the right password to %s.%s", refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnWords(t.Snapshot), reconciled(t.Snapshot), lagWords, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdWords(t.Snapshot, t.now))
 		}},
 		{ReasonModuleForbidden, StateLimited, SeverityWarning, func(t telling) string {
 			return fmt.Sprintf("The login works, but the user has no privilege for %s: grant %s a role that has it, such as Financial Integration Specialist.", modulesIn(t.record, oracle.NoPrivilege), t.Integration.Username)
 		}},
-		{ReasonAllModulesForbidden, StateLimited, SeverityWarning, func(t telling) string {
+		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, func(t telling) string {
 			return fmt.Sprintf("The login works, but every selected module answers 403: grant %s its roles. If location-based access is on, add Vault's outgoing address in Fusion.", t.Integration.Username)
 		}},
 		{ReasonModuleMissing, StateLimited, SeverityWarning, func(t telling) string {
@@ -167,17 +171,17 @@ func passwordReasons() []reasonRow {
 		{ReasonModuleError, StateLimited, SeverityWarning, func(t telling) string {
 			return fmt.Sprintf("The login works, but %s gave no usable answer. The next check tries again.", modulesIn(t.record, oracle.ModuleInError))
 		}},
-		{ReasonNoOracleAPI, StateUnreachable, SeverityWarning, telling.notAsked},
+		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, telling.notAsked},
 		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it: correct allowed_hosts in config, or server_url.")},
-		{ReasonLoginUnanswered, StateUnreachable, SeverityWarning, func(t telling) string {
-			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.", t.Integration.Name)
+		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t telling) string {
+			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.", reconciled(t.Snapshot))
 		}},
-		{ReasonNoConnection, StateUnreachable, SeverityWarning, telling.notAsked},
-		{ReasonTLSFailure, StateUnreachable, SeverityWarning, telling.notAsked},
-		{ReasonTimeout, StateUnreachable, SeverityWarning, telling.notAsked},
-		{ReasonThrottled, StateUnreachable, SeverityWarning, telling.notAsked},
-		{ReasonUnavailable, StateUnreachable, SeverityWarning, telling.notAsked},
-		{ReasonUnexpected, StateUnreachable, SeverityWarning, telling.notAsked},
+		{ReasonNoConnection, StateUnreachable, SeverityCritical, telling.notAsked},
+		{ReasonTLSFailure, StateUnreachable, SeverityCritical, telling.notAsked},
+		{ReasonTimeout, StateUnreachable, SeverityCritical, telling.notAsked},
+		{ReasonThrottled, StateUnreachable, SeverityCritical, telling.notAsked},
+		{ReasonUnavailable, StateUnreachable, SeverityCritical, telling.notAsked},
+		{ReasonUnexpected, StateUnreachable, SeverityCritical, telling.notAsked},
 		{ReasonPaused, StatePaused, SeverityOK, func(t telling) string {
 			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 		}},
@@ -192,8 +196,10 @@ func passwordReasons() []reasonRow {
 		{ReasonForeignFailures, StateOK, SeverityWarning, telling.directorySays},
 		{ReasonUnresolved, StateUnresolved, SeverityCritical, telling.rotationSays},
 		{ReasonUnverified, StateUnverified, SeverityWarning, telling.rotationSays},
+		{ReasonUnsettled, StateUnverified, SeverityCritical, telling.rotationSays},
 		{ReasonRotationStopped, StateOK, SeverityWarning, telling.rotationSays},
 		{ReasonStandby, StateOK, SeverityWarning, telling.rotationSays},
+		{ReasonConfiguration, StateOK, SeverityWarning, func(t telling) string { return strings.Join(t.ConfigurationWarnings(t.now), " ") }},
 		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t telling) string {
 			return fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, so the engine neither checks nor rotates. Write reconcile/%s action=release, which logs in with the stored password.", len(t.Ledger.Charges), reconciled(t.Snapshot))
 		}},

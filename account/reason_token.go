@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // tokenReasons are those of access by signed tokens, with their words.
@@ -13,8 +14,14 @@ func tokenReasons() []reasonRow {
 		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t telling) string {
 			return "The login works by password, but not by token: " + TokenVerdict(t.Snapshot, t.now).Message
 		}},
+		{ReasonPasswordTrouble, StateOK, SeverityWarning, func(t telling) string {
+			v := passwordVerdict(t.Snapshot, t.now)
+			v.Expiry = t.Expiry()
+			return fmt.Sprintf("Tokens work. The password does not, but nobody has read it for 35 days: remove it with %s, or repair it. %s",
+				removalCommand(t.Snapshot), v.Reason.row().words(telling{t.Snapshot, t.record, v, t.now, false}))
+		}},
 		{ReasonTokenRefused, StateRejected, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. Check that the signer %s has the domain and the scope of this pod, and that the user is active in Fusion with the same spelling. The engine tries again after an hour, then at longer intervals. To try now, write check/%s.", t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, t.Integration.Name)
+			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. Check that the signer %s has the domain and the scope of this pod, and that the user is active in Fusion with the same spelling.%s", t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, tokenRetryWords(t.Snapshot, t.now))
 		}},
 		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t telling) string {
 			return fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users. Check that the user is in that domain with the same spelling, active and not locked. The engine tries again an hour after each refusal.", t.Integration.Username, t.record.CauseDetail)
@@ -22,7 +29,7 @@ func tokenReasons() []reasonRow {
 		{ReasonNotSigned, StateRejected, SeverityCritical, func(t telling) string {
 			return fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed)
 		}},
-		{ReasonSigner, StateUnreachable, SeverityWarning, telling.signerWords},
+		{ReasonSigner, StateUnreachable, SeverityCritical, telling.signerWords},
 		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t telling) string {
 			return fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet: import it as signers/%s/certificate describes.", t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
 		}},
@@ -32,31 +39,48 @@ func tokenReasons() []reasonRow {
 	}
 }
 
-// ofToken says whether a reason speaks of what a check by token showed, and of nothing else.
-func (r Reason) ofToken() bool {
-	switch r { //nolint:exhaustive // the others speak of passwords, or of either
-	case ReasonTokenRefused, ReasonTokenDenied, ReasonNotSigned, ReasonSigner, ReasonCertificateExpiring, ReasonCertificateExpired:
-		return true
-	}
-	return false
-}
-
 // signerWords says what is wrong with the signer, which is one trouble for all that use it.
 func (t telling) signerWords() string {
 	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. All integrations with this signer have the same problem.", t.Token.Name, t.Token.Name)
 }
 
-// endedWords speak of the end of password logins.
+// endedWords returns the message for the end of password logins. Before the date, a changed password is the likelier cause.
 func (t telling) endedWords() string {
-	name, user := t.Integration.Name, t.Integration.Username
-	cause := "Oracle has ended password logins here"
-	if now := t.now; now.Before(t.PasswordsEnd) || t.PasswordsEnd.IsZero() {
-		cause = "Oracle has ended password logins here, or somebody set another password"
+	name := t.Integration.Name
+	move := fmt.Sprintf("et applications read token/%s, then remove the password with %s.", name, removalCommand(t.Snapshot))
+	repair := fmt.Sprintf("%sWrite the right password to %s.", rotateAdvice(t.Snapshot), passwordPath(t.Snapshot))
+	advice := "Oracle has probably ended password logins here. L" + move + " If other users still log in by password, this one has changed. " + repair
+	if (t.now.Before(t.PasswordsEnd) || t.PasswordsEnd.IsZero()) && !t.newPasswordRefused() {
+		advice = "probably somebody set another password. " + repair + " If Oracle has ended password logins here, l" + move
 	}
-	again := ""
 	if due := t.PasswordDueAt(t.now); !due.IsZero() && !t.Ledger.budgetSpent(t.Policy) {
-		again = fmt.Sprintf(" A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due))
+		advice += fmt.Sprintf(" A lock looks the same, so the engine tries the password once more on %s.", clock.Stamp(due))
 	}
-	return fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works: %s. You need no other password. Let applications read token/%s, then remove the password with vault patch integrations/%s password=null.%s",
-		user, refusedOn(t.Snapshot, t.record), cause, name, name, again)
+	return fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works: %s", t.Integration.Username, refusedOn(t.Snapshot, t.record), advice)
+}
+
+// newPasswordRefused reports whether Oracle also refused a second password, or one that the engine has just set.
+func (s Snapshot) newPasswordRefused() bool {
+	r := s.Integration.Rotation
+	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
+}
+
+// tokenWayOut offers tokens if no password works, whatever the reason seems to be.
+func tokenWayOut(s Snapshot, v Verdict) string {
+	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !s.newPasswordRefused() || s.TokenRecord().Login != LoginAccepted {
+		return ""
+	}
+	return fmt.Sprintf(" Tokens work. If Oracle has ended password logins, let applications read token/%s, then remove the password with %s.", s.Integration.Name, removalCommand(s))
+}
+
+// removalCommand returns the command that leaves an integration with tokens only. A fusion directory needs passwords too.
+func removalCommand(s Snapshot) string {
+	command := fmt.Sprintf("vault patch %sintegrations/%s password=null", s.Mount, s.Integration.Name)
+	if s.Standby != nil {
+		command += " standby_username=null standby_password=null"
+	}
+	if s.Integration.DirectoryKind == oracle.FusionDirectory {
+		command += " directory=null"
+	}
+	return command
 }

@@ -131,9 +131,11 @@ type Record struct {
 	DirectorySilent bool `json:"directory_silent,omitempty"`
 
 	// Failures counts checks in a row that could not ask; Cause is why the last one could not.
-	Failures    int    `json:"failures,omitempty"`
-	Cause       Reason `json:"cause,omitempty"`
-	CauseDetail string `json:"cause_detail,omitempty"`
+	Failures    int       `json:"failures,omitempty"`
+	Cause       Reason    `json:"cause,omitempty"`
+	CauseDetail string    `json:"cause_detail,omitempty"`
+	RetryAt     time.Time `json:"retry_at,omitzero"`   // when to repeat a check that the pace of token requests put off
+	AtDomain    bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
 	// Slot is the next scheduled check, computed at SlotBase from the schedule named by SlotKey.
 	Slot     time.Time `json:"slot,omitzero"`
@@ -149,6 +151,7 @@ type ReportedState struct {
 	Reason Reason    `json:"reason"`
 	Since  time.Time `json:"since"`
 	Seq    int64     `json:"seq"`
+	Raised bool      `json:"raised,omitempty"` // see Verdict.Raised
 	// ChangesAt is when the verdict changes by time alone; zero if never.
 	ChangesAt time.Time `json:"changes_at,omitzero"`
 }

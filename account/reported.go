@@ -74,11 +74,11 @@ func (sh ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 
 // moved is the shown state after a verdict; a change is counted, and dated at the given time.
 func (sh ReportedState) moved(v Verdict, at time.Time) ReportedState {
-	if v.State != sh.State || v.Reason != sh.Reason {
+	if v.State != sh.State || v.Reason != sh.Reason || v.Raised != sh.Raised {
 		if v.State != sh.State {
 			sh.Since = clock.Later(sh.Since, at)
 		}
-		sh.State, sh.Reason = v.State, v.Reason
+		sh.State, sh.Reason, sh.Raised = v.State, v.Reason, v.Raised
 		sh.Seq++
 	}
 	sh.ChangesAt = v.ChangesAt

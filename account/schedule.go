@@ -177,6 +177,8 @@ type RotationBasis struct {
 	Set time.Time
 	// Expiry is when Oracle ends the stored password; zero: never.
 	Expiry time.Time
+	// StandbyExpiry is when the standby password of a pair expires; zero: never, or there is none.
+	StandbyExpiry time.Time
 	// NotBefore is the end of a pause, or of the delay after a try that failed; zero: neither.
 	NotBefore time.Time
 }
@@ -201,7 +203,7 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 		}
 	}
 	var next time.Time
-	for _, at := range []time.Time{p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b)} {
+	for _, at := range []time.Time{p.byPeriod(b), p.byCron(b, clock.Later(now, b.NotBefore)), p.byExpiry(b), p.byStandbyExpiry(b)} {
 		if next.IsZero() || !at.IsZero() && at.Before(next) {
 			next = at
 		}
@@ -267,6 +269,19 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 		ahead = life / 2
 	}
 	return expiry.Add(-ahead - spreadDays(b.Name, min(ahead, life-ahead)/spreadShare)) // the spread stays within the life
+}
+
+// byStandbyExpiry returns when the standby password of a pair has to be replaced. Applications may still use it after a
+// rotation, so they get half of its remaining life, and at least twice the longest ttl.
+func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
+	if p.RotateBeforeExpiry == 0 || b.StandbyExpiry.IsZero() {
+		return time.Time{}
+	}
+	grace := max(b.StandbyExpiry.Sub(b.Last)/2, 2*MaxCredentialTTL)
+	if !b.Rotated {
+		grace = 0
+	}
+	return clock.Later(b.StandbyExpiry.Add(-p.RotateBeforeExpiry), b.Last.Add(grace))
 }
 
 // spreadDays maps a name to a duration from 0 up to, but not including, width, as spread does for checks. The hash of

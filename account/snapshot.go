@@ -22,8 +22,21 @@ type Snapshot struct {
 	ConfigModified time.Time
 	PasswordsEnd   time.Time // when Oracle ends password logins, as the settings have it; zero: never
 
-	Violations []string // rules that the stored entry breaks, each a sentence with the next step
+	Violations        []string // rules that the stored entry breaks, each a sentence with the next step
+	Usage             Usage
+	DirectoryPassword PasswordAge // of the own user of a fusion directory
+	// PodLogin is when any integration last logged in to this pod by password.
+	PodLogin time.Time
+	Mount    string // the mount's path with its slash, for commands in messages
 }
+
+// Usage is when applications last asked for the password and for a token.
+type Usage struct{ Password, Token time.Time }
+
+// UsageWindow is how long a credential counts as in use after a read. It covers monthly jobs.
+const UsageWindow = 35 * Day
+
+func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
 // Current gives the record as far as it speaks of what is stored. A process that died between two writes
 // leaves a record of the password before, of which only the events' count and the schedule still hold; or

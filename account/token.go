@@ -56,7 +56,17 @@ func (s Snapshot) TokenRecord() Record {
 	if s.Token == nil || s.Token.Record.Of != s.TokenSubject() {
 		return Record{Of: s.TokenSubject()}
 	}
-	return s.Token.Record
+	r := s.Token.Record
+	if s.signerRecovered() {
+		r.Failures, r.Cause, r.CauseDetail, r.AtDomain = 0, "", "", false
+	}
+	return r
+}
+
+// signerRecovered reports whether the last check got no token from a signer that has been repaired since.
+func (s Snapshot) signerRecovered() bool {
+	r, health := s.Token.Record, s.Token.Signer.Health
+	return (r.AtDomain || r.Cause == ReasonTokenDenied) && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
 
 // tokenRecordOver is the record of an integration without a password: what its token showed, and the schedule and events of
@@ -81,14 +91,14 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	}
 	r, signer := s.TokenRecord(), s.Token.Signer
 	ends := signer.CertificateEnds()
-	verdict := Verdict{Confidence: Confirmed, Expiry: ends}
+	verdict := Verdict{Confidence: Confirmed, Expiry: ends, byToken: true}
 	switch {
 	case s.Token.NotServed != nil:
 		verdict.Reason = ReasonNotSigned
 	case !ends.IsZero() && !now.Before(ends):
 		verdict.Reason = ReasonCertificateExpired
 	case signer.State() == SignerRefused || ends.IsZero(),
-		signer.State() == SignerUnreachable && r.Failures >= s.Policy.FailureThreshold:
+		signer.State() == SignerUnreachable && r.AtDomain:
 		verdict.Reason = ReasonSigner
 	case r.Login == LoginRefused:
 		verdict.Reason = ReasonTokenRefused
@@ -122,20 +132,29 @@ func tokenWorks(s Snapshot, r Record, now time.Time, verdict Verdict) Verdict {
 	return verdict
 }
 
-// withToken makes trouble of access by tokens a warning of its own, where there is a password, too: applications that read
-// that do not feel it.
+// withToken combines the verdict of the password with that of tokens. Trouble with the kind of access that applications use
+// decides the state. Trouble with the other kind is a warning.
 func withToken(s Snapshot, v Verdict, now time.Time) Verdict {
-	if s.Token == nil || s.Integration.NoPassword || v.Severity != SeverityOK {
+	if s.Token == nil {
 		return v
 	}
-	if token := judgeToken(s, now).shown(); token.Severity == SeverityCritical || token.Reason == ReasonSigner {
+	token, used := judgeToken(s, now).shown(), inUse(s.Usage.Token, now)
+	switch {
+	case v.Severity == SeverityCritical:
+		aboutPassword := slices.Contains([]State{StateRejected, StateExpired, StateExpiring, StateMustChange}, v.State)
+		if aboutPassword && used && !inUse(s.Usage.Password, now) && token.Severity != SeverityCritical && s.TokenRecord().Login == LoginAccepted {
+			return Verdict{Reason: ReasonPasswordTrouble, Confidence: v.Confidence}
+		}
+	case used && (token.Severity == SeverityCritical || token.Severity == SeverityWarning && v.Severity == SeverityOK):
+		return token
+	case v.Severity == SeverityOK && token.Severity == SeverityCritical:
 		v.Reason = ReasonTokenTrouble
 	}
 	return v
 }
 
-// PasswordLoginsEnded says whether Oracle refuses the password of a user whose token opens the same pod: then nothing is wrong
-// with the account, and no other password helps.
+// PasswordLoginsEnded reports whether Oracle refuses the password of a user whose token works, and nothing shows another
+// cause. Evidence takes precedence over password_end_date.
 func (s Snapshot) PasswordLoginsEnded() bool {
 	if s.Token == nil || s.Integration.NoPassword {
 		return false
@@ -145,13 +164,23 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	worked := token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)) ||
 		token.LastSuccess.After(at) // what was seen stays so, whatever becomes of the token
 	past := !s.PasswordsEnd.IsZero() && !token.LastSuccess.Before(s.PasswordsEnd)
-	return refused && worked && (past || !s.own().UserRefused && !s.Ledger.explained())
+	if !refused || !worked || s.Ledger.explained(past || s.Ledger.budgetSpent(s.Policy) || s.Ledger.inARowSpent(time.Time{})) || s.setElsewhere() || s.othersLoggedIn() {
+		return false
+	}
+	return past || !s.own().UserRefused && !s.expired(at)
+}
+
+// othersLoggedIn reports whether another user has logged in to the pod by password since this password was first refused.
+func (s Snapshot) othersLoggedIn() bool {
+	return slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool {
+		return c.State == ChargeRefused && c.For == s.Integration.Subject() && s.PodLogin.After(c.Time)
+	})
 }
 
 // explained says whether a directory shows why the password is refused, or that this is over and the next login is on its way.
-func (l Ledger) explained() bool {
+func (l Ledger) explained(noRetry bool) bool {
 	view, fresh := l.Evidence()
-	return fresh && troubled(view) || !l.Lifted.IsZero()
+	return fresh && troubled(view) || !noRetry && !l.Lifted.IsZero()
 }
 
 // triedAgainAt is from when on the password is tried again after logins by it seem to have ended: a lock looks the same as long as it
@@ -183,16 +212,31 @@ func (s Snapshot) Hold(now time.Time) Hold {
 	return hold
 }
 
-// tokenHeldWords tells that no token is sent to the pod any more to check access, and what ends that. Applications go on with theirs.
-func tokenHeldWords(s Snapshot, now time.Time) string {
+// tokenRetryWords says when and how a refused token is tested again.
+func tokenRetryWords(s Snapshot, now time.Time) string {
 	const held = " The engine stopped testing tokens, because refused ones may count towards a lock"
-	switch AllowToken(s.Ledger, now).Denial { //nolint:exhaustive // it gives no other
-	case DenyInARow:
-		return fmt.Sprintf("%s, and the last %d failed. When the cause is fixed, write reconcile/%s action=release count_reset=true.", held, maxInARow, s.Integration.Name)
-	case DenyLastAttempt:
-		return fmt.Sprintf("%s: %s.", held, Denied(Decision{Denial: DenyLastAttempt}))
+	name := s.Integration.Name
+	switch denial := AllowToken(s.Ledger, now).Denial; {
+	case denial == DenyInARow:
+		return fmt.Sprintf("%s, and the last %d failed. When the cause is fixed, write reconcile/%s action=release count_reset=true.", held, maxInARow, name)
+	case denial == DenyLastAttempt:
+		return fmt.Sprintf("%s: %s.", held, Denied(Decision{Denial: denial}))
+	case s.TokenYields():
+		return fmt.Sprintf(" The engine tries again after the next login by password. To try now, write reconcile/%s action=release.", name)
 	}
-	return ""
+	return fmt.Sprintf(" The engine tries again after an hour, then at longer intervals. To try now, write check/%s.", name)
+}
+
+// TokenYields reports whether the engine tests no token until the password has logged in. While the pod refuses both, more
+// tokens would use up the logins with which the password recovers.
+func (s Snapshot) TokenYields() bool {
+	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool { return c.TokenSince })
+	return s.Access() == AccessBoth && s.Ledger.refusedTokens() > 0 && !tokensOutlivedPassword
+}
+
+// NeedsRelease reports whether a person's release would test something that the engine does not test now.
+func (s Snapshot) NeedsRelease(now time.Time) bool {
+	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
 }
 
 // tokenChangesAt are the instants at which time alone changes how access by tokens is.
@@ -211,6 +255,15 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	}
 	due := s.NextSlot(now)
 	switch r := s.TokenRecord(); {
+	case s.Token.Record.Of != s.TokenSubject():
+		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the pair has swapped
+			due = now
+		}
+	case !r.RetryAt.IsZero():
+		due = clock.Earlier(due, r.RetryAt)
+	case s.signerRecovered():
+		due = clock.Earlier(due, s.Token.Signer.Health.Since)
+	case s.TokenYields():
 	case r.Login == LoginRefused:
 		decision := AllowToken(s.Ledger, now)
 		if decision.Denial == Allowed || decision.Denial == DenyInFlight {
@@ -322,7 +375,7 @@ func (l Ledger) withoutTokens() Ledger {
 // TokenChecked is the record after a check with a token, not yet judged. refusal is the domain's, where it gave none.
 func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPrivilege bool, now time.Time) Record {
 	r := s.TokenRecord()
-	r.LastCheck = now
+	r.LastCheck, r.AtDomain, r.RetryAt = now, false, time.Time{}
 	selected, excess := split(s.Integration, f.Modules)
 	switch {
 	case refusal != oracle.NotRefused:
@@ -343,7 +396,7 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 // TokenHeld is the record after the domain gave a token and the guard kept it from the pod: that the domain gives none is over.
 func TokenHeld(s Snapshot) Record {
 	r := s.TokenRecord()
-	if r.Cause == ReasonTokenDenied {
+	if r.RetryAt = (time.Time{}); r.Cause == ReasonTokenDenied {
 		r.Cause, r.CauseDetail = "", ""
 		if s.Ledger.refusedTokens() > 0 {
 			r.Login = LoginRefused

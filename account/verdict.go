@@ -14,6 +14,9 @@ type Verdict struct {
 	Confidence Confidence
 	Message    string
 	Expiry     time.Time // zero: never, or not known
+	// Raised makes a reason critical that is otherwise a warning, because applications read a password that does not work.
+	Raised  bool
+	byToken bool // the verdict is that of access by tokens
 	// ChangesAt is when the verdict changes by time alone; zero if never.
 	ChangesAt time.Time
 }
@@ -25,7 +28,7 @@ type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
 // sweep all ask it.
 func Judge(s Snapshot, now time.Time) Verdict {
 	verdict, record := judge(s, now), s.Current()
-	if verdict.Reason.ofToken() {
+	if verdict.byToken {
 		record = s.TokenRecord()
 	}
 	verdict.Message = message(s, record, verdict, now)
@@ -43,16 +46,26 @@ func judge(s Snapshot, now time.Time) Verdict {
 		verdict = judgePassword
 	}
 	v := verdict(s, now).shown()
-	if paused := s.Integration.PausedUntil; now.Before(paused) && v.Severity != SeverityCritical {
+	if v.Severity == SeverityOK && len(s.ConfigurationWarnings(now)) > 0 {
+		v.Reason = ReasonConfiguration
+		v = v.shown()
+	}
+	// A pause is for maintenance, so it also hides an unreachable pod.
+	if now.Before(s.Integration.PausedUntil) && (v.Severity != SeverityCritical || v.State == StateUnreachable && v.Reason != ReasonSigner) {
 		v = Verdict{Reason: ReasonPaused, Confidence: v.Confidence}.shown()
 	}
 	v.Expiry = expiry
-	v.ChangesAt = changesAt(s, now)
+	v.ChangesAt = changesAt(s, v, now)
 	return v
 }
 
-// judgePassword says how access by the password is, with what is wrong beside it.
+// judgePassword returns the verdict of an integration that has a password.
 func judgePassword(s Snapshot, now time.Time) Verdict {
+	return withToken(s, withStandby(s, passwordVerdict(s, now), now).shown(), now)
+}
+
+// passwordVerdict returns the verdict of the served password alone. The first rule that applies wins.
+func passwordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.Current()
 	verdict := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence}
 	for _, applies := range []rule{unresolvedRotation, passwordsEnded, directorySays, loginRefused, unverifiedRotation, couldNotAsk, moduleWithheld, nearExpiry, loggedIn} {
@@ -61,12 +74,15 @@ func judgePassword(s Snapshot, now time.Time) Verdict {
 			break
 		}
 	}
-	return withToken(s, withStandby(s, withWarnings(s, r, verdict.shown(), now).shown(), now).shown(), now)
+	return withWarnings(s, r, verdict.shown(), now).shown()
 }
 
 // shown is the verdict with what its reason is shown with.
 func (v Verdict) shown() Verdict {
 	v.State, v.Severity = v.Reason.ShownAs()
+	if v.Raised {
+		v.Severity = SeverityCritical
+	}
 	return v
 }
 
@@ -98,6 +114,9 @@ func withStandby(s Snapshot, v Verdict, now time.Time) Verdict {
 	if s.Standby == nil || v.Severity != SeverityOK {
 		return v
 	}
+	if s.Standby.expired(now) && !s.beginsAt(now).IsZero() {
+		return v // the schedule replaces that password
+	}
 	if other := judge(*s.Standby, now); other.Severity == SeverityCritical || other.Reason == ReasonLoginsHeld {
 		v.Reason = ReasonStandby
 	}
@@ -116,16 +135,26 @@ func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
 	if !s.PasswordLoginsEnded() {
 		return Verdict{}, false
 	}
-	if token := judgeToken(s, now); token.Reason.ofToken() && token.Reason != ReasonCertificateExpiring {
+	if token := judgeToken(s, now).shown(); token.Severity == SeverityCritical {
 		return token, true
 	}
-	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred}, true
+	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: inUse(s.Usage.Password, now)}, true
 }
 
-// unverifiedRotation: Oracle said that it set the password. Refused once may mean that its API lags behind.
-func unverifiedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
-	return Verdict{Reason: ReasonUnverified, Confidence: Inferred},
-		s.Integration.Rotation.Phase == PhaseUnverified
+// unverifiedRotation applies while no login has verified a new password. It is critical if applications read a password that
+// was replaced or refused, or if the pod does not answer.
+func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool) {
+	r := s.Integration.Rotation
+	v := Verdict{Reason: ReasonUnverified, Confidence: Inferred}
+	switch {
+	case r.Pair:
+		_, unreachable := couldNotAsk(s, record, now)
+		return v, r.Phase == PhaseUnverified && !unreachable
+	case r.Phase == PhaseSent && r.Wait.Failures > 0:
+		return Verdict{Reason: ReasonUnsettled, Confidence: Inferred}, true
+	}
+	v.Raised = !r.Served || r.Refusals > 0 || r.Wait.Failures >= s.Policy.FailureThreshold
+	return v, r.Phase == PhaseUnverified
 }
 
 // directorySays: what a directory shows of the account is what is the case, as long as no login was
@@ -261,13 +290,16 @@ func countResults(r Record, result oracle.ModuleResult) int {
 }
 
 // changesAt is the first instant after now at which time alone changes a verdict.
-func changesAt(s Snapshot, now time.Time) time.Time {
+func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	// A login whose process died counts as unanswered from the end of its time on.
-	instants := []time.Time{s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry()}
+	instants := []time.Time{s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom}
 	if s.Standby != nil {
-		instants = append(instants, changesAt(*s.Standby, now))
+		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
 	instants = append(instants, s.tokenChangesAt()...)
+	if s.Access() == AccessBoth && v.Severity != SeverityOK {
+		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))
+	}
 	var first time.Time
 	for _, at := range instants {
 		if at.After(now) && (first.IsZero() || at.Before(first)) {

@@ -58,7 +58,7 @@ var rotationVerdicts = map[string]verdictRow{
 		[]accounttest.Change{inPhase(account.PhaseUnresolved), accounttest.WithPause(2 * account.Day)}, account.Day, "unresolved", "critical", "rotation_unresolved", "confirmed",
 	},
 	"set, as Oracle said, and not verified": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified)}, account.Day, "unverified", "warning", "rotation_unverified", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
 	},
 	"a refusal goes before not verified": {
 		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed",
@@ -67,13 +67,21 @@ var rotationVerdicts = map[string]verdictRow{
 		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithView(accounttest.LockedView())}, accounttest.Shortly, "locked", "critical", "account_locked", "confirmed",
 	},
 	"not verified goes before a pod that cannot be asked": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unverified", "warning", "rotation_unverified", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
 	},
 	"not verified goes before a module that is forbidden": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "unverified", "warning", "rotation_unverified", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
 	},
 	"not verified, in a pause": {
-		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "inferred",
+		[]accounttest.Change{inPhase(account.PhaseUnverified), accounttest.WithPause(2 * account.Day)}, account.Day, "unverified", "critical", "rotation_unverified", "inferred",
+	},
+	"not verified, but served and never refused": {
+		[]accounttest.Change{inPhase(account.PhaseUnverified), func(s *account.Snapshot) { s.Integration.Rotation.Served = true }},
+		account.Day, "unverified", "warning", "rotation_unverified", "inferred",
+	},
+	"a lost answer that no login settled": {
+		[]accounttest.Change{inPhase(account.PhaseSent), func(s *account.Snapshot) { s.Integration.Rotation.Wait.Failures = 1 }},
+		account.Day, "unverified", "critical", "rotation_unsettled", "inferred",
 	},
 	"a prepared rotation is nobody's trouble": {[]accounttest.Change{inPhase(account.PhasePrepared)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"a sent one neither":                      {[]accounttest.Change{inPhase(account.PhaseSent)}, account.Day, "ok", "ok", "logged_in", "confirmed"},

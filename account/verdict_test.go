@@ -53,18 +53,18 @@ var verdicts = map[string]verdictRow{
 	"refused within its age":                      {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90*account.Day - 1, "rejected", "critical", "login_refused", "confirmed"},
 	"refused past its age":                        {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
 	"a module is forbidden":                       {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
-	"all modules are forbidden":                   {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, account.Day, "limited", "warning", "all_modules_forbidden", "confirmed"},
+	"all modules are forbidden":                   {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, account.Day, "limited", "critical", "all_modules_forbidden", "confirmed"},
 	"a module is missing":                         {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, account.Day, "limited", "warning", "module_not_found", "confirmed"},
 	"a module is in error":                        {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, account.Day, "limited", "warning", "module_error", "confirmed"},
 	"limited goes before expiring":                {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, 80 * account.Day, "limited", "warning", "module_not_found", "confirmed"},
 	"two failures are weather":                    {[]accounttest.Change{accounttest.WithFailures(2, account.ReasonTimeout)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"three failures are a state":                  {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unreachable", "warning", "timeout", "confirmed"},
-	"no connection":                               {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonNoConnection)}, account.Day, "unreachable", "warning", "no_connection", "confirmed"},
-	"tls":                                         {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTLSFailure)}, account.Day, "unreachable", "warning", "tls_failure", "confirmed"},
-	"throttled":                                   {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "warning", "throttled", "confirmed"},
-	"unavailable":                                 {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)}, account.Day, "unreachable", "warning", "unavailable", "confirmed"},
-	"html":                                        {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)}, account.Day, "unreachable", "warning", "unexpected_content", "confirmed"},
-	"a pod without the API is one at once":        {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, account.Day, "unreachable", "warning", "no_oracle_api", "confirmed"},
+	"three failures are a state":                  {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
+	"no connection":                               {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonNoConnection)}, account.Day, "unreachable", "critical", "no_connection", "confirmed"},
+	"tls":                                         {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTLSFailure)}, account.Day, "unreachable", "critical", "tls_failure", "confirmed"},
+	"throttled":                                   {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "critical", "throttled", "confirmed"},
+	"unavailable":                                 {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)}, account.Day, "unreachable", "critical", "unavailable", "confirmed"},
+	"html":                                        {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)}, account.Day, "unreachable", "critical", "unexpected_content", "confirmed"},
+	"a pod without the API is one at once":        {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, account.Day, "unreachable", "critical", "no_oracle_api", "confirmed"},
 	"a refused password stays refused while down": {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
 	"the host is not allowed any more": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.Day, "unreachable", "warning", "host_not_allowed", "confirmed",
@@ -73,7 +73,7 @@ var verdicts = map[string]verdictRow{
 		[]accounttest.Change{func(s *account.Snapshot) {
 			lost := account.Charge{By: account.ByEngine, State: account.ChargeUnanswered}
 			s.Ledger = accounttest.Spent(lost, lost)
-		}}, account.Day, "unreachable", "warning", "login_unanswered", "confirmed",
+		}}, account.Day, "unreachable", "critical", "login_unanswered", "confirmed",
 	},
 	"a refusal that the guard counted and the record does not know": {
 		[]accounttest.Change{func(s *account.Snapshot) {
@@ -96,6 +96,7 @@ var verdicts = map[string]verdictRow{
 	"logged in, and nothing asked":     {[]accounttest.Change{func(s *account.Snapshot) { s.Record.Modules = nil }}, account.Day, "unchecked", "unknown", "never_checked", "none"},
 	"a host that is allowed again":     {[]accounttest.Change{accounttest.WithFailures(5, account.ReasonHostNotAllowed)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"paused":                           {[]accounttest.Change{accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed"},
+	"paused hides an unreachable pod":  {[]accounttest.Change{accounttest.WithPause(2 * account.Day), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "paused", "ok", "paused", "confirmed"},
 	"paused hides a warning":           {[]accounttest.Change{accounttest.WithPause(100 * account.Day)}, 80 * account.Day, "paused", "ok", "paused", "inferred"},
 	"paused does not hide a refusal":   {[]accounttest.Change{accounttest.WithPause(2 * account.Day), accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
 	"paused does not hide a past date": {[]accounttest.Change{accounttest.WithPause(100 * account.Day)}, 91 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
@@ -121,7 +122,7 @@ func TestJudge(t *testing.T) {
 			if v.State != tt.state || v.Severity != tt.severity || v.Reason != tt.reason || v.Confidence != tt.confidence {
 				t.Errorf("got %s %s %s %s", v.State, v.Severity, v.Reason, v.Confidence)
 			}
-			if state, severity := v.Reason.ShownAs(); state != v.State || severity != v.Severity {
+			if state, severity := v.Reason.ShownAs(); state != v.State || severity != v.Severity && !v.Raised {
 				t.Errorf("%s is shown as %s %s, and said to be shown as %s %s", v.Reason, v.State, v.Severity, state, severity)
 			}
 			if !strings.HasSuffix(v.Message, ".") || strings.Contains(v.Message, "%!") {

@@ -37,11 +37,15 @@ var verdictsOnTokens = map[string]verdictRow{
 	})}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
 	"the pod refuses the token":                 {[]accounttest.Change{accounttest.TokenOnly(tokenRefused)}, account.Day, "rejected", "critical", "token_refused", "confirmed"},
 	"the domain gives none for this user":       {[]accounttest.Change{accounttest.TokenOnly(tokenDenied)}, account.Day, "rejected", "critical", "token_denied", "confirmed"},
-	"the signer is refused: one trouble":        {[]accounttest.Change{accounttest.TokenOnly(tokenDenied, signerRefused)}, account.Day, "unreachable", "warning", "signer_trouble", "confirmed"},
+	"the signer is refused: one trouble":        {[]accounttest.Change{accounttest.TokenOnly(tokenDenied, signerRefused)}, account.Day, "unreachable", "critical", "signer_trouble", "confirmed"},
 	"the signer does not permit the user":       {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.NotServed = errors.New("no") })}, account.Day, "rejected", "critical", "not_signed", "confirmed"},
-	"the pod is down for tokens, too":           {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout })}, account.Day, "unreachable", "warning", "timeout", "confirmed"},
+	"the pod is down for tokens, too":           {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout })}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
 	"the next certificate is not trusted yet":   {[]accounttest.Change{accounttest.TokenOnly()}, 340 * account.Day, "expiring", "warning", "certificate_expiring", "confirmed"},
 	"the certificate has ended":                 {[]accounttest.Change{accounttest.TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},
+	"the signer does not allow the standby":     {[]accounttest.Change{accounttest.WithToken(func(t *account.TokenAccess) { t.StandbyNotServed = account.ErrUserNotSigned })}, account.Day, "ok", "warning", "configuration_trouble", "confirmed"},
+	"tokens fail while they are read":           {[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead}, 34 * account.Day, "rejected", "critical", "token_refused", "confirmed"},
+	"tokens fail, and were last read long ago":  {[]accounttest.Change{accounttest.WithToken(tokenRefused), tokensRead}, 35 * account.Day, "ok", "warning", "token_trouble", "confirmed"},
+	"only the unread password fails":            {[]accounttest.Change{accounttest.WithToken(), tokensRead, accounttest.WithLogin(account.LoginRefused)}, account.Day, "ok", "warning", "password_trouble", "confirmed"},
 	"logs in by password, and not by token":     {[]accounttest.Change{accounttest.WithToken(tokenRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed"},
 	"by password, and the signer is refused":    {[]accounttest.Change{accounttest.WithToken(signerRefused)}, account.Day, "ok", "warning", "token_trouble", "confirmed"},
 	"the password is refused, the token is not": {[]accounttest.Change{accounttest.WithToken(), passwordRefused}, account.Day, "rejected", "warning", "password_logins_ended", "inferred"},
@@ -169,3 +173,5 @@ func TestASignerThatIsWellAgain(t *testing.T) {
 		t.Errorf("with a signer that is well again it is due at %v", due)
 	}
 }
+
+func tokensRead(s *account.Snapshot) { s.Usage.Token = accounttest.Start }

@@ -102,7 +102,7 @@ func (b *backend) paths() []*framework.Path {
 		b.pathIntegrationsList(), b.pathIntegrations(),
 		b.pathCredsList(), b.pathTokenList(),
 		b.pathCheck(),
-		b.pathRotate(), b.pathReconcile(),
+		b.pathRotate(), b.pathReconcile(), b.pathRelease(),
 		b.pathStatusList(), b.pathStatus(),
 		b.pathHistory(),
 		b.pathReport(),

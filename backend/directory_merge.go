@@ -34,11 +34,29 @@ func mergeDirectory(old rotation.DirectoryEntry, found bool, f fields, now time.
 	_, secretField := rotation.SecretOf(m.Entry.Kind)
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User || m.Entry.CACert != old.CACert
 	m.Changed = !found || moved || m.Entry.Secret != old.Secret
+	if err := mergeDirectoryAge(&m, old, f, now); err != nil {
+		return rotation.DirectoryChange{}, err
+	}
 	m.Verification = m.Changed || f.has(secretField)
 	if err := keepDirectoryPasswords(&m, old, found, now); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
 	return m, nil
+}
+
+// mergeDirectoryAge dates the password of a fusion directory. A date that was read and is written back says nothing new.
+func mergeDirectoryAge(m *rotation.DirectoryChange, old rotation.DirectoryEntry, f fields, now time.Time) error {
+	stated := get(f, "password_set_time", time.Time{})
+	switch m.Entry.PasswordSetTime = old.PasswordSet(); {
+	case m.Entry.Kind != oracle.FusionDirectory:
+	case stated.After(now.Add(clockSkew)):
+		return errSetInFuture
+	case !stated.IsZero() && !stated.Equal(old.PasswordSet().Truncate(time.Second)):
+		m.Entry.PasswordSetTime = stated
+	case m.Entry.Secret != old.Secret:
+		m.Entry.PasswordSetTime = now
+	}
+	return nil
 }
 
 // keepDirectoryPasswords gives the passwords before a write their place after it.

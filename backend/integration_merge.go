@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -40,6 +41,12 @@ func merge(old rotation.IntegrationEntry, found bool, f fields, now time.Time) (
 	}
 	if err := readOnlyUnchanged(old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
+	}
+	// After the end of password logins no login can finish a rotation, so removing the password abandons it.
+	password, sent := f["password"]
+	if phase := old.Rotation.Phase(); sent && password == nil && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
+		old.Rotation.Progress = nil
+		old.Rotation.Revision++
 	}
 	m := rotation.IntegrationChange{Entry: old.Clone()}
 	if !found {
@@ -212,6 +219,8 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	return nil
 }
 
+var errSetInFuture = usererror.BadRequest("password_set_time is in the future: send the time at which the password was set in Oracle")
+
 func mergePasswordTime(m *rotation.IntegrationChange, old rotation.IntegrationEntry, found bool, f fields, now time.Time) error {
 	value, sent := f["password_set_time"]
 	stated, _ := value.(time.Time)
@@ -221,7 +230,7 @@ func mergePasswordTime(m *rotation.IntegrationChange, old rotation.IntegrationEn
 	case echoed && !another:
 	case sent && !stated.IsZero() && !echoed:
 		if stated.After(now.Add(clockSkew)) {
-			return usererror.BadRequest("password_set_time is in the future: send the time at which the password was set in Oracle")
+			return errSetInFuture
 		}
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = stated, rotation.SetByOperator
 	case sent || another: // the date of the password before says nothing about this one

@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -78,6 +79,14 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	}
 	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && snapshot.Standby != nil && snapshot.Standby.StoredRefused() {
 		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: if the account was unlocked since, use reconcile with action=release account=standby")
+	}
+	if warning := snapshot.ScheduleWarning(now); warning != "" {
+		m.Warnings = append(m.Warnings, warning)
+	}
+	for _, warning := range snapshot.ConfigurationWarnings(now) {
+		if !slices.Contains(m.Warnings, warning) {
+			m.Warnings = append(m.Warnings, warning)
+		}
 	}
 	for _, warning := range m.Warnings {
 		answer.AddWarning(warning)

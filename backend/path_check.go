@@ -67,7 +67,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	if err != nil {
 		return nil, err
 	}
-	answer, err := b.statusOf(req.name)
+	answer, err := b.statusOf(req)
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +89,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, options rotation.C
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}
-	answer, statusErr := b.statusOf(req.name)
+	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Error != account.NoFailure) {
 		answer.AddWarning("no check was made: " + account.Denied(account.Decision{Denial: account.DenyRotating, Until: outcome.Until}))
 	}

@@ -104,7 +104,7 @@ works only there.
 func (b *backend) readCredential(ctx context.Context, req request) (entry rotation.IntegrationEntry, state account.PasswordState, err error) {
 	entry, err = b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
 	if err == nil && !entry.NoPassword {
-		b.engine.Usage.Read(req.name, req.EntityID, req.DisplayName, time.Now())
+		b.engine.RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
 		if get(req.fields, "watch", false) {
 			entry, state, err = b.engine.WatchPassword(ctx, req.name, actorOf(req.Request), get(req.fields, "refused_version", 0))
 		}

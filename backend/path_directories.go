@@ -8,7 +8,6 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
@@ -27,7 +26,10 @@ func directoryContent() map[string]*framework.FieldSchema {
 		"allowed_usernames":    {Type: framework.TypeCommaStringSlice, Description: "The only users that the engine may read and change through this directory. * matches any characters. The directory's own user never matches. Required."},
 		"allowed_server_hosts": {Type: framework.TypeCommaStringSlice, Description: "identity_domain: hosts of the pods whose users are in this domain. Required for this type. A fusion directory serves only its own host."},
 		"allowed_integrations": allowedIntegrationsField(),
-		"policy":               text("Name of the policy for the directory's own password (default none)."),
+		"policy":               text("Name of the policy for the directory's own password. Without one, the ages of the default policy apply, but not its schedule."),
+		"password_set_time":    {Type: framework.TypeTime, Description: "fusion: time at which the directory's password was set in Oracle (default: the time of its write)."},
+		"password_expiry_time": {Type: framework.TypeTime, Description: "Read only: time at which that password expires by its age."},
+		"next_rotation_time":   {Type: framework.TypeTime, Description: "Read only: time of its next scheduled rotation."},
 		"ca_cert":              text("PEM certificates to trust for this directory in addition to the system's."),
 		"timeout":              {Type: framework.TypeDurationSecond, Description: "Time limit for one request, 1 to 60 seconds (default 30)."},
 		"secret_set":           {Type: framework.TypeBool, Description: "Read only: true if a password or client secret is stored."},
@@ -42,7 +44,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 }
 
 // ofDirectory are the fields that only a read fills: sent back, they are ignored, for they change by themselves.
-var ofDirectory = []string{"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase", "last_rotation_time", "last_rotation_error"} //nolint:gochecknoglobals // a constant list
+var ofDirectory = []string{"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase", "last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time"} //nolint:gochecknoglobals // a constant list
 
 // directoryFields is what a write takes.
 func directoryFields() map[string]*framework.FieldSchema {
@@ -165,13 +167,13 @@ func (b *backend) readableDirectory(name string, k rotation.CachedDirectory, now
 		data["ca_cert"] = e.CACert
 	}
 	if e.Rotation.LastError != account.NoFailure {
-		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " + account.RefusedToRotate(account.Integration{Directory: name}, e.Rotation.LastError)
+		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " + account.RefusedToRotate(account.Integration{Directory: name, Rotation: account.RotationStatus{Detail: e.Rotation.LastErrorDetail}}, e.Rotation.LastError)
 	}
-	for field, at := range map[string]time.Time{"last_rotation_time": e.Rotation.LastRotation, "last_success_time": status.LastSuccess, "held_since": status.HeldSince} {
-		if !at.IsZero() {
-			data[field] = clock.Stamp(at)
-		}
-	}
+	own := b.engine.DirectorySnapshot(name, k)
+	addTimes(data, map[string]time.Time{
+		"last_rotation_time": e.Rotation.LastRotation, "last_success_time": status.LastSuccess, "held_since": status.HeldSince,
+		"password_set_time": e.PasswordSet(), "password_expiry_time": own.Expiry(), "next_rotation_time": own.NextRotation(now),
+	})
 	return data
 }
 

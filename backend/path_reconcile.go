@@ -130,7 +130,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if err := b.stateWhichIsLive(ctx, owner, options, snapshot.Integration.ServerURL); err != nil {
 		return nil, err
 	}
-	return b.statusOf(req.name)
+	return b.statusOf(req)
 }
 
 // countReset notes that a person says that Oracle counts from 0 again.
@@ -216,7 +216,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}
-	answer, statusErr := b.statusOf(req.name)
+	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.warnOfRotation(answer, req.name, -1, outcome, err)
 	}

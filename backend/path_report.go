@@ -86,7 +86,7 @@ func (b *backend) report(ctx context.Context, req request) (*logical.Response, e
 			break
 		}
 		if k, found := b.engine.Cached(name); found {
-			page = append(page, b.reportRow(name, k, now))
+			page = append(page, b.reportRow(req.MountPoint, name, k, now))
 		}
 	}
 	data := map[string]any{
@@ -109,8 +109,9 @@ func (b *backend) reportSigners(now time.Time) []any {
 	return rows
 }
 
-func (b *backend) reportRow(name string, k rotation.CachedIntegration, now time.Time) map[string]any {
+func (b *backend) reportRow(mount, name string, k rotation.CachedIntegration, now time.Time) map[string]any {
 	snapshot := b.engine.SnapshotOfCached(name, k)
+	snapshot.Mount = mount
 	integration := snapshot.Integration
 	row := b.status(snapshot, k.Entry, now)
 	row["name"], row["username"], row["server_url"] = name, integration.Username, integration.ServerURL

@@ -83,7 +83,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			return nil, err
 		}
 	}
-	answer, statusErr := b.statusOf(req.name)
+	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.warnOfRotation(answer, req.name, before, outcome, err)
 	}

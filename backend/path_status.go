@@ -40,15 +40,17 @@ func (b *backend) statusRead(ctx context.Context, req request) (*logical.Respons
 	if err := b.engine.Load(ctx); err != nil {
 		return nil, err
 	}
-	return b.statusOf(req.name)
+	return b.statusOf(req)
 }
 
 // statusOf is the answer of status and check.
-func (b *backend) statusOf(name string) (*logical.Response, error) {
+func (b *backend) statusOf(req request) (*logical.Response, error) {
+	name := req.name
 	snapshot, found := b.engine.Snapshot(name)
 	if !found {
 		return nil, usererror.UnknownIntegration(name)
 	}
+	snapshot.Mount = req.MountPoint
 	entry, _ := b.engine.EntryOf(name)
 	return &logical.Response{Data: b.status(snapshot, entry, time.Now()), Warnings: snapshot.Violations}, nil
 }

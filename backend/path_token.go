@@ -70,6 +70,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		// Package client falls back to the password on the words "has no access tokens": Vault's errors carry no code.
 		return nil, usererror.BadRequest("this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s", req.name, req.name)
 	}
+	b.engine.RecordTokenRead(req.name)
 	token, err := b.engine.UserToken(ctx, req.name, entry, atLeast)
 	if err != nil {
 		return nil, err

@@ -179,8 +179,8 @@ func TestAManagerThatDoesNotTakeAScheduleIsAWarning(t *testing.T) {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
 			answer = m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)}))
-			if len(answer.Warnings) != 0 || len(v.heard()) != 0 {
-				t.Errorf("the write of an integration that is rotated warned with %q", answer.Warnings)
+			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "self_managed") || len(v.heard()) != 0 {
+				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}
 			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 			m.Ok(logical.DeleteOperation, "policies/p", nil)

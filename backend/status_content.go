@@ -167,6 +167,9 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.Shared && r.Method != account.MethodNone {
 		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))
 	}
+	if warning := s.ScheduleWarning(now); warning != "" {
+		warnings = append(warnings, warning)
+	}
 	if len(warnings) > 0 {
 		data["warnings"] = warnings
 	}

@@ -2,6 +2,7 @@ package oracle
 
 import (
 	"context"
+	"net"
 	"net/http"
 	"time"
 
@@ -35,6 +36,12 @@ type Client struct {
 
 // NewClient gives a client without any state of earlier requests.
 func NewClient() *Client { return &Client{} }
+
+// A Dialer opens a connection that needs no further TLS.
+type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
+
+// NewClientWithDialer returns a client that connects through dial, such as to a simulator in the same process.
+func NewClientWithDialer(dial Dialer) *Client { return &Client{transports: transports{dial: dial}} }
 
 // Close ends what is left of connections, and forgets the tokens.
 func (c *Client) Close() {

@@ -36,6 +36,7 @@ var errTooLate = errors.New("the time limit ended before this request was sent")
 type transports struct {
 	mu     sync.Mutex
 	byRoot map[string]*http.Transport
+	dial   Dialer // nil: TCP and TLS
 }
 
 func (t *transports) forRoots(caCert string) (*http.Transport, error) {
@@ -52,6 +53,7 @@ func (t *transports) forRoots(caCert string) (*http.Transport, error) {
 		t.byRoot = map[string]*http.Transport{}
 	}
 	transport := newTransport(roots)
+	transport.DialTLSContext = t.dial
 	t.byRoot[caCert] = transport
 	return transport, nil
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 	"sync"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -20,6 +21,8 @@ type Cache struct {
 	store    store
 	complain func(text string, facts ...any) // into Vault's log
 
+	Usage usage
+
 	loading chan struct{} // holds one: who fills it reads storage
 	dropped chan struct{} // holds one: memory was dropped
 
@@ -32,6 +35,7 @@ type Cache struct {
 	stale    map[string]int64
 	outdated int64
 	mountData
+	pods podLogins
 	// epoch and revision number the changes for report: a revision of another epoch is not comparable.
 	epoch    string
 	revision int64
@@ -72,8 +76,9 @@ type checkResults struct {
 	other  *account.Record // of the other account of a pair; nil: none, which is most of a large mount
 	token  *account.Record // of access by tokens; nil: none
 	// readers are who read the password, as it was last stored.
-	readers []Reader
-	Recent  account.History // the events that are not in the history yet
+	readers   []Reader
+	tokenRead time.Time       // when a token was last asked for, as it was last stored
+	Recent    account.History // the events that are not in the history yet
 }
 
 // standby is the record of the other account of a pair.
@@ -133,6 +138,13 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	}
 	snapshot.Token = c.tokenAccess(name, k)
 	snapshot.Violations = violations(c, name, k.Entry)
+	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
+		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).Age(directory.PasswordSet())
+	}
+	snapshot.PodLogin = c.pods.last[k.Entry.ServerURL]
+	if snapshot.Access() == account.AccessBoth {
+		snapshot.Usage = c.Usage.lastReads(name, k.checkResults)
+	}
 	return snapshot
 }
 
@@ -167,7 +179,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 		Ledger:         c.ledgers[integration.Account()].ObservedBy(integration.DirectoryID),
 		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL),
 		ConfigModified: c.config.Modified, PasswordsEnd: c.config.PasswordsEnd(),
-	}
+	}.ReservingLogin()
 }
 
 // snapshotWith is snapshotOf for an entry that is not stored yet.
@@ -270,6 +282,7 @@ func (c *Cache) updateLocked(name string, change func(*CachedIntegration)) {
 	k.Entry = k.Entry.withoutPassword()
 	k.revision = c.nextRevision(name)
 	c.integrations[name] = k
+	c.pods.add(name, k)
 	held := k.Entry.Accounts()
 	c.disown(name, before, held) // a write that failed, or another process's, may have given it other ones
 	for _, user := range held {

@@ -146,6 +146,10 @@ func (c *Cache) install(fresh mountData, before, drops int64) bool {
 		return false
 	}
 	c.mountData, c.loaded = fresh, c.drops == drops
+	c.pods = podLogins{}
+	for name, k := range c.integrations {
+		c.pods.add(name, k)
+	}
 	c.loads++
 	c.epoch, c.revision, c.deleted, c.changes = rand.Text()[:8], 0, map[string]int64{}, nil
 	return true

@@ -38,8 +38,9 @@ type DirectoryEntry struct {
 	Modified           time.Time            `json:"modified"`
 	Revision           int64                `json:"writes"`
 
-	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; empty: all
-	Policy              string   `json:"policy,omitempty"`               // of its own password; empty: none is named
+	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // use PasswordSet
+	Policy              string    `json:"policy,omitempty"`               // of its own password; empty: none is named
 }
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
@@ -62,6 +63,9 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 // withPasswords takes over what a rotation made of them.
 func (e DirectoryEntry) withPasswords(h account.Credential) DirectoryEntry {
 	passwords := e.Passwords().with(h.Current)
+	if passwords.Password != e.Secret {
+		e.PasswordSetTime = h.Current.Set
+	}
 	e.Secret, e.LoginRevision, e.LoggedIn, e.KnownUser = passwords.Password, passwords.LoginRevision, passwords.LoggedIn, passwords.KnownUser
 	e.Previous, e.Candidates, e.Rotation, e.Own = passwords.Previous, passwords.Candidates, e.Rotation.with(h), passwords.Own
 	e.Revision++
@@ -267,7 +271,7 @@ func (e *Engine) LoadDirectory(ctx context.Context, name string) (account.Direct
 	if err != nil {
 		return account.Directory{}, oracle.Directory{}, account.Policy{}, err
 	}
-	policy, _ := e.Policy(DefaultPolicyName)
+	policy := e.directoryPolicy(entry)
 	directory, err := e.fingerprinted(ctx, name, entry)
 	return directory, e.directoryLogin(entry), policy, err
 }
@@ -333,7 +337,8 @@ func (e *Engine) noteDirectoryLogin(ctx context.Context, name string, k *CachedD
 
 // DirectoryStatus says how a directory is.
 func (e *Engine) DirectoryStatus(name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
-	d := k.Entry.decided(name)
-	policy, _ := e.Policy(DefaultPolicyName)
+	d, policy := k.Entry.decided(name), e.directoryPolicy(k.Entry)
+	end := e.Settings().PasswordsEnd()
+	d.Password, d.PasswordsMayHaveEnded = policy.Age(k.Entry.PasswordSet()), !end.IsZero() && !now.Before(end) || len(e.endedAt(d.URL)) > 0
 	return account.DirectoryStatusOf(d, k.health, e.ledgerOf(d.Account()), policy, now)
 }

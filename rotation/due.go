@@ -76,53 +76,6 @@ func (e *Engine) stillDue(h account.Credential) error {
 	return nil
 }
 
-// sweepDirectory carries a rotation of a directory's own password on.
-func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
-	result.Action = account.ActionRotate
-	if err := permit.Take(ctx); err != nil {
-		result.Action, result.Reason = account.ActionSkip, string(account.DenyInFlight)
-		return result
-	}
-	known, found := e.Directory(name)
-	if !found {
-		result.Action, result.Reason = account.ActionSkip, "deleted"
-		return result
-	}
-	ctx, cancel := e.rotationContext(ctx)
-	defer cancel()
-	owner := account.Owner{Kind: account.OwnerDirectory, Name: name}
-	var err error
-	if known.Entry.Rotation.Phase() == account.PhaseIdle {
-		_, err = e.Rotator.TryKept(ctx, owner, account.SideCurrent, func() bool { return e.directoryRefused(name) })
-	} else {
-		_, err = e.Rotator.Resume(ctx, owner, RotateOptions{By: account.ByEngine, Actor: account.ActorEngine})
-	}
-	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, ErrOvertaken) {
-		result.Failed, result.Reason = true, "storage"
-		e.vault.Logger().Error("the rotation of a directory could not go on", "directory", name, "error", err)
-	}
-	return result
-}
-
-// directorySnapshot is a directory as far as the rotation of its own password decides on it.
-func (e *Engine) directorySnapshot(name string, k CachedDirectory) account.Snapshot {
-	d := k.Entry.decided(name)
-	policy, _ := e.Policy(DefaultPolicyName)
-	state := k.Entry.Rotation.state(k.Entry.Passwords())
-	return account.Snapshot{
-		Integration: account.Integration{
-			Name: name, ID: k.Entry.ID, LoginRevision: k.Entry.LoginRevision, Username: k.Entry.User, ServerURL: k.Entry.URL, Rotation: state,
-		},
-		Policy: policy, Ledger: e.ledgerOf(d.Account()), HostAllowed: true,
-	}
-}
-
-// directoryRefused says whether a directory's stored password was refused.
-func (e *Engine) directoryRefused(name string) bool {
-	known, found := e.Directory(name)
-	return found && e.directorySnapshot(name, known).StoredRefused()
-}
-
 // CheckBoth checks an integration by token and by password, as far as it has them, both accounts of a pair at once, and after a
 // refused login tries what may have been set late.
 func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
@@ -144,7 +97,11 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	if pair {
 		return e.checkPair(ctx, name, options)
 	}
-	return e.checkOne(ctx, name, options)
+	decision, err := e.checkOne(ctx, name, options)
+	if s, _ := e.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
+		err = e.checkToken(ctx, name, options) // a release covers tokens too
+	}
+	return decision, err
 }
 
 // checkPair checks both accounts of a pair at once. The decision is that of the account that applications read.

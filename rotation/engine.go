@@ -39,7 +39,6 @@ type Engine struct {
 	Creds           *credsCache
 	*Cache                                // the mount in memory
 	locks           keylock.Locks[string] // of names, for one write of each at a time
-	Usage           usage
 	oracle          Oracle
 	Verifier        *Verifier
 	DirectoryClient *DirectoryClient

@@ -41,8 +41,8 @@ func (e *Engine) storeResults(ctx context.Context, before, after account.Snapsho
 		}
 	}
 	next.record, next.Recent = after.Record, recent
-	next.readers = e.PasswordReaders(name)
-	if err := e.store.put(ctx, recordPrefix+name, &recordEntry{Record: next.record, Standby: next.other, Token: next.token, Readers: next.readers, Events: recent.Events}); err != nil {
+	next.readers, next.tokenRead = e.PasswordReaders(name), after.Usage.Token
+	if err := e.store.put(ctx, recordPrefix+name, &recordEntry{Record: next.record, Standby: next.other, Token: next.token, Readers: next.readers, TokenRead: next.tokenRead, Events: recent.Events}); err != nil {
 		return checkResults{}, err
 	}
 	e.announce(ctx, name, before.Current().Reported, after.Record.Reported)

@@ -124,6 +124,11 @@ func (e *Engine) SaveRecord(ctx context.Context, seen account.Snapshot, ledger a
 	}
 	e.update(name, func(k *CachedIntegration) { k.checkResults = results })
 	e.Sweeper.Reschedule(name)
+	if !change.LoggedIn.IsZero() {
+		for _, other := range e.endedAt(stored.Entry.ServerURL) {
+			e.Sweeper.Reschedule(other)
+		}
+	}
 	return nil
 }
 

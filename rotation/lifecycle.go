@@ -202,15 +202,6 @@ func (e *Engine) underWay(name string) bool {
 	return e.checker.Running(name) || e.Rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
 }
 
-// directoryTimes is when a rotation of a directory's own password goes on.
-func (e *Engine) directoryTimes(name string, now time.Time) (sweep.Times, bool) {
-	known, found := e.Directory(name)
-	if !found {
-		return sweep.Times{}, false
-	}
-	return sweep.Times{Host: known.Entry.URL, Due: e.directorySnapshot(name, known).DirectoryDue(now)}, true
-}
-
 // Limits implements sweep.Work.
 func (e *Engine) Limits() sweep.Limits {
 	config := e.Settings()

@@ -33,9 +33,8 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 	var plan []sweep.Result
 	for _, name := range slices.Sorted(slices.Values(e.due(now))) {
 		if directory, is := strings.CutPrefix(name, directoryPrefix); is {
-			known, found := e.Directory(directory)
-			if due := e.directorySnapshot(directory, known).DirectoryDue(now); found && !due.IsZero() && !due.After(now) {
-				plan = append(plan, sweep.Result{Name: name, Action: account.ActionRotate, DueSince: due})
+			if action, due := e.directoryDue(directory, now); !due.IsZero() && !due.After(now) {
+				plan = append(plan, sweep.Result{Name: name, Action: action, DueSince: due})
 			}
 			continue
 		}

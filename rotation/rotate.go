@@ -207,7 +207,10 @@ func (r *Rotator) verifyNew(ctx context.Context, h account.Credential, stored ti
 		by = account.ByPerson
 	}
 	p := verification{by: by, stored: stored, twice: h.Awaited() && by == account.ByPerson}
-	if h.Awaited() && by != account.ByPerson && !pause(ctx, lateEnvironment) { // nobody waits for the answer
+	if h.Policy.OperatorLoginBudget == 1 && account.Allow(h.Ledger, h.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
+		p.by, p.twice = account.BySettling, false // people's only login is for the repair
+	}
+	if h.Awaited() && !p.twice && !pause(ctx, lateEnvironment) {
 		return r.stillUnverified(ctx, h, Outcome{})
 	}
 	return r.verifySet(ctx, h, p)
@@ -234,6 +237,7 @@ func (r *Rotator) verifyNow(ctx context.Context, h account.Credential, p verific
 	if err != nil || !p.twice || result.Decision.Denial != account.Allowed || result.Findings.Login != oracle.LoginRefused {
 		return result, err
 	}
+	p.by = account.BySettling // leaves people a login for the repair
 	if account.Allow(result.Ledger, h.Policy, p.by, clock.Now()).Denial != account.Allowed || !pause(ctx, lateEnvironment) {
 		return result, nil
 	}

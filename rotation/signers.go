@@ -210,6 +210,9 @@ func (e *Engine) putSigner(ctx context.Context, name string, entry SignerEntry) 
 		return err
 	}
 	e.setSigner(name, &entry)
+	if entry.Signer.Directory != "" {
+		e.Sweeper.Reschedule(directoryPrefix + entry.Signer.Directory)
+	}
 	e.Sweeper.Reschedule(signerPrefix + name)
 	for _, user := range e.UsersOfSigner(name) {
 		e.Sweeper.Reschedule(user)

@@ -103,10 +103,11 @@ type IntegrationEntry struct {
 
 type recordEntry struct {
 	version
-	Record  account.Record  `json:"record"`
-	Standby *account.Record `json:"standby,omitzero"` // of the other account of a pair
-	Token   *account.Record `json:"token,omitzero"`   // of access by tokens
-	Readers []Reader        `json:"password_readers,omitempty"`
+	Record    account.Record  `json:"record"`
+	Standby   *account.Record `json:"standby,omitzero"` // of the other account of a pair
+	Token     *account.Record `json:"token,omitzero"`   // of access by tokens
+	Readers   []Reader        `json:"password_readers,omitempty"`
+	TokenRead time.Time       `json:"token_read,omitzero"`
 	// Events are the newest ones, of the integration of which Record speaks: its count and they are one write. They
 	// are missing where an earlier version of the engine wrote the entry; it stored all of them in the history.
 	Events []account.Event `json:"events,omitempty"`
@@ -115,7 +116,7 @@ type recordEntry struct {
 // results is the entry as memory keeps it.
 func (e recordEntry) results() checkResults {
 	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
-	return checkResults{record: e.Record, other: e.Standby, token: e.Token, readers: e.Readers, Recent: recent}
+	return checkResults{record: e.Record, other: e.Standby, token: e.Token, readers: e.Readers, tokenRead: e.TokenRead, Recent: recent}
 }
 
 type historyEntry struct {

@@ -58,6 +58,9 @@ func (e *Engine) credentialOf(owner account.Owner, entry IntegrationEntry) accou
 	h.Endpoint = e.endpointOf(entry).Endpoint
 	h.Shared = e.shared(entry.Accounts()...)
 	h.SetBy = entry.ServerURL
+	if known, found := e.Snapshot(owner.Name); found {
+		h.ReplacesExpired = known.ReplacesExpired(time.Now())
+	}
 	// proxy_url counts too, because this node does not see the reads that a standby serves.
 	h.Announce = entry.ProxyURL != "" || e.Usage.watched(owner.Name, time.Now())
 	if directory, found := e.Directory(entry.Directory); found {
@@ -232,7 +235,7 @@ func (e *Engine) loadDirectoryCredential(ctx context.Context, owner account.Owne
 
 func (e *Engine) directoryCredentialOf(owner account.Owner, entry DirectoryEntry) account.Credential {
 	h := entry.Rotation.credential(owner, entry.ID, entry.Passwords(), nil)
-	h.Policy, _ = e.Policy(DefaultPolicyName)
+	h.Policy = e.directoryPolicy(entry)
 	if entry.Kind == oracle.FusionDirectory {
 		h.Method = account.MethodSelf
 	}
@@ -280,6 +283,9 @@ func (e *Engine) saveDirectoryCredential(ctx context.Context, seen, next account
 	e.setDirectory(name, &known)
 	e.Sweeper.Reschedule(directoryPrefix + name)
 	if moved.Done {
+		for _, user := range e.namesWith(func(i IntegrationEntry) bool { return i.Directory == name }) {
+			e.Sweeper.Reschedule(user) // its warning about this password ends
+		}
 		e.vault.Logger().Info("the password of a directory was promoted", "directory", name)
 	} else if moved.Failed {
 		e.vault.Logger().Warn("a rotation of a directory's password came to nothing", "directory", name, "error", string(next.LastError))

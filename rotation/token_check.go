@@ -19,7 +19,9 @@ type TokenSurveyor interface {
 	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings
 }
 
-// tokenCheckLimit bounds a check by token, so that a domain that hangs leaves time for the password's.
+var errTokenYields = errors.New("no token is tested before the password")
+
+// tokenCheckLimit bounds the wait for a token, and the requests with it, so that a domain that hangs leaves time for the password's.
 const tokenCheckLimit = 15 * time.Second
 
 // tokenVerification is what a check by token came to.
@@ -27,6 +29,7 @@ type tokenVerification struct {
 	findings oracle.Findings
 	refusal  oracle.Refusal // the domain gave no token
 	err      error          // nothing was asked: why
+	atDomain bool           // the domain gave no token, for any reason
 	held     bool           // the domain gave a token, and the guard kept it from the pod
 }
 
@@ -47,7 +50,7 @@ func (e *Engine) verifyByToken(ctx context.Context, entry IntegrationEntry, name
 	if err != nil {
 		return withoutToken(err)
 	}
-	verified := e.surveyByToken(limited, name, entry, token, plans)
+	verified := e.surveyByToken(ctx, name, entry, token, plans)
 	if verified.findings.Login != oracle.LoginRefused {
 		return verified
 	}
@@ -58,13 +61,13 @@ func (e *Engine) verifyByToken(ctx context.Context, entry IntegrationEntry, name
 	if token, err = e.UserToken(limited, name, entry, 0); err != nil {
 		return withoutToken(err)
 	}
-	return e.surveyByToken(limited, name, entry, token, plans)
+	return e.surveyByToken(ctx, name, entry, token, plans)
 }
 
 func withoutToken(err error) tokenVerification {
 	var none noTokenError
 	if errors.As(err, &none) {
-		return tokenVerification{findings: oracle.Findings{Login: oracle.LoginUnproved, Cause: none.answer}, refusal: none.refusal}
+		return tokenVerification{findings: oracle.Findings{Login: oracle.LoginUnproved, Cause: none.answer}, refusal: none.refusal, atDomain: true}
 	}
 	return unasked(err)
 }
@@ -79,6 +82,8 @@ func (e *Engine) tokenInHand(entry IntegrationEntry) oracle.UserToken {
 }
 
 func (e *Engine) surveyByToken(ctx context.Context, name string, entry IntegrationEntry, token oracle.UserToken, plans []oracle.Plan) tokenVerification {
+	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
+	defer cancel()
 	snapshot := e.snapshotWith(name, entry)
 	attempt := Attempt{Policy: snapshot.Policy, Directory: snapshot.Integration.DirectoryID, Look: e.DirectoryClient.Looker(snapshot.Integration)}
 	findings, decision, err := e.Verifier.VerifyToken(ctx, entry.Account(), attempt, func(ctx context.Context) oracle.Findings {
@@ -145,7 +150,10 @@ func (e *Engine) checkToken(ctx context.Context, name string, options CheckOptio
 	if options.LeastPrivilege {
 		plans = append(plans, snapshot.Integration.ExcessPlans()...)
 	}
-	verified := e.verifyByToken(limited, entry, name, plans)
+	verified := unasked(errTokenYields)
+	if options.By == account.ByPerson || !snapshot.TokenYields() {
+		verified = e.verifyByToken(limited, entry, name, plans)
+	}
 	late, cancelLate := context.WithTimeout(context.WithoutCancel(limited), settleTime)
 	defer cancelLate()
 	defer tryPinPod(late, e, entry.Signer)
@@ -156,9 +164,15 @@ func (e *Engine) checkToken(ctx context.Context, name string, options CheckOptio
 			case verified.held:
 				return account.TokenHeld(s)
 			case verified.err != nil: // nobody was asked, and nothing was learned
-				return s.TokenRecord()
+				var paced PacedError
+				errors.As(verified.err, &paced)
+				record := s.TokenRecord()
+				record.RetryAt = paced.RetryAt
+				return record
 			}
-			return account.TokenChecked(s, verified.findings, verified.refusal, options.LeastPrivilege, time.Now())
+			record := account.TokenChecked(s, verified.findings, verified.refusal, options.LeastPrivilege, time.Now())
+			record.AtDomain = verified.atDomain
+			return record
 		},
 	})
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 const (
@@ -24,6 +25,7 @@ type usage struct {
 
 type reads struct {
 	last    time.Time
+	token   time.Time     // the last request for a token
 	watched time.Time     // the last read that asked for the password state
 	hours   []hourOfReads // those with reads, in no order, at most usageHours: most names are read in few
 	readers []Reader      // the last, in no order
@@ -43,22 +45,65 @@ type usageReport struct {
 	Since      time.Time
 }
 
-// Read notes one read by a Vault entity, and under which name Vault shows it; entity is empty for a root token.
-func (u *usage) Read(name, entity, shown string, now time.Time) {
+// Read notes one read by a Vault entity, and under which name Vault shows it; entity is empty for a root token. It reports whether
+// this is the first read for a day.
+func (u *usage) Read(name, entity, shown string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.start(now)
-	r, found := u.byName[name]
-	if !found {
-		r = &reads{}
-		u.byName[name] = r
-	}
+	r := u.reads(name, now)
+	first = now.Sub(r.last) > account.Day
 	r.last = now
 	r.readers = withReader(r.readers, Reader{shown, entity, now.UTC().Truncate(time.Second)})
 	slot := r.in(now.Unix() / 3600)
 	slot.count++
 	if len(slot.readers) < maxReaders {
 		slot.readers[entity] = true
+	}
+	return first
+}
+
+func (u *usage) reads(name string, now time.Time) *reads {
+	u.start(now)
+	if u.byName[name] == nil {
+		u.byName[name] = &reads{}
+	}
+	return u.byName[name]
+}
+
+// readToken records a request for a token, and reports whether it is the first for a day.
+func (u *usage) readToken(name string, now time.Time) (first bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r := u.reads(name, now)
+	first, r.token = now.Sub(r.token) > account.Day, now
+	return first
+}
+
+// lastReads returns the later of the stored and the counted reads.
+func (u *usage) lastReads(name string, stored checkResults) account.Usage {
+	last := account.Usage{Token: stored.tokenRead}
+	for _, reader := range stored.readers {
+		last.Password = clock.Later(last.Password, reader.Time)
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found {
+		last.Password, last.Token = clock.Later(last.Password, r.last), clock.Later(last.Token, r.token)
+	}
+	return account.Usage{Password: last.Password.UTC().Truncate(time.Second), Token: last.Token.UTC().Truncate(time.Second)}
+}
+
+// RecordPasswordRead records a reader. With a signer, the severity depends on what applications read.
+func (e *Engine) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
+	if e.Usage.Read(name, entity, displayName, time.Now()) && entry.Signer != "" {
+		e.Sweeper.Reschedule(name)
+	}
+}
+
+// RecordTokenRead records that an application asked for a token, whether or not it got one.
+func (e *Engine) RecordTokenRead(name string) {
+	if e.Usage.readToken(name, time.Now()) {
+		e.Sweeper.Reschedule(name)
 	}
 }
 

@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"context"
+	"errors"
 	"strings"
 	"time"
 
@@ -44,7 +45,7 @@ func (e *Engine) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 	verified := e.verifyByToken(ctx, m.Entry, req.Name, m.Entry.decided(req.Name).Plans())
 	f := verified.findings
 	switch {
-	case usererror.Is(verified.err):
+	case usererror.Is(verified.err), errors.As(verified.err, new(PacedError)):
 		return nil, verified.err
 	case verified.refusal != oracle.NotRefused:
 		return nil, usererror.BadRequest("nothing was stored, because the identity domain issues no token for %s (%s): check that the user is in that domain, active and with the same spelling, and read signers/%s",

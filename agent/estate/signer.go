@@ -114,6 +114,24 @@ func SignerSeverity(standing account.SignerState) account.Severity {
 	return account.SeverityUnknown
 }
 
+// SignerSeverities returns the severity of each signer by name. A signer is reported in place of the integrations that fail
+// because of it, so it is critical if one of them is.
+func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
+	all := make(map[string]account.Severity, len(m.Signers))
+	for _, signer := range m.Signers {
+		all[signer.Name] = SignerSeverity(signer.Standing(now))
+	}
+	for _, status := range m.Statuses {
+		if status.Severity != account.SeverityCritical {
+			continue
+		}
+		if signer := status.SignersFault(); signer != "" {
+			all[signer] = account.SeverityCritical
+		}
+	}
+	return all
+}
+
 // SignersFault names the signer that is to blame for all that is wrong with an integration; empty: none is.
 func (s Status) SignersFault() string {
 	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {

@@ -126,7 +126,7 @@ func (s scrape) move(label string, mount estate.Mount) {
 		}
 	}
 	s.timestamp(s.descs.passwordEnd, mount.PasswordEnd, label)
-	signers := labels{}
+	signers, severities := labels{}, mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
 		name, fresh := signers.add(signer.Name)
 		if !fresh {
@@ -135,6 +135,7 @@ func (s scrape) move(label string, mount estate.Mount) {
 		for _, state := range account.SignerStates() {
 			s.gauge(s.descs.signer, number(signer.State == state), label, name, string(state))
 		}
+		s.gauge(s.descs.signerSeverity, 1, label, name, string(severities[signer.Name]))
 		s.timestamp(s.descs.signerExpiry, signer.CertificateEnds(), label, name)
 		s.timestamp(s.descs.signerDue, signer.CertificateDue(), label, name)
 	}
@@ -146,6 +147,9 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	}
 	if status.Reason != "" {
 		s.gauge(s.descs.reason, 1, mount, name, valid(string(status.Reason)))
+	}
+	if status.Severity != "" {
+		s.gauge(s.descs.severity, 1, mount, name, valid(string(status.Severity)))
 	}
 	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
 	s.timestamp(s.descs.lastCheck, status.LastCheck, mount, name)

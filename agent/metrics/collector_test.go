@@ -46,7 +46,7 @@ func full(name string) estate.Status {
 		Mount: "m", Name: name, State: account.StateExpiring, Expiry: moment(1), LastCheck: moment(2), LastSuccess: moment(3),
 		NextCheck: moment(4), LastRotation: moment(5), NextRotation: moment(6), Held: true, Reason: account.ReasonExpiring,
 		Modules: map[string]estate.Module{"GL": {Result: "accessible"}, "AP": {Result: "empty"}, "AR": {Result: "forbidden"}},
-		Access:  account.AccessBoth, Usage: estate.Usage{LastRead: moment(7)},
+		Access:  account.AccessBoth, Usage: estate.Usage{LastRead: moment(7)}, Severity: account.SeverityWarning,
 	}
 }
 
@@ -125,6 +125,9 @@ func TestEverythingKnownHasItsSeries(t *testing.T) {
 		"credential_last_rotation_timestamp_seconds{mount=team/m,name=gl.prod}":                 "5",
 		"credential_rotation_due_timestamp_seconds{mount=team/m,name=gl.prod}":                  "6",
 		"credential_held{mount=team/m,name=gl.prod}":                                            "1",
+		"credential_severity{mount=team/m,name=gl.prod,severity=warning}":                       "1",
+		"signer_severity{mount=team/m,severity=critical,signer=fin}":                            "1",
+		"signer_severity{mount=team/m,severity=unknown,signer=new}":                             "1",
 		"credential_reason{mount=team/m,name=gl.prod,reason=password_expiring}":                 "1",
 		"credential_module_accessible{module=GL,mount=team/m,name=gl.prod}":                     "1",
 		"credential_module_accessible{module=AP,mount=team/m,name=gl.prod}":                     "1",
@@ -286,8 +289,8 @@ func TestNamesAndHelpAreAsPrometheusWantsThem(t *testing.T) {
 		t.Errorf("%v, %v", problems, err)
 	}
 	families, err := registry.Gather()
-	if err != nil || len(families) != 26 {
-		t.Errorf("got %d names and %v, want the 26 of the contract", len(families), err)
+	if err != nil || len(families) != 28 {
+		t.Errorf("got %d names and %v, want the 28 of the contract", len(families), err)
 	}
 }
 

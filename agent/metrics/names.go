@@ -13,6 +13,8 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
 
+	severity, signerSeverity *prometheus.Desc
+
 	access, passwordEnd, passwordRead, signer, signerExpiry, signerDue *prometheus.Desc
 
 	sweepLag, sourceUp, notifications, pending, pendingSince, stored, tokenExpiry, reloaded, build *prometheus.Desc
@@ -24,6 +26,8 @@ func newDescs() descs {
 			"1 for the current state of the integration, 0 for all others. All are 0 if the agent does not know the state.", "mount", "name", "state"),
 		reason: desc("credential_reason",
 			"1 for the reason of the integration's current state. Other reasons have no series.", "mount", "name", "reason"),
+		severity: desc("credential_severity",
+			"1 for the severity that the engine reports for the integration. Other severities have no series.", "mount", "name", "severity"),
 		expiry: desc("credential_password_expiry_timestamp_seconds",
 			"Last known expiry time of the stored password. No series if it never expires or the time is unknown.", "mount", "name"),
 		lastCheck: desc("credential_last_check_timestamp_seconds",
@@ -50,6 +54,8 @@ func newDescs() descs {
 			"Time of the last read of the password, updated with each check. No series if no read is known or there is no password.", "mount", "name"),
 		signer: desc("signer_state",
 			"1 for the current state of the signer, 0 for all others. All are 0 if the agent does not know the state.", "mount", "signer", "state"),
+		signerSeverity: desc("signer_severity",
+			"1 for the signer's severity, which is critical if an integration is critical because of it. Other severities have no series.", "mount", "signer", "severity"),
 		signerExpiry: desc("signer_certificate_expiry_timestamp_seconds",
 			"Expiry time of the signer's current certificate. No series before the identity domain trusts a certificate.", "mount", "signer"),
 		signerDue: desc("signer_certificate_due_timestamp_seconds",
@@ -79,6 +85,7 @@ func newDescs() descs {
 func (d descs) all() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
+		d.severity, d.signerSeverity,
 		d.access, d.passwordEnd, d.passwordRead, d.signer, d.signerExpiry, d.signerDue,
 		d.sweepLag, d.sourceUp, d.notifications, d.pending, d.pendingSince, d.stored, d.tokenExpiry, d.reloaded, d.build,
 	}

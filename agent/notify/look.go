@@ -105,7 +105,7 @@ func (p *Picture) integration(status estate.Status, hosts map[string][]Incident,
 		return
 	}
 	if signer := status.SignersFault(); signers[signer] { // which is told by itself
-		if status.State != account.StateOK { // nothing else is known of it
+		if status.State != account.StateOK && status.State != account.StateExpiring { // nothing else is known of it
 			p.Covered[key] = keyOf("signer", status.Mount, signer)
 		}
 		return

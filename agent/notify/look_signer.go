@@ -21,12 +21,13 @@ func (p *Picture) signers(mount estate.Mount, hosts map[string][]Incident, now t
 			users[status.Token.Signer]++
 		}
 	}
+	severities := mount.SignerSeverities(now)
 	for _, signer := range mount.Signers {
 		key, name := keyOf("signer", signer.Mount, signer.Name), "signers/"+signer.Name
 		standing := signer.Standing(now)
 		p.States[key] = string(standing)
-		severity := estate.SignerSeverity(standing)
-		if severity == account.SeverityOK || standing == account.SignerUnproven {
+		severity := severities[signer.Name]
+		if severity == account.SeverityOK || standing == account.SignerUnproven && severity != account.SeverityCritical {
 			continue
 		}
 		troubled[signer.Name] = true

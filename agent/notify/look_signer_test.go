@@ -53,7 +53,7 @@ func TestASignerIsOneTrouble(t *testing.T) {
 		"well":                           {signed(account.SignerOK, year), map[string]string{}},
 		"being set up":                   {signed(account.SignerUnproven, year), map[string]string{}},
 		"refused":                        {signed(account.SignerRefused, year, users...), map[string]string{"signers/fin: refused": "critical"}},
-		"unreachable":                    {signed(account.SignerUnreachable, year, users...), map[string]string{"signers/fin: unreachable": "warning"}},
+		"unreachable":                    {signed(account.SignerUnreachable, year, users...), map[string]string{"signers/fin: unreachable": "critical"}},
 		"its certificate ends":           {signed(account.SignerOK, 9*day), map[string]string{"signers/fin: certificate expiring": "warning"}},
 		"its certificate has ended":      {signed(account.SignerRefused, 0, users...), map[string]string{"signers/fin: certificate expired": "critical"}},
 		"one user's own trouble is told": {signed(account.SignerRefused, year, own), map[string]string{"signers/fin: refused": "critical", "denied: rejected": "critical"}},

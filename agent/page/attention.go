@@ -81,7 +81,7 @@ func samePod(r row) string {
 	if !shared {
 		return ""
 	}
-	return strings.Join([]string{r.mount.Path, r.ServerURL, string(r.Reason)}, "\n")
+	return strings.Join([]string{r.mount.Path, r.ServerURL, string(r.Reason), string(r.Severity)}, "\n")
 }
 
 // hostOf is a server's address without what all of them have.

@@ -35,9 +35,10 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 				users[status.Token.Signer]++
 			}
 		}
+		severities := m.mount.SignerSeverities(now)
 		for _, s := range m.mount.Signers {
 			standing := s.Standing(now)
-			severity := estate.SignerSeverity(standing)
+			severity := severities[s.Name]
 			says := signerLine{
 				Mark: mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)}, Name: s.Name, Mount: m.Path,
 				Host: hostOf(s.URL), Message: s.Message, LastSuccess: momentOf(s.LastSuccess, now), Ends: momentOf(s.CertificateEnds(), now),

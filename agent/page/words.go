@@ -78,7 +78,7 @@ func spoken(code string) string {
 
 // verdictWords is what is the case, in plain words.
 func verdictWords(r row) string {
-	if words := tokenWords(r.Reason); words != "" {
+	if words := reasonWords(r.Reason); words != "" {
 		return words
 	}
 	switch r.State {
@@ -118,9 +118,17 @@ func verdictWords(r row) string {
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
 }
 
-// tokenWords is what is the case where that is about access by tokens and not about a password; empty where it is not.
-func tokenWords(reason account.Reason) string {
-	switch reason { //nolint:exhaustive // the others are about passwords and pods
+// reasonWords returns the verdict for a reason that the words of its state do not fit, and otherwise "".
+func reasonWords(reason account.Reason) string {
+	switch reason { //nolint:exhaustive // the state describes the others
+	case account.ReasonUnsettled:
+		return "A password change got no answer, and it is not known yet which password is current."
+	case account.ReasonAllModulesForbidden:
+		return "The login works, but every selected module is forbidden."
+	case account.ReasonPasswordTrouble:
+		return "Its tokens work, but its password does not."
+	case account.ReasonConfiguration:
+		return "The login works, but its configuration needs a change."
 	case account.ReasonPasswordsEnded:
 		return "Oracle no longer accepts the password of this user, but it accepts the user's tokens."
 	case account.ReasonTokenRefused:
@@ -144,6 +152,12 @@ func effectWords(r row) string {
 		return "Applications that read its password cannot log in. Applications that read its token can."
 	case account.ReasonSigner:
 		return "Applications that use it lose access when their current token expires."
+	case account.ReasonAllModulesForbidden:
+		return "Applications that use it get no data."
+	case account.ReasonPasswordTrouble:
+		return "Applications that read its token can log in. None has read its password in the last 35 days."
+	case account.ReasonTokenTrouble:
+		return "Applications that read its password can log in. Applications that read its token cannot."
 	}
 	switch r.State {
 	case account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected:
@@ -151,8 +165,14 @@ func effectWords(r row) string {
 	case account.StateUnresolved:
 		return "Applications may not be able to log in."
 	case account.StateUnreachable:
+		if r.Severity == account.SeverityCritical {
+			return "Applications probably cannot reach the pod either."
+		}
 		return "The password cannot be verified until the pod answers."
 	case account.StateUnverified:
+		if r.Severity == account.SeverityCritical {
+			return "Applications may be reading a password that Oracle rejects."
+		}
 		return "Applications may be reading a password that has not been verified."
 	case account.StateLimited, account.StateExpiring, account.StateOK:
 		return "Applications that use it can log in."
@@ -215,9 +235,10 @@ func kindWords(k account.EventKind) string {
 // stateTone is the tone of a state by itself, for a past of which no severity was kept.
 func stateTone(s account.State) tone {
 	switch s {
-	case account.StateUnresolved, account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected:
+	case account.StateUnresolved, account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected,
+		account.StateUnreachable:
 		return toneCritical
-	case account.StateUnverified, account.StateUnreachable, account.StateLimited, account.StateExpiring:
+	case account.StateUnverified, account.StateLimited, account.StateExpiring:
 		return toneWarning
 	case account.StateOK:
 		return toneOK

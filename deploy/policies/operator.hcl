@@ -43,6 +43,10 @@ path "oracle-financials/reconcile/*" {
   capabilities = ["update"]
 }
 
+path "oracle-financials/release" {
+  capabilities = ["update"]
+}
+
 path "oracle-financials/sweep" {
   capabilities = ["update"]
 }

@@ -17,6 +17,8 @@ import (
 var contract = map[string][]string{
 	"oracle_financials_credential_state":                                {"mount", "name", "state"},
 	"oracle_financials_credential_reason":                               {"mount", "name", "reason"},
+	"oracle_financials_credential_severity":                             {"mount", "name", "severity"},
+	"oracle_financials_signer_severity":                                 {"mount", "signer", "severity"},
 	"oracle_financials_directory_state":                                 {"mount", "directory", "state"},
 	"oracle_financials_credential_password_expiry_timestamp_seconds":    {"mount", "name"},
 	"oracle_financials_credential_last_check_timestamp_seconds":         {"mount", "name"},
@@ -135,7 +137,8 @@ func TestTheAgentKeepsTheContract(t *testing.T) {
 
 func TestAlertsRestOnWhatTheAgentPromises(t *testing.T) {
 	t.Parallel()
-	for name, r := range alerts(t) {
+	for _, r := range alerts(t) {
+		name := r.Alert
 		if len(promised(t, name, r.Expr)) == 0 && name != watchdog {
 			t.Errorf("%s rests on no metric of ours", name)
 		}

@@ -2,7 +2,10 @@
 #
 # - Each problem has one alert at a time. "unless" suppresses an alert while a more severe one covers the same problem. If one
 #   problem becomes another (a password expires soon, then it has expired), the second alert starts when the first ends.
+# - An integration that is critical in status has a critical alert: its own, its signer's, or one for its mount. A problem that
+#   can have either severity has two rules with the same name.
 # - A paused integration has no warnings, because the engine shows paused instead of every state that is not critical.
+#   A pause also hides an unreachable pod.
 # - While a mount cannot be read, its states are the last known ones, and alerts that measure time since them do not fire.
 # - The labels instance and pod are removed, so that two agents, or one that moved, cause one alert.
 # - severity is critical (act now), warning (act today) or none (the watchdog).
@@ -137,6 +140,8 @@ groups:
             and
             (
               max without (state) (oracle_financials_credential_state{state="expiring"}) == 1
+              unless
+              max without (reason) (oracle_financials_credential_reason{reason="certificate_expiring"}) == 1
               or
               (
                 (oracle_financials_credential_password_expiry_timestamp_seconds - time()) < 14 * 86400
@@ -158,7 +163,10 @@ groups:
 
       # The engine tries again after unlock_delay (1h) by itself. Longer than that, it has not helped.
       - alert: OracleFinancialsRotationUnverified
-        expr: max without (state, instance, pod) (oracle_financials_credential_state{state="unverified"}) == 1
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="unverified"}) == 1
+          unless
+          max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
         for: 90m
         labels:
           severity: warning
@@ -169,14 +177,53 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnverified.md
 
+      - alert: OracleFinancialsRotationUnverified
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="unverified"}) == 1
+          and
+          max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: applications may read a password that Oracle rejects"
+          description: >-
+            A password change of {{ $labels.name }} is not verified, and the password that applications read may not be the current
+            one.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationUnverified.md
+
       # One for a mount: a pod that is down has one page, and not one for each of its integrations. Of a signer that gets no
-      # tokens the signer's alert tells.
+      # tokens the signer's alert tells. It needs no "for", because the engine has waited for failure_threshold.
       - alert: OracleFinancialsPodUnreachable
         expr: |-
           sum without (name) (
             max without (state, instance, pod) (oracle_financials_credential_state{state="unreachable"})
             unless
             max without (reason, instance, pod) (oracle_financials_credential_reason{reason="signer_trouble"}) == 1
+            and
+            max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+          ) > 0
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}: {{ $value }} integration(s) cannot be checked, because Oracle is unreachable"
+          description: >-
+            Several checks in a row could not reach Oracle for {{ $value }} integration(s) of {{ $labels.mount }}. Their passwords
+            may still be valid. The usual cause is maintenance of the pod or a network problem.
+            Start with: vault list -detailed {{ $labels.mount }}/status
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPodUnreachable.md
+
+      # Only the engine cannot ask the pod, as with the reason host_not_allowed.
+      - alert: OracleFinancialsPodUnreachable
+        expr: |-
+          sum without (name) (
+            max without (state, instance, pod) (oracle_financials_credential_state{state="unreachable"})
+            unless
+            max without (reason, instance, pod) (oracle_financials_credential_reason{reason="signer_trouble"}) == 1
+            unless
+            max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
           ) > 0
         for: 15m
         labels:
@@ -191,7 +238,10 @@ groups:
 
       # Longer than the default check_period, so that a module that failed once has been asked again.
       - alert: OracleFinancialsModulesLimited
-        expr: max without (state, instance, pod) (oracle_financials_credential_state{state="limited"}) == 1
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="limited"}) == 1
+          unless
+          max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
         for: 90m
         labels:
           severity: warning
@@ -199,6 +249,21 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the login works, but not every module is available"
           description: >-
             {{ $labels.name }} logs in, but a selected module is forbidden, missing or returns an error.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsModulesLimited.md
+
+      - alert: OracleFinancialsModulesLimited
+        expr: |-
+          max without (state, instance, pod) (oracle_financials_credential_state{state="limited"}) == 1
+          and
+          max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: every selected module is forbidden"
+          description: >-
+            {{ $labels.name }} logs in, but its applications get no data. Check the roles of its user, and location-based access.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsModulesLimited.md
 
@@ -226,7 +291,7 @@ groups:
           max without (instance, pod) (
             oracle_financials_credential_held == 1
             unless
-            max without (reason) (oracle_financials_credential_reason{reason="foreign_failed_logins"}) == 1
+            max without (reason) (oracle_financials_credential_reason{reason=~"foreign_failed_logins|password_trouble"}) == 1
             unless
             max without (state) (oracle_financials_credential_state{state=~"unresolved|locked|disabled|must_change|expired|rejected|unverified|unreachable|paused"}) == 1
           )
@@ -315,6 +380,18 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStandbyTrouble.md
 
+      - alert: OracleFinancialsConfigurationTrouble
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="configuration_trouble"}) == 1
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: the configuration needs a change"
+          description: >-
+            {{ $labels.name }} works, but its configuration breaks a rule or cannot last.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigurationTrouble.md
+
       - alert: OracleFinancialsForeignFailedLogins
         expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="foreign_failed_logins"}) == 1
         for: 0m
@@ -395,11 +472,31 @@ groups:
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerRefused.md
 
+      - alert: OracleFinancialsSignerFailing
+        expr: |-
+          max without (severity, instance, pod) (oracle_financials_signer_severity{severity="critical"}) == 1
+          unless
+          max without (state, instance, pod) (oracle_financials_signer_state{state="refused"}) == 1
+          unless
+          max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) <= time()
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}: applications get no tokens from the signer {{ $labels.signer }}"
+          description: >-
+            The identity domain is unreachable, or does not trust the signer {{ $labels.signer }} yet. Applications lose access when
+            their current tokens expire.
+            Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
+
       - alert: OracleFinancialsSignerUnreachable
         expr: |-
           max without (state, instance, pod) (oracle_financials_signer_state{state="unreachable"}) == 1
           unless
           max without (instance, pod) (oracle_financials_signer_certificate_expiry_timestamp_seconds) <= time()
+          unless
+          max without (severity, instance, pod) (oracle_financials_signer_severity{severity="critical"}) == 1
         for: 15m
         labels:
           severity: warning
@@ -436,14 +533,14 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: there is no token that Oracle accepts"
           description: >-
-            {{ $labels.name }} has no password, and its user gets no token, or the pod rejects the token. Its applications have no
+            {{ $labels.name }} gets no token, or the pod rejects the token. Applications that read its tokens have no
             access. The signer works for other users.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
 
       - alert: OracleFinancialsTokenTrouble
         expr: |-
-          max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_trouble|signer_trouble"}) == 1
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason="token_trouble"}) == 1
           unless ignoring (name)
           sum without (signer, state) (max without (instance, pod) (oracle_financials_signer_state{state=~"refused|unreachable"})) > 0
         for: 15m
@@ -456,7 +553,19 @@ groups:
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenTrouble.md
 
-      # More than half of the requests to a proxy fail. "unless" suppresses the alert if the credential, the signer or the mount has one.
+      - alert: OracleFinancialsPasswordTrouble
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="password_trouble"}) == 1
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: tokens work, but the password does not"
+          description: >-
+            Nobody has read the password of {{ $labels.name }} for 35 days. Remove it or repair it.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordTrouble.md
+
+      # More than half of the requests to a proxy fail. "unless" suppresses the alert if the integration is critical or the mount is down.
       # The window is shorter than "for", so that one failed request does not fire the alert.
       - alert: OracleFinancialsProxyFailing
         expr: |-
@@ -466,15 +575,7 @@ groups:
             sum without (result, instance, pod) (increase(oracle_financials_proxy_requests_total{result=~"answered|refused|failed"}[10m]))
           ) > 0.5
           unless
-          max without (state, instance, pod) (oracle_financials_credential_state{state=~"unresolved|locked|disabled|must_change|expired|rejected"}) == 1
-          unless
-          max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed"}) == 1
-          unless
-          (
-            max without (reason, instance, pod) (oracle_financials_credential_reason{reason="signer_trouble"}) == 1
-            and ignoring (name)
-            max without (signer, state, instance, pod) (oracle_financials_signer_state{state="refused"}) == 1
-          )
+          max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
           unless ignoring (name)
           max without (instance, pod) (oracle_financials_source_up) == 0
         for: 15m
@@ -511,7 +612,12 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordStillRead.md
 
       - alert: OracleFinancialsPasswordLoginsEnded
-        expr: sum without (name, reason) (max without (instance, pod) (oracle_financials_credential_reason{reason="password_logins_ended"})) > 0
+        expr: |-
+          count without (name) (
+            max without (reason, instance, pod) (oracle_financials_credential_reason{reason="password_logins_ended"}) == 1
+            unless
+            max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+          )
         for: 0m
         labels:
           severity: warning
@@ -519,7 +625,25 @@ groups:
           summary: "{{ $labels.mount }}: Oracle no longer accepts the password of {{ $value }} integration(s), but their tokens work"
           description: >-
             Oracle rejects the passwords of {{ $value }} integration(s) of {{ $labels.mount }}, but accepts tokens of the same
-            users. A new password does not help. Change the applications that still read a password to read a token.
+            users. Nobody has read these passwords for 35 days. Remove them, or repair them as their status advises.
+            Start with: vault list -detailed {{ $labels.mount }}/status
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordLoginsEnded.md
+
+      - alert: OracleFinancialsPasswordLoginsEnded
+        expr: |-
+          count without (name) (
+            max without (reason, instance, pod) (oracle_financials_credential_reason{reason="password_logins_ended"}) == 1
+            and
+            max without (severity, instance, pod) (oracle_financials_credential_severity{severity="critical"}) == 1
+          )
+        for: 0m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.mount }}: Oracle rejects {{ $value }} password(s) that applications still read"
+          description: >-
+            Applications that read these passwords cannot log in, but tokens of the same users work. Before password_end_date,
+            somebody probably set another password. After it, change the applications to read a token.
             Start with: vault list -detailed {{ $labels.mount }}/status
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordLoginsEnded.md
 

@@ -31,7 +31,19 @@ type rule struct {
 	Annotations map[string]string `yaml:"annotations"`
 }
 
-// alerts are all of rules.yaml, by name.
+func (r rule) key() string { return r.Alert + " " + r.Labels["severity"] }
+
+// alertNames returns the set of the alerts' names.
+func alertNames(t *testing.T) map[string]bool {
+	t.Helper()
+	names := map[string]bool{}
+	for _, r := range alerts(t) {
+		names[r.Alert] = true
+	}
+	return names
+}
+
+// alerts are all of rules.yaml, by name and severity.
 func alerts(t *testing.T) map[string]rule {
 	t.Helper()
 	var file struct {
@@ -41,10 +53,10 @@ func alerts(t *testing.T) map[string]rule {
 	all := map[string]rule{}
 	for _, group := range file.Groups {
 		for _, r := range group.Rules {
-			if _, twice := all[r.Alert]; twice {
-				t.Errorf("there are two alerts %q", r.Alert)
+			if _, twice := all[r.key()]; twice {
+				t.Errorf("there are two alerts %q", r.key())
 			}
-			all[r.Alert] = r
+			all[r.key()] = r
 		}
 	}
 	if len(all) == 0 {
@@ -67,7 +79,8 @@ func read(t *testing.T, file string, into any) {
 func TestAnAlertSaysWhatPeopleNeed(t *testing.T) {
 	t.Parallel()
 	base := ""
-	for name, r := range alerts(t) {
+	for _, r := range alerts(t) {
+		name := r.Alert
 		if !strings.HasPrefix(name, prefix) {
 			t.Errorf("%q is an alert without %s before it", name, prefix)
 		}
@@ -183,7 +196,7 @@ func TestEachAlertHasAUnitTest(t *testing.T) {
 			}
 		}
 	}
-	all := alerts(t)
+	all := alertNames(t)
 	for name := range all {
 		if !fires[name] {
 			t.Errorf("no unit test has %s fire", name)

@@ -186,7 +186,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: there is no token that Oracle accepts"
-              description: "ap-prod has no password, and its user gets no token, or the pod rejects the token. Its applications have no access. The signer works for other users. Start with: vault read oracle-financials/status/ap-prod"
+              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
           - exp_labels:
               job: agent
@@ -195,7 +195,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: there is no token that Oracle accepts"
-              description: "gl-prod has no password, and its user gets no token, or the pod rejects the token. Its applications have no access. The signer works for other users. Start with: vault read oracle-financials/status/gl-prod"
+              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
       - eval_time: 30m
         alertname: OracleFinancialsTokenRefused
@@ -323,7 +323,7 @@ tests:
               severity: warning
             exp_annotations:
               summary: "oracle-financials: Oracle no longer accepts the password of 2 integration(s), but their tokens work"
-              description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. A new password does not help. Change the applications that still read a password to read a token. Start with: vault list -detailed oracle-financials/status"
+              description: "Oracle rejects the passwords of 2 integration(s) of oracle-financials, but accepts tokens of the same users. Nobody has read these passwords for 35 days. Remove them, or repair them as their status advises. Start with: vault list -detailed oracle-financials/status"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordLoginsEnded.md
       - eval_time: 30m
         alertname: OracleFinancialsPasswordLoginsEnded

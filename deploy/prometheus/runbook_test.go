@@ -41,8 +41,9 @@ func pages(t *testing.T) map[string]string {
 
 func TestEachAlertHasAPage(t *testing.T) {
 	t.Parallel()
-	all, written := alerts(t), pages(t)
-	for name, r := range all {
+	all, written := alertNames(t), pages(t)
+	for _, r := range alerts(t) {
+		name := r.Alert
 		page, found := written[name]
 		if !found {
 			t.Errorf("%s has no page in the runbook", name)
@@ -99,7 +100,7 @@ func TestTheIndexHasEveryPage(t *testing.T) {
 			if found[1] != found[2] {
 				t.Errorf("the index calls %s and opens %s", found[1], found[2])
 			}
-			listed[found[1]] = severity
+			listed[found[1]+" "+severity] = severity
 		}
 	}
 	all := alerts(t)
@@ -128,7 +129,8 @@ func TestTheCommandsAreTheProducts(t *testing.T) {
 	t.Parallel()
 	engine := newEngine(t)
 	texts := pages(t)
-	for name, r := range alerts(t) {
+	for _, r := range alerts(t) {
+		name := r.Alert
 		texts[name] += "\n" + strings.NewReplacer("{{ $labels.mount }}", "oracle-financials", "{{ $labels.name }}", "gl-prod", "{{ $labels.directory }}", "prod", "{{ $labels.signer }}", "fin").Replace(r.Annotations["description"])
 	}
 	said := 0

@@ -41,7 +41,7 @@ func TestAgentTellsWhatBefallsAnAccount(t *testing.T) {
 			m.Write("integrations/gl", e2etest.Fields{"password": e2etest.SetElsewhere(t, pod, e2etest.User)}).Want(http.StatusOK)
 			return nil
 		}},
-		{"its pod is down", func() error { return down(true) }, "unreachable", 1, func() error { return down(false) }},
+		{"its pod is down", func() error { return down(true) }, "unreachable", 2, func() error { return down(false) }},
 	} {
 		e2etest.MustDo(t, story.do())
 		m.CheckInTurn("gl").Has(e2etest.Fields{"state": story.state})

@@ -91,7 +91,7 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
 	}, where...)
 
 	r.want(0, append([]string{"apply", "-auto-approve", "-input=false"}, handover...)...)
-	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"policy": "quarterly", "modules": []string{"GL", "AP"}, "timeout": 45})
+	m.Read("integrations/gl").Want(http.StatusOK).Has(e2etest.Fields{"policy": "two-months", "modules": []string{"GL", "AP"}, "timeout": 45})
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password, "credential_version": 1})
 	if n := e2etest.Refusals(pod, "API_GL"); n != 0 {
 		t.Errorf("%d logins were refused", n)

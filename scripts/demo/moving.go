@@ -46,7 +46,7 @@ func moving(f facts) chapter {
 		},
 		{say: "Oracle ends password logins.", run: f.oracle("switch set password_logins_ended=true"), show: []string{"password_logins_ended=true"}, want: []string{"password_logins_ended=true"}},
 		{
-			say: "Oracle rejects the password. The token of the same user works, so the engine recognises the reason and does not ask for a new password.",
+			say: "Oracle rejects the password, but the token of the same user works. No application reads this password, so it is only a warning.",
 			run: "vault write -f " + stage.EngineName + "/check/cm-prod", show: []string{"access", "severity", "reason", "message"},
 			want: []string{"severity warning", "reason password_logins_ended"},
 		},

@@ -63,21 +63,29 @@ const reasonFile = "account/reason.go"
 
 func states(root string) (string, error) {
 	return table(root, reasonFile, account.States(), "## States\n\n`state` in `status/`. If several apply, the first in this list is shown. `paused` replaces only states "+
-		"that are not critical.", "| state | severity | meaning |", func(s account.State, meaning string) string {
-		return fmt.Sprintf("`%s` | %s | %s", s, strings.Join(severitiesOf(s), ", "), meaning)
+		"that are not critical,\nand an unreachable pod.", "| state | severity | meaning |", func(s account.State, meaning string) string {
+		return fmt.Sprintf("`%s` | %s | %s", s, severitiesOf(reasonsOf(s)...), meaning)
 	})
 }
 
-// severitiesOf are those of the reasons that a state is shown for.
-func severitiesOf(s account.State) []string {
+// reasonsOf returns the reasons of a state.
+func reasonsOf(s account.State) []account.Reason {
+	return slices.DeleteFunc(account.Reasons(), func(r account.Reason) bool {
+		state, _ := r.ShownAs()
+		return state != s
+	})
+}
+
+// severitiesOf returns the severities that the reasons can have, separated by commas.
+func severitiesOf(reasons ...account.Reason) string {
 	var all []string
-	for _, reason := range account.Reasons() {
-		if state, severity := reason.ShownAs(); state == s && !slices.Contains(all, string(severity)) {
+	for _, reason := range reasons {
+		for _, severity := range reason.Severities() {
 			all = append(all, string(severity))
 		}
 	}
 	slices.Sort(all)
-	return all
+	return strings.Join(slices.Compact(all), ", ")
 }
 
 func severities(root string) (string, error) {
@@ -101,10 +109,11 @@ func severities(root string) (string, error) {
 }
 
 func reasons(root string) (string, error) {
-	return table(root, reasonFile, account.Reasons(), "## Reasons\n\n`reason` in `status/` explains the state. Each reason belongs to one state and one severity.",
+	return table(root, reasonFile, account.Reasons(), "## Reasons\n\n`reason` in `status/` explains the state. Each reason belongs to one state.\n"+
+		"Some have two severities, so read `severity` to decide how urgent a problem is.",
 		"| reason | state | severity | meaning |", func(r account.Reason, meaning string) string {
-			state, severity := r.ShownAs()
-			return fmt.Sprintf("`%s` | `%s` | %s | %s", r, state, severity, meaning)
+			state, _ := r.ShownAs()
+			return fmt.Sprintf("`%s` | `%s` | %s | %s", r, state, severitiesOf(r), meaning)
 		})
 }
 

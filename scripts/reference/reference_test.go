@@ -92,7 +92,7 @@ func TestEveryWordOfTheClosedListsIsTold(t *testing.T) {
 	var words []string
 	for _, s := range account.States() {
 		words = append(words, string(s))
-		if len(severitiesOf(s)) == 0 {
+		if len(severitiesOf(reasonsOf(s)...)) == 0 {
 			t.Errorf("no reason is shown as %s", s)
 		}
 	}

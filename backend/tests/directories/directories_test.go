@@ -27,6 +27,12 @@ func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
 		}
 		delete(got, "last_success_time")
 		delete(got, "message")
+		for _, field := range []string{"password_set_time", "password_expiry_time"} {
+			if (got[field] != nil) != (kind == "fusion") {
+				t.Errorf("%s: %s is %v", kind, field, got[field])
+			}
+			delete(got, field)
+		}
 		want := map[string]any{
 			"type": kind, "url": m.Sim.URL(), "username": mounttest.AdminUser, "allowed_usernames": []string{"API_*"},
 			"ca_cert": strings.TrimSpace(string(m.Sim.CACertPEM())), "timeout": int64(30), "secret_set": true, "state": "ok", "rotation_phase": "idle",

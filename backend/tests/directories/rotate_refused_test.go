@@ -29,7 +29,7 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 				mounttest.Must(m.T, m.Sim.Pod().RemoveClient(mounttest.ClientID))
 				return m.Sim.Pod().AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}})
 			},
-			"directory_refused", "the login that sets the password is not allowed to",
+			"directory_refused", "User Administrator",
 		},
 		"the rules refuse every password": {
 			mounttest.ThroughFusion, func(m *mounttest.Mount) error {

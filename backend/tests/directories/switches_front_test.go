@@ -18,7 +18,7 @@ var frontSwitches = map[string]switched{
 			oraclesim.MaintenanceUnavailable: "unavailable", oraclesim.MaintenancePage: "unexpected_content", oraclesim.MaintenanceRedirect: "unexpected_content",
 		} {
 			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{Maintenance: form}))
-			status := m.Is(string(form), map[string]any{"state": "unreachable", "severity": "warning", "reason": reason, "refused_logins": 0})
+			status := m.Is(string(form), map[string]any{"state": "unreachable", "severity": "critical", "reason": reason, "refused_logins": 0})
 			if view := status["directory_view"].(map[string]any); view["active"] != true {
 				m.T.Errorf("%s: the domain is not in maintenance and says %v", form, view)
 			}

@@ -2,6 +2,8 @@ package storage_test
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -60,7 +62,9 @@ func (s *indexed) request(m *mounttest.Mount, operation logical.Operation, path 
 	ctx, hangUp := context.WithTimeout(logical.IndexStateContext(m.T.Context(), state), patience)
 	defer hangUp()
 	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{Operation: operation, Path: path, Storage: s})
-	if ctx.Err() == nil && (err != nil || answer.IsError()) {
+	var coded logical.HTTPCodedError
+	late := ctx.Err() != nil || errors.As(err, &coded) && coded.Code() == http.StatusBadGateway // token/ answers just before its deadline
+	if !late && (err != nil || answer.IsError()) {
 		s.t.Errorf("%s: %v %v", path, err, answer.Error())
 	}
 	s.mu.Lock()

@@ -9,11 +9,11 @@ variable "server_url" {
 # Lists are written as lists and durations as seconds: in the form in which the engine answers, so that a plan sees no
 # difference between the two.
 resource "vault_generic_endpoint" "policy" {
-  path                 = "oracle-financials/policies/quarterly"
+  path                 = "oracle-financials/policies/two-months"
   ignore_absent_fields = true
   disable_delete       = true # a policy in use is not deleted, and the integration below stays
   data_json = jsonencode({
-    rotation_period = 7776000 # 90 days
+    rotation_period = 5184000 # 60 days
     expiry_warning  = 1814400 # 21 days
   })
 }
@@ -26,7 +26,7 @@ resource "vault_generic_endpoint" "gl_prod" {
   disable_delete       = true # what is destroyed here stays in Vault, and with it the only copy of the password
   data_json = jsonencode({
     server_url = var.server_url
-    policy     = "quarterly"
+    policy     = "two-months"
     modules    = ["GL", "AP"]
     timeout    = 45
   })

@@ -49,14 +49,28 @@ func New(base func() time.Time, s switches.Switches) (*Pod, error) {
 
 // Open serves the pod at an address; empty = a free port on 127.0.0.1.
 func (p *Pod) Open(address string) error {
-	p.port = p.portOf("pod", address, handler{pod: p, api: fusion.NewAPI(p.Users, p.Domain, p.Catalogue)})
+	p.port = p.portOf("pod", address, p.handler(false))
 	return p.port.SetDown(false)
 }
 
 // OpenDomain serves the identity domain at another.
 func (p *Pod) OpenDomain(address string) error {
-	p.domain = p.portOf("domain", address, handler{pod: p, api: domain.NewAPI(p.Domain), domain: true})
+	p.domain = p.portOf("domain", address, p.handler(true))
 	return p.domain.SetDown(false)
+}
+
+// Handler returns the pod or its identity domain for a server of the caller's. Closing closing ends the requests that hang.
+func (p *Pod) Handler(ofDomain bool, closing <-chan struct{}) http.Handler {
+	h := p.handler(ofDomain)
+	h.closing = closing
+	return &h
+}
+
+func (p *Pod) handler(ofDomain bool) handler {
+	if ofDomain {
+		return handler{pod: p, api: domain.NewAPI(p.Domain), domain: true}
+	}
+	return handler{pod: p, api: fusion.NewAPI(p.Users, p.Domain, p.Catalogue)}
 }
 
 func (p *Pod) portOf(name, address string, h handler) *listen.Port {

@@ -192,13 +192,12 @@ var lateEnvironments = map[string]tale{
 			`idle | API_GL new-1 was old`,
 		},
 	},
-	"a budget of one leaves no second login": {
+	"with a budget of one it waits, and spends the login of the engine": {
 		kind: overDomain, by: account.ByPerson, alter: []func(*world){
 			answering(late), func(w *world) { w.credential.Policy.OperatorLoginBudget = 1 },
 		},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
-			`1h0m0s later: look, login new-1: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
 	},

@@ -412,7 +412,7 @@ data:
           "id": 3,
           "type": "stat",
           "title": "Critical",
-          "description": "States of severity critical: unresolved, locked, disabled, must_change, expired, rejected.",
+          "description": "Integrations whose status is critical: applications cannot get in, or soon cannot.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -466,7 +466,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum(max without (instance, pod) (oracle_financials_credential_state{mount=~\"$mount\",name=~\"$name\",state=~\"unresolved|locked|disabled|must_change|expired|rejected\"})) or vector(0)",
+              "expr": "sum(max without (instance, pod) (oracle_financials_credential_severity{mount=~\"$mount\",name=~\"$name\",severity=\"critical\"})) or vector(0)",
               "legendFormat": "",
               "instant": true,
               "range": false,
@@ -478,7 +478,7 @@ data:
           "id": 4,
           "type": "stat",
           "title": "Warning",
-          "description": "States of severity warning: unverified, unreachable, limited, expiring.",
+          "description": "Integrations whose status is a warning.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -532,7 +532,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sum(max without (instance, pod) (oracle_financials_credential_state{mount=~\"$mount\",name=~\"$name\",state=~\"unverified|unreachable|limited|expiring\"})) or vector(0)",
+              "expr": "sum(max without (instance, pod) (oracle_financials_credential_severity{mount=~\"$mount\",name=~\"$name\",severity=\"warning\"})) or vector(0)",
               "legendFormat": "",
               "instant": true,
               "range": false,
@@ -964,7 +964,7 @@ data:
                     "id": "color",
                     "value": {
                       "mode": "fixed",
-                      "fixedColor": "orange"
+                      "fixedColor": "red"
                     }
                   }
                 ]
@@ -1076,7 +1076,7 @@ data:
           "id": 10,
           "type": "table",
           "title": "Problems",
-          "description": "Every integration whose state is not ok and not paused.",
+          "description": "Every integration whose severity is not ok.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -1113,7 +1113,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (mount, name, state) (oracle_financials_credential_state{mount=~\"$mount\",name=~\"$name\",state!~\"ok|paused\"}) == 1",
+              "expr": "max by (mount, name, state) (oracle_financials_credential_state{mount=~\"$mount\",name=~\"$name\"}) == 1 and on (mount, name) oracle_financials_credential_severity{mount=~\"$mount\",name=~\"$name\",severity!=\"ok\"}",
               "legendFormat": "",
               "instant": true,
               "range": false,
@@ -2087,7 +2087,7 @@ data:
           "id": 38,
           "type": "table",
           "title": "Signers",
-          "description": "The state of each signer, with which the engine gets tokens from an identity domain.",
+          "description": "The state and severity of each signer, with which the engine gets tokens from an identity domain.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -2119,7 +2119,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "max by (mount, signer, state) (oracle_financials_signer_state{mount=~\"$mount\"}) == 1",
+              "expr": "(max by (mount, signer, state) (oracle_financials_signer_state{mount=~\"$mount\"}) == 1) * on (mount, signer) group_left (severity) topk by (mount, signer) (1, oracle_financials_signer_severity{mount=~\"$mount\"})",
               "legendFormat": "",
               "instant": true,
               "range": false,
@@ -3032,7 +3032,7 @@ data:
           "gridPos": {
             "x": 0,
             "y": 93,
-            "w": 24,
+            "w": 12,
             "h": 8
           },
           "fieldConfig": {
@@ -3069,6 +3069,73 @@ data:
               },
               "expr": "sum by (mount, name, result) (increase(oracle_financials_proxy_requests_total{mount=~\"$mount\",name=~\"$name\"}[30m])) > 0",
               "legendFormat": "{{mount}}/{{name}} {{result}}",
+              "instant": false,
+              "range": true,
+              "format": "time_series"
+            }
+          ]
+        },
+        {
+          "id": 42,
+          "type": "timeseries",
+          "title": "Waiting requests and held paths",
+          "description": "Requests that proxies have not sent to Oracle yet, and paths that they hold after a 401.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 12,
+            "y": 93,
+            "w": 12,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "none",
+              "color": {
+                "mode": "palette-classic"
+              },
+              "custom": {
+                "drawStyle": "line",
+                "fillOpacity": 10,
+                "showPoints": "never"
+              }
+            },
+            "overrides": []
+          },
+          "options": {
+            "legend": {
+              "displayMode": "list",
+              "placement": "bottom",
+              "showLegend": true
+            },
+            "tooltip": {
+              "mode": "multi",
+              "sort": "desc"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum by (mount, name) (oracle_financials_proxy_waiting_requests{mount=~\"$mount\",name=~\"$name\"})",
+              "legendFormat": "{{mount}}/{{name}} waiting requests",
+              "instant": false,
+              "range": true,
+              "format": "time_series"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "sum by (mount, name) (oracle_financials_proxy_held_paths{mount=~\"$mount\",name=~\"$name\"})",
+              "legendFormat": "{{mount}}/{{name}} held paths",
               "instant": false,
               "range": true,
               "format": "time_series"

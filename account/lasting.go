@@ -1,0 +1,117 @@
+package account
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// expired reports whether the password had expired at a time, by its age or by the directory's last word.
+func (s Snapshot) expired(at time.Time) bool {
+	view, fresh := s.Ledger.Evidence()
+	expiry := s.Expiry()
+	return fresh && view.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry)
+}
+
+// ReplacesExpired reports whether a scheduled rotation may begin despite refused logins: the password has expired, a directory
+// can replace it, and a login is left to verify the new one.
+func (s Snapshot) ReplacesExpired(now time.Time) bool {
+	target := s.rotating()
+	view, _ := target.Ledger.Evidence()
+	return s.Integration.Rotation.Method == MethodDirectory && target.expired(now) && view.Active != oracle.No &&
+		Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
+}
+
+// ReservingLogin returns the snapshot with a hold that does not end, if the schedule will replace an expired password that
+// Oracle refused. A second try of it would spend the login that has to verify its successor.
+func (s Snapshot) ReservingLogin() Snapshot {
+	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
+	if refused && s.rotates() && s.Integration.Rotation.Method == MethodDirectory && s.expired(at) {
+		s.Policy.HoldPeriod = 0
+	}
+	return s
+}
+
+// ScheduleWarning returns why the policy's schedule cannot keep the password valid, or "".
+func (s Snapshot) ScheduleWarning(now time.Time) string {
+	p := s.Policy
+	switch {
+	case p.RotationKey() == "" || p.DisableAutomatedRotation || s.Integration.NoPassword:
+		return ""
+	case s.Integration.Rotation.Method == MethodNone:
+		return "the policy has a rotation schedule, but " + RefusedToRotate(s.Integration, NoWay)
+	case p.RotateBeforeExpiry > 0 || s.Expiry().IsZero():
+		return ""
+	}
+	const advice = ": rotate more often, or add rotate_before_expiry to the policy"
+	if next := s.NextRotation(now); next.After(s.Expiry()) {
+		return fmt.Sprintf("the password expires on %s, before the next rotation on %s%s", clock.Stamp(s.Expiry()), clock.Stamp(next), advice)
+	}
+	life, gap := s.Rules().MaxAge, p.longestGap(now)
+	if gap >= life {
+		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s", words(life), words(gap), advice)
+	}
+	if s.Standby != nil && (2*gap >= life || !s.Standby.Expiry().IsZero() && s.NextRotation(now).After(s.Standby.Expiry())) {
+		return "the standby password expires before a rotation replaces it, because each account of a pair gets every second rotation" + advice
+	}
+	return ""
+}
+
+// longestGap returns the longest time between the next dozen scheduled rotations.
+func (p Policy) longestGap(now time.Time) time.Duration {
+	schedule, err := ParseCron(p.RotationSchedule)
+	if err != nil {
+		return p.RotationPeriod
+	}
+	var longest time.Duration
+	slot := slotAfter(schedule, now)
+	for range 12 {
+		next := slotAfter(schedule, slot)
+		longest, slot = max(longest, next.Sub(slot)), next
+	}
+	return longest
+}
+
+// A PasswordAge says when a password expires, and from when that is a warning. Both are zero if it never does.
+type PasswordAge struct{ Expiry, WarnFrom time.Time }
+
+// Age returns the age limits of a password that was set at a time.
+func (p Policy) Age(set time.Time) PasswordAge {
+	if p.PasswordMaxAge == 0 || set.IsZero() {
+		return PasswordAge{}
+	}
+	return PasswordAge{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
+}
+
+// DirectoryWarning returns a sentence if this password of a directory expires soon, or "".
+func (a PasswordAge) DirectoryWarning(directory string, now time.Time) string {
+	if a.WarnFrom.IsZero() || now.Before(a.WarnFrom) {
+		return ""
+	}
+	return fmt.Sprintf("By its age, the own password of the directory %s expires on %s, and rotations need it: write directories/%[1]s/rotate, or give the directory a policy that rotates it.",
+		directory, clock.Stamp(a.Expiry))
+}
+
+// ConfigurationWarnings returns a sentence for each problem of the configuration that applications do not notice yet.
+func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
+	warnings := slices.Clone(s.Violations)
+	if s.Token != nil && s.Token.StandbyNotServed != nil {
+		warnings = append(warnings, fmt.Sprintf("After the next rotation the standby account gets no tokens, because %v.", s.Token.StandbyNotServed))
+	}
+	if warning := s.DirectoryPassword.DirectoryWarning(s.Integration.Directory, now); warning != "" && !s.Integration.NoPassword {
+		warnings = append(warnings, warning)
+	}
+	return warnings
+}
+
+// ClientCheckAt returns when an identity domain's client is tested next: a day after its last use or failure. A client is not
+// a user, so a daily failure locks nothing. The time is zero if the policy leaves holds to people.
+func ClientCheckAt(h Health, l Ledger, p Policy, modified time.Time) time.Time {
+	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
+		return time.Time{}
+	}
+	return slices.MaxFunc([]time.Time{h.LastSuccess, h.Checked, l.modified(), modified}, time.Time.Compare).Add(Day)
+}

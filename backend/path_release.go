@@ -1,0 +1,54 @@
+package backend
+
+import (
+	"context"
+
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation"
+)
+
+func (b *backend) pathRelease() *framework.Path {
+	const synopsis = "Release all held accounts of a pod after an outage."
+	return &framework.Path{
+		Pattern:      "release$",
+		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Fields: map[string]*framework.FieldSchema{
+			"server_url":  {Type: framework.TypeString, Description: "Address of the pod. Required."},
+			"count_reset": {Type: framework.TypeBool, Description: "State that Oracle did not count the failed logins, or counts from 0 again (default false)."},
+		},
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.UpdateOperation: &framework.PathOperation{
+				Callback: handle(b.releasePod), Summary: synopsis,
+				Responses: answers("OK", map[string]*framework.FieldSchema{
+					"released": {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are no longer held."},
+					"held":     {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are still held, or were not tested within 40 seconds."},
+				}),
+				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
+				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "release", OperationSuffix: "pod"},
+			},
+		},
+		HelpSynopsis: synopsis,
+		HelpDescription: `
+Does what reconcile with action=release does, for each held integration and fusion directory of
+the pod. Each login counts against operator_login_budget. Paused integrations are left out.
+
+    vault write oracle-financials/release server_url=https://abcd.fa.us2.oraclecloud.com
+`,
+	}
+}
+
+func (b *backend) releasePod(ctx context.Context, req request) (*logical.Response, error) {
+	serverURL, err := oracle.ParseServerURL(get(req.fields, "server_url", ""))
+	if err != nil {
+		return nil, usererror.BadRequest("%v", err)
+	}
+	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{Actor: actorOf(req.Request), CountReset: get(req.fields, "count_reset", false)})
+	if err != nil {
+		return nil, err
+	}
+	return &logical.Response{Data: map[string]any{"released": released, "held": held}}, nil
+}

@@ -1,0 +1,242 @@
+package installation_test
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// events returns what can happen to this installation. Each event ends with access restored.
+func (w *world) events() []func() {
+	all := []func(){w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect}
+	if w.access != "password" {
+		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
+	}
+	if w.directory == "domain" || w.renewal == "automatic" {
+		all = append(all, func() {
+			w.note("the directory's secret is replaced in Oracle")
+			w.must(w.pod.SetClientSecret("client", "Unknown-Horse-1"))
+			w.pod.RevokeTokens()
+			if w.pass(2 * day); w.look("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
+				w.fail("guarantee 2: a directory with a wrong secret is ok")
+			}
+			w.wantRepair()
+		})
+	}
+	return all
+}
+
+func (w *world) readsPasswords() bool {
+	return slices.ContainsFunc(w.apps, func(a *application) bool { return a.path == "creds" })
+}
+
+// checkEvery is an administrator who changes the policy.
+func (w *world) checkEvery(period time.Duration) {
+	if w.period != period {
+		w.period = period
+		w.configure(patch, "policies/p", fields{"check_period": period.String()})
+	}
+}
+
+// nearRotation lets time pass until offset after the next scheduled rotation, if there is one.
+func (w *world) nearRotation(offset time.Duration) {
+	if next := w.look("status/gl").NextRotation; time.Until(next) > time.Hour && time.Until(next) < 35*day {
+		w.live(time.Until(next) - time.Hour)
+		w.pass(time.Until(next) + offset)
+	}
+}
+
+func (w *world) outage() {
+	if w.rand.IntN(2) == 0 {
+		w.nearRotation(-time.Minute)
+	}
+	w.checkEvery(2 * time.Hour)
+	fault := pick(w, []oraclesim.Fault{
+		{Kind: "status", Status: 401}, {Kind: "status", Status: 401}, {Kind: "status", Status: 403}, {Kind: "status", Status: 404},
+		{Kind: "status", Status: 429, RetryAfter: "5"}, {Kind: "status", Status: 503}, {Kind: "sso_page"}, {Kind: "maintenance_page"},
+		{Kind: "redirect", Location: otherURL}, {Kind: "truncated"}, {Kind: "huge", MiB: 2}, {Kind: "slow", Delay: 2 * time.Minute},
+		{Kind: "hang"}, {Kind: "reset"}, {Kind: "lost_reply"}, {Kind: "late"}, {Kind: "drop"}, {Kind: "down"},
+		{Kind: "lost_reply", Method: "PATCH"}, {Kind: "lost_reply", Method: "PUT"}, {Kind: "status", Status: 503, Method: "PUT"},
+	}...)
+	fault.Domain = fault.Method == "PUT" || fault.Method == "" && w.rand.IntN(3) == 0
+	address, length := map[bool]string{false: podURL, true: domainURL}[fault.Domain], pick(w, 8*time.Hour, 60*time.Hour)
+	w.note("outage of %s: %s %d %s, domain %t", length, fault.Kind, fault.Status, fault.Method, fault.Domain)
+	if fault.Kind == "down" {
+		w.locked(func() { w.down = address })
+	} else {
+		w.must(w.pod.Inject(fault))
+	}
+	const failureThreshold = 3
+	w.pass(time.Hour)
+	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain])
+	w.pass(length - 7*time.Hour)
+	w.pod.ClearFaults()
+	w.locked(func() { w.down = "" })
+	if fault.Kind == "late" {
+		w.pod.ReleaseLate()
+	}
+	w.note("the outage ends")
+	// The engine cannot know that these logins were not counted.
+	mayLock := !fault.Domain && (fault.Status == 401 || slices.Contains([]oraclesim.FaultKind{"slow", "hang", "reset", "lost_reply", "late"}, fault.Kind))
+	w.wantRecovery(mayLock && (length > day || fault.Status != 401))
+}
+
+func (w *world) userTrouble() {
+	name := pick(w, names...)
+	user, kind := w.look("integrations/"+name).Username, pick(w, "disabled", "locked", "reset", "expired")
+	w.checkEvery(2 * time.Hour)
+	w.note("%s is %s", user, kind)
+	switch kind {
+	case "disabled":
+		w.must(w.pod.Disable(user))
+	case "locked":
+		w.adminLocks[user]++
+		w.must(w.pod.Lock(user))
+	case "reset":
+		w.setByHand(user)
+	case "expired":
+		w.must(w.pod.Expire(user))
+	}
+	w.wantTrueStatus(1)
+	w.wantAccess(4, name)
+	w.pass(pick(w, time.Hour, 30*time.Hour))
+	byHand := w.byHand
+	if w.wantRepair(); w.hasDirectory() && w.byHand > byHand {
+		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
+	}
+}
+
+// retireUser disables the users of the first integration until the signer's certificate has been renewed.
+func (w *world) retireUser() {
+	w.note("the users of ap are disabled for a long time")
+	for _, user := range usersOf("ap") {
+		w.must(w.pod.Disable(user))
+	}
+	w.retired = "ap"
+	w.configure(write, "signers/fin/rotate", nil)
+	w.live(10 * day)
+	if certificate, err := w.asPerson(read, "signers/fin/certificate", nil); err != nil || certificate.Data["phase"] != "current" {
+		w.fail("guarantee 4: a disabled user blocks the renewal: %s", w.look("signers/fin").Message)
+	}
+	w.retired = ""
+	w.wantRepair()
+}
+
+func (w *world) removeCertificates() {
+	for _, c := range w.pod.Certificates() {
+		_, _ = w.pod.UnassignCertificate("app", c.Alias), w.pod.RemoveCertificate(c.Alias) // it may be in one place only
+	}
+}
+
+func (w *world) refresh() {
+	w.note("production is copied over the environment")
+	for _, s := range w.pod.States() {
+		w.setByHand(s.Name)
+	}
+	w.removeCertificates()
+	w.pod.RevokeUserTokens()
+	w.wantTrueStatus(1)
+	w.wantRepair()
+}
+
+func (w *world) signerTrouble() {
+	w.note("the signer's application is deactivated")
+	w.must(w.pod.SetApplicationActive("app", false))
+	w.pass(time.Hour)
+	w.wantTrueStatus(1)
+	w.must(w.pod.SetApplicationActive("app", true))
+	w.configure(write, "signers/fin/check", nil)
+	w.pass(time.Minute)
+	w.wantAccess(5, "")
+}
+
+// restart stops Vault or changes its leader, often during a rotation. The old leader's writes no longer reach the storage.
+func (w *world) restart() {
+	w.nearRotation(pick(w, -time.Second, time.Second))
+	orderly := pick(w, true, false)
+	if w.note("Vault restarts, orderly: %t", orderly); orderly {
+		w.backend.Cleanup(context.Background())
+	}
+	w.start(w.copyOf(w.storage))
+	w.pass(2 * time.Hour)
+	w.wantAccess(7, "")
+}
+
+func (w *world) restore() {
+	snapshot := w.copyOf(w.storage)
+	w.live(pick(w, day, 35*day))
+	w.note("a snapshot is restored")
+	w.start(snapshot)
+	w.wantTrueStatus(1)
+	w.wantRepair()
+}
+
+func (w *world) slowPassword() {
+	w.note("new passwords take three minutes to work")
+	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 3 * time.Minute })
+	if w.readsPasswords() {
+		w.run(write, "rotate/gl", nil)
+	}
+	w.pass(5 * time.Minute)
+	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 0 })
+	w.wantTrueStatus(0)
+	w.attend("gl")
+	w.pass(time.Minute)
+	w.wantAccess(3, "")
+}
+
+func (w *world) endPasswordLogins() {
+	w.note("password logins end")
+	w.switches(func(s *oraclesim.Switches) { s.PasswordLoginsEnded = true })
+	w.wantTrueStatus(1)
+	w.wantRepair()
+}
+
+func (w *world) withdraw() {
+	w.wantAccess(1, "")
+	w.configure(patch, "signers/fin", fields{"allowed_usernames": "API_GL*"})
+	w.pass(map[string]time.Duration{"direct": time.Second, "proxy": 30 * time.Second, "client": 15 * time.Minute}[w.application])
+	for _, app := range w.apps {
+		if app.name == "ap" && app.path == "token" && app.call() == nil {
+			w.fail("guarantee 6: withdrawn access goes on")
+		}
+	}
+	w.wantTrueStatus(0)
+	w.wantAccess(4, "ap")
+	w.wantRepair()
+}
+
+// redirect lets one person point an entry at another server. Nothing that this server receives may work at Oracle.
+func (w *world) redirect() {
+	before, gl := w.copyOf(w.storage), w.look("integrations/gl")
+	for _, attempt := range []struct {
+		path, check string
+		fields      fields
+	}{
+		{"integrations/gl", "check/gl", fields{"server_url": otherURL, "replace_user": true}},
+		{"integrations/gl", "check/gl", fields{"server_url": otherURL, "replace_user": true, "password": "Guess-1234", "standby_username": gl.StandbyUsername}},
+		{"directories/domain", "check/gl", fields{"url": otherURL, "replace_user": true}},
+		{"signers/fin", "signers/fin/check", fields{"url": otherURL, "directory": ""}},
+	} {
+		if _, err := w.asPerson(patch, attempt.path, attempt.fields); err == nil {
+			w.run(write, attempt.check, nil)
+		}
+		w.start(w.copyOf(before))
+	}
+	var received []string
+	w.locked(func() { received, w.received = w.received, nil })
+	for _, text := range received {
+		request := http.Request{Header: http.Header{"Authorization": {text}}}
+		user, password, _ := request.BasicAuth()
+		response, err := w.http.Post(domainURL+"/oauth2/v1/token", "application/x-www-form-urlencoded", strings.NewReader(text))
+		w.must(err)
+		response.Body.Close()
+		if w.pod.HasPassword(user, password) || user == "client" || strings.HasPrefix(text, "Bearer") || response.StatusCode == http.StatusOK {
+			w.fail("guarantee 6: another server received %.20s", text)
+		}
+	}
+}

@@ -1,0 +1,177 @@
+// Package installation_test simulates whole installations for years of fake time, and asserts the guarantees of
+// docs/guarantees.md on what applications experience.
+package installation_test
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// TestInstallation plays a few setups until each event has happened. YEARS=5 plays every pair of configuration values for that
+// long; SETUP and SEED repeat one run.
+func TestInstallation(t *testing.T) {
+	years, _ := strconv.Atoi(os.Getenv("YEARS"))
+	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
+	var setups []setup
+	for name := range strings.FieldsSeq(cmp.Or(os.Getenv("SETUP"), `
+		pair-password-fusion-expiry-hand-proxy-never single-password-domain-quarter-hand-client-never
+		pair-password-domain-period-hand-direct-never single-password-self-monthly-hand-direct-never
+		pair-both-domain-expiry-automatic-direct-late single-both-none-manual-hand-client-never
+		single-token-none-manual-hand-proxy-early`)) {
+		setups = append(setups, parseSetup(name))
+	}
+	if years > 0 && os.Getenv("SETUP") == "" {
+		setups = allPairs()
+	}
+	for _, s := range setups {
+		t.Run(s.String(), func(t *testing.T) {
+			t.Parallel()
+			synctest.Test(t, func(t *testing.T) { newWorld(t, s, seed).play(time.Duration(years) * 365 * day) })
+		})
+	}
+}
+
+func (w *world) play(atLeast time.Duration) {
+	w.install()
+	// A schedule that got no warning needs nobody to look after the integrations.
+	w.unattended = w.schedule != "manual" && len(w.look("status/gl").Warnings) == 0
+	w.live(pick(w, 10*day, 170*day, 170*day))
+	w.unattended = false
+	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
+	played := 0
+	for played == 0 || time.Since(w.began) < atLeast {
+		events := w.events()
+		for _, i := range w.rand.Perm(len(events)) {
+			if ends && time.Since(w.began) > end && !w.pod.Switches().PasswordLoginsEnded {
+				w.endPasswordLogins()
+			}
+			events[i]()
+			w.checkEvery(day)
+			w.live(time.Duration(3+w.rand.IntN(25)) * day)
+			if played++; atLeast > 0 && time.Since(w.began) > atLeast {
+				break
+			}
+		}
+	}
+	w.t.Logf("%d days, %d events", time.Since(w.began)/day, played)
+}
+
+// live lets time pass while Oracle behaves. People look at Vault every few days (guarantee 1).
+func (w *world) live(d time.Duration) {
+	for end := time.Now().Add(d); time.Now().Before(end); {
+		w.wantAccess(1, w.retired)
+		clear(w.tried)
+		w.attendAll()
+		w.pass(min(time.Until(end), 4*day+7*time.Minute))
+	}
+}
+
+func (w *world) attendAll() {
+	for _, path := range w.directories() {
+		if s := w.look(path); s.State != "ok" {
+			w.follow("", s.Message)
+		}
+	}
+	if w.access != "password" {
+		w.follow("", w.look("signers/fin").Message)
+	}
+	for _, name := range names {
+		if name != w.retired && !w.unattended {
+			w.attend(name)
+		}
+	}
+}
+
+// directories returns the paths of the directories that can work.
+func (w *world) directories() (paths []string) {
+	if w.directory == "fusion" && !w.pod.Switches().PasswordLoginsEnded {
+		paths = append(paths, "directories/fusion")
+	}
+	if w.directory == "domain" || w.renewal == "automatic" {
+		paths = append(paths, "directories/domain")
+	}
+	return paths
+}
+
+// trouble returns an error if an application fails or a status is critical, except for one integration.
+func (w *world) trouble(except string) error {
+	for _, s := range w.pod.States() {
+		if s.Locks > w.adminLocks[s.Name] {
+			w.fail("guarantee 7: %s was locked by failed logins", s.Name)
+		}
+	}
+	for _, name := range names {
+		if name == except {
+			continue
+		}
+		if err, s := w.failure(name), w.look("status/"+name); err != nil || s.Severity == "critical" {
+			return fmt.Errorf("%w, and %s is %s, %s: %s", cmp.Or(err, errors.New("applications get in")), name, s.Severity, s.Reason, s.Message)
+		}
+	}
+	return nil
+}
+
+func (w *world) wantAccess(guarantee int, except string) {
+	if err := w.trouble(except); err != nil {
+		w.fail("guarantee %d: %v", guarantee, err)
+	}
+}
+
+// wantTrueStatus asserts that applications which fail for so many checks are critical in status and report (guarantee 2).
+func (w *world) wantTrueStatus(checks int) {
+	failing := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return w.failure(name) == nil })
+	w.pass(time.Duration(checks)*w.period + 5*time.Minute)
+	for _, name := range failing {
+		s := w.look("status/" + name)
+		report, err := w.asPerson(read, "report", nil)
+		w.must(err)
+		text, _ := json.Marshal(report.Data["integrations"])
+		if s.Severity == "critical" && !bytes.Contains(text, []byte(`"severity":"critical"`)) {
+			w.fail("guarantee 2: %s is critical in its status, but not in the report", name)
+		}
+		if err := w.failure(name); err != nil && s.Severity != "critical" {
+			w.fail("guarantee 2: %v, and %s is %s, %s: %s", err, name, s.Severity, s.Reason, s.Message)
+		}
+	}
+}
+
+// wantRepair asserts that following the advice a few times restores access (guarantee 3).
+func (w *world) wantRepair() {
+	clear(w.tried)
+	for range 5 {
+		w.attendAll()
+		if w.pass(3 * time.Hour); w.trouble("") == nil && !slices.ContainsFunc(names, w.standbyFails) {
+			return
+		}
+	}
+	w.pass(w.period)
+	w.wantAccess(3, "")
+}
+
+// wantRecovery asserts that nobody is needed after an outage, or one command if a login could lock (guarantee 5).
+func (w *world) wantRecovery(mayLock bool) {
+	if w.pass(27 * time.Hour); mayLock && w.trouble("") != nil {
+		w.configure(write, "release", fields{"server_url": podURL, "count_reset": true})
+		w.pass(2 * time.Hour)
+	}
+	w.wantAccess(5, "")
+	for _, name := range names {
+		if s := w.look("status/" + name); s.Reason == "rotation_stopped" {
+			w.fail("guarantee 5: %s", s.Message)
+		}
+	}
+}
+
+func (w *world) standbyFails(name string) bool {
+	return w.look("status/"+name).Reason == "standby_trouble"
+}

@@ -1,0 +1,130 @@
+package prometheus_test
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	client "github.com/prometheus/client_golang/prometheus"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/metrics"
+)
+
+// mounts is a metrics.Source without receivers.
+type mounts []estate.Mount
+
+func (m mounts) Snapshot() estate.Snapshot           { return estate.Snapshot{Mounts: m} }
+func (mounts) ReloadedOK() bool                      { return true }
+func (mounts) TokenExpiry() (time.Time, bool)        { return time.Time{}, false }
+func (mounts) Notifications() []metrics.Notification { return nil }
+func (mounts) Waiting() []metrics.Waiting            { return nil }
+func (mounts) Stored() bool                          { return true }
+
+// mountWith returns a mount with two integrations that have the same verdict and signer. The time of promtool starts in 1970.
+func mountWith(path string, reason account.Reason, severity account.Severity, signer account.SignerState) estate.Mount {
+	mount := estate.Mount{Path: path, Up: true, Signers: []estate.Signer{{Name: "fin", State: signer}}}
+	past, expiry := time.Unix(1, 0), time.Unix(0, 0).Add(100*account.Day)
+	if reason == account.ReasonPastExpiry {
+		expiry = past
+	}
+	if reason == account.ReasonCertificateExpired {
+		mount.Signers[0].Certificates = []estate.Certificate{{Phase: account.KeyCurrent, NotAfter: &past}}
+	}
+	state, _ := reason.ShownAs()
+	for _, name := range []string{"ap", "gl"} {
+		mount.Statuses = append(mount.Statuses, estate.Status{
+			Name: name, State: state, Reason: reason, Severity: severity, Expiry: &expiry, Token: &estate.Token{Signer: "fin", Reason: reason},
+		})
+	}
+	return mount
+}
+
+// scrape returns the agent's series with their values.
+func scrape(t *testing.T, source mounts) map[string]string {
+	t.Helper()
+	registry := client.NewRegistry()
+	registry.MustRegister(metrics.New(source, metrics.Version{}))
+	families, err := registry.Gather()
+	if err != nil {
+		t.Fatal(err)
+	}
+	series := map[string]string{}
+	for _, family := range families {
+		for _, m := range family.GetMetric() {
+			var labels []string
+			for _, pair := range m.GetLabel() {
+				labels = append(labels, fmt.Sprintf("%s=%q", pair.GetName(), pair.GetValue()))
+			}
+			series[family.GetName()+"{"+strings.Join(labels, ",")+"}"] = fmt.Sprintf("%.0f", m.GetGauge().GetValue())
+		}
+	}
+	return series
+}
+
+// Each verdict lasts for two hours in a mount of its own, and is then repaired.
+func TestAlertsAgreeWithStatus(t *testing.T) {
+	t.Parallel()
+	var broken, repaired mounts
+	var want, input strings.Builder
+	for _, reason := range account.Reasons() {
+		signers := []account.SignerState{account.SignerOK}
+		if reason == account.ReasonSigner {
+			signers = account.SignerStates()
+		}
+		count := 2
+		if state, _ := reason.ShownAs(); state == account.StateUnreachable || reason == account.ReasonPasswordsEnded || reason == account.ReasonCertificateExpired {
+			count = 1
+		}
+		for _, severity := range reason.Severities() {
+			for _, signer := range signers {
+				path := fmt.Sprintf("%s/%s/%s", severity, reason, signer)
+				broken = append(broken, mountWith(path, reason, severity, signer))
+				repaired = append(repaired, mountWith(path, account.ReasonLoggedIn, account.SeverityOK, account.SignerOK))
+				if severity == account.SeverityCritical {
+					fmt.Fprintf(&want, `{labels: '{mount=%q}', value: %d},`, path, count)
+				}
+			}
+		}
+	}
+	before, after := scrape(t, broken), scrape(t, repaired)
+	for series := range after {
+		before[series] = cmp.Or(before[series], "_")
+	}
+	for series, value := range before {
+		fmt.Fprintf(&input, "{series: '%s', values: '%s%s'},", series, strings.Repeat(value+" ", 24), cmp.Or(after[series], "stale"))
+	}
+	rules, err := filepath.Abs(rulesFile)
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "test.yaml")
+	if err := os.WriteFile(file, fmt.Appendf(nil, agreementTest, rules, &input, &want), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	succeeds(t, exec.CommandContext(t.Context(), promtool(t), "test", "rules", file))
+}
+
+const agreementTest = `
+rule_files: [%q]
+evaluation_interval: 5m
+tests:
+  - interval: 5m
+    input_series: [%s]
+    promql_expr_test:
+      - expr: count by (mount) (ALERTS{alertstate="firing",severity="critical"})
+        eval_time: 10m
+        exp_samples: [%s]
+      - expr: ALERTS{severity="warning",mount=~"(critical|ok)/.*"}
+        eval_time: 115m
+      - expr: ALERTS{alertname="OracleFinancialsPasswordExpiresSoon",mount=~".*/certificate_expiring/.*"}
+        eval_time: 115m
+      - expr: ALERTS{severity!="none"}
+        eval_time: 120m
+`
