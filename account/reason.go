@@ -132,10 +132,10 @@ type telling struct {
 
 // reasonRows is the one list of reasons: a new one is a constant above, with its meaning, a row here, and a rule in verdict.go
 // that finds it.
-var reasonRows []reasonRow //nolint:gochecknoglobals // a constant list
+var reasonRows []reasonRow
 
 // Not where the variable stands: some words give a verdict themselves, which looks its reason up here, and Go refuses the cycle.
-func init() { reasonRows = append(passwordReasons(), tokenReasons()...) } //nolint:gochecknoinits // as above
+func init() { reasonRows = append(passwordReasons(), tokenReasons()...) }
 
 func passwordReasons() []reasonRow {
 	return []reasonRow{

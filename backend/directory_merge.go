@@ -62,7 +62,7 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old rotation.DirectoryEntry,
 // keepDirectoryPasswords gives the passwords before a write their place after it.
 func keepDirectoryPasswords(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
-		return usererror.BadRequest("nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): name the valid password with directories/NAME/reconcile first", phase)
+		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): name the valid password with directories/NAME/reconcile first", phase)
 	}
 	if !found || !m.Changed || m.Entry.Kind != oracle.FusionDirectory {
 		return nil

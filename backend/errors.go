@@ -18,11 +18,11 @@ func response(err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
 	case err == nil:
-		return nil, nil //nolint:nilnil // Vault's word for 204
-	case errors.As(err, &user) && user.Status == http.StatusBadRequest:
+		return nil, nil
+	case errors.As(err, &user) && user.Code.Status() == http.StatusBadRequest:
 		return logical.ErrorResponse(user.Text), nil
 	case errors.As(err, &user):
-		return nil, logical.CodedError(user.Status, user.Text)
+		return nil, logical.CodedError(user.Code.Status(), user.Text)
 	case errors.Is(err, rotation.ErrOvertaken), errors.Is(err, rotation.ErrOtherAccount):
 		return logical.ErrorResponse("somebody else changed this name or its rotation at the same time: read the status, then try again"), nil
 	case errors.As(err, new(rotation.PacedError)): // Vault's clients retry a 503

@@ -14,7 +14,7 @@ import (
 )
 
 // aliases are the connector's own field names, accepted wherever ours are.
-var aliases = map[string]string{ //nolint:gochecknoglobals // a constant table; Go has no constant maps
+var aliases = map[string]string{
 	"oracle-financials-server-url":     "server_url",
 	"oracle-financials-username":       "username",
 	"oracle-financials-password":       "password",
@@ -68,13 +68,13 @@ func unknownField(schema map[string]*framework.FieldSchema, name string) error {
 	sort.Strings(known)
 	for _, candidate := range known {
 		if similar(strings.ToLower(name), candidate) {
-			return usererror.BadRequest("unknown field; did you mean %s? This path accepts %s", candidate, strings.Join(known, ", "))
+			return usererror.New(usererror.UnknownField, "unknown field; did you mean %s? This path accepts %s", candidate, strings.Join(known, ", "))
 		}
 	}
 	if len(known) == 0 {
-		return usererror.BadRequest("this path accepts no fields")
+		return usererror.New(usererror.UnknownField, "this path accepts no fields")
 	}
-	return usererror.BadRequest("unknown field; this path accepts %s", strings.Join(known, ", "))
+	return usererror.New(usererror.UnknownField, "unknown field; this path accepts %s", strings.Join(known, ", "))
 }
 
 // similar finds a slip of the keyboard: a dash for an underscore, one letter too many, too few, or wrong.
@@ -100,7 +100,7 @@ func similar(name, candidate string) bool {
 // typed reads one value strictly; its error completes the sentence "x must be …".
 func typed(kind framework.FieldType, raw any) (any, error) {
 	if raw == nil {
-		return nil, nil //nolint:nilnil // null is a value here: patch restores the default
+		return nil, nil
 	}
 	if text, isText := raw.(string); isText {
 		raw = asTyped(text)

@@ -15,13 +15,13 @@ func mergeAccess(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f
 	removes := found && sent && value == nil && !old.NoPassword
 	switch {
 	case m.Entry.Signer == "" && (m.Entry.NoPassword || removes):
-		return usererror.BadRequest("an integration needs a password or a signer: send one of them")
+		return usererror.New(usererror.PasswordNeeded, "an integration needs a password or a signer: send one of them")
 	case removes && m.Entry.Standby != nil:
 		return usererror.BadRequest("the password of a pair cannot be removed: end the pair first by setting standby_username and standby_password to null")
 	case removes && old.Rotation.Phase() != account.PhaseIdle:
-		return usererror.BadRequest("nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish", old.Rotation.Phase())
+		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish", old.Rotation.Phase())
 	case m.Entry.NoPassword && m.Entry.Standby != nil:
-		return usererror.BadRequest("a pair needs a password: send password too")
+		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
 	}
 	if removes {
 		m.Entry.NoPassword, m.RemovesPassword, m.NewPassword = true, true, false

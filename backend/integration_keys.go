@@ -43,7 +43,7 @@ func allowedInPhase(m *rotation.IntegrationChange, old rotation.IntegrationEntry
 		return nil
 	}
 	if m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert || m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged || (m.Entry.Standby == nil) != (old.Standby == nil) {
-		return usererror.BadRequest("nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish", old.Rotation.Phase())
+		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish", old.Rotation.Phase())
 	}
 	if m.Verification {
 		m.Verification = false

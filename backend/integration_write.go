@@ -48,9 +48,9 @@ func casAllows(f fields, old rotation.IntegrationEntry) error {
 	case !sent || cas == old.CredentialVersion:
 		return nil
 	case cas == 0:
-		return usererror.BadRequest("cas is 0, which only creates, but this integration exists with credential_version %d", old.CredentialVersion)
+		return usererror.New(usererror.CASMismatch, "cas is 0, which only creates, but this integration exists with credential_version %d", old.CredentialVersion)
 	}
-	return usererror.BadRequest("cas does not match, because credential_version is now %d: read the integration again", old.CredentialVersion)
+	return usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again", old.CredentialVersion)
 }
 
 // writeResponse is the answer to a write.

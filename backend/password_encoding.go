@@ -39,8 +39,8 @@ func warnedBeyondASCII(answer *logical.Response, f fields) *logical.Response {
 // refusedBeyondASCII adds the same to the refusal of a login, so that nobody looks for a wrong password only.
 func refusedBeyondASCII(err error, f fields) error {
 	var user *usererror.Error
-	if warning := beyondASCII(f); warning != "" && errors.As(err, &user) && user.Login {
-		return &usererror.Error{Status: user.Status, Text: user.Text + "; " + warning, Login: true}
+	if warning := beyondASCII(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
+		return &usererror.Error{Code: user.Code, Text: user.Text + "; " + warning}
 	}
 	return err
 }

@@ -28,7 +28,7 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 		case ctx.Err() != nil:
 			return nil, fmt.Errorf("draw a password from a Vault password policy: %w", context.Cause(ctx))
 		case err != nil:
-			return nil, usererror.BadRequest("password_policy: the Vault password policy of this name generated no password: " +
+			return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: the Vault password policy of this name generated no password: "+
 				"correct the name, or create a working policy under sys/policies/password/ first")
 		}
 		fault = generator.Check(secret.New(drawn), generator.Rules{})
@@ -37,7 +37,7 @@ func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []s
 		}
 	}
 	if fault != nil {
-		return nil, usererror.BadRequest("password_policy: rotations cannot use the passwords of this Vault password policy: %v", fault)
+		return nil, usererror.New(usererror.BadPasswordPolicy, "password_policy: rotations cannot use the passwords of this Vault password policy: %v", fault)
 	}
 	return []string{"password_policy: this Vault password policy generates passwords without a digit, which Fusion refuses unless its complexity is custom: " +
 		`add rule "charset" { charset = "0123456789" min-chars = 1 } to it`}, nil

@@ -101,7 +101,7 @@ func (b *backend) configWrite(ctx context.Context, req request) (*logical.Respon
 		return nil, err
 	}
 	if _, sent := req.fields["allowed_hosts"]; !sent {
-		return nil, nil //nolint:nilnil // 204
+		return nil, nil
 	}
 	return b.cutOffAnswer(), nil
 }

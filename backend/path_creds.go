@@ -110,7 +110,7 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry rotati
 		}
 	}
 	if err == nil && entry.NoPassword {
-		err = usererror.BadRequest("this integration has no password: read token/%s instead", req.name)
+		err = usererror.New(usererror.NoPassword, "this integration has no password: read token/%s instead", req.name)
 	}
 	return entry, state, err
 }

@@ -44,7 +44,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 }
 
 // ofDirectory are the fields that only a read fills: sent back, they are ignored, for they change by themselves.
-var ofDirectory = []string{"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase", "last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time"} //nolint:gochecknoglobals // a constant list
+var ofDirectory = []string{"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase", "last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time"}
 
 // directoryFields is what a write takes.
 func directoryFields() map[string]*framework.FieldSchema {

@@ -64,7 +64,7 @@ func (b *backend) fusionDirectory(ctx context.Context, name string) (rotation.Ca
 		return rotation.CachedDirectory{}, usererror.UnknownDirectory(name)
 	}
 	if known.Entry.Kind != oracle.FusionDirectory {
-		return rotation.CachedDirectory{}, usererror.BadRequest("this directory has no password to rotate: create a new client secret in the identity domain, and write it to directories/%s", name)
+		return rotation.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: create a new client secret in the identity domain, and write it to directories/%s", name)
 	}
 	return known, nil
 }
@@ -75,7 +75,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 		return nil, err
 	}
 	if known.Entry.Rotation.Phase() == account.PhaseUnresolved {
-		return nil, usererror.BadRequest("nothing was rotated, because the last rotation is unresolved: name the valid password with directories/%s/reconcile", req.name)
+		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: name the valid password with directories/%s/reconcile", req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
@@ -116,7 +116,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	if known, found := b.engine.Directory(req.name); found && get(req.fields, "count_reset", false) {
 		policy, _ := b.engine.Policy(rotation.DefaultPolicyName)
 		if err := b.engine.Verifier.CountReset(ctx, known.Entry.Account(), policy); err != nil {
-			return nil, err //nolint:wrapcheck // it says what could not be stored
+			return nil, err
 		}
 	}
 	if known, _ := b.engine.Directory(req.name); known.Entry.Kind == oracle.IdentityDomain && get(req.fields, "action", "") == actionRelease {
@@ -157,16 +157,16 @@ func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Resp
 	defer cancel()
 	look, decision, err := b.engine.DirectoryClient.Verify(limited, directory, target, policy, directory.ProbeUser)
 	if err != nil {
-		return nil, err //nolint:wrapcheck // Verify says what failed
+		return nil, err
 	}
 	if decision.Denial != account.Allowed {
-		return nil, usererror.BadRequest("nothing changed and no login was sent: %s", account.Denied(decision))
+		return nil, usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(decision))
 	}
 	if err := b.engine.SaveHealth(ctx, directory, look, time.Now()); err != nil {
 		return nil, err
 	}
 	if look.Login == oracle.LoginRefused {
-		return nil, usererror.BadRequest("nothing changed, because the client_id and client_secret were refused (HTTP %d): create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, req.name)
+		return nil, usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, req.name)
 	}
 	return b.directoryRead(ctx, req)
 }

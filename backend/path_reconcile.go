@@ -119,7 +119,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return b.release(ctx, req, snapshot, side)
 	}
 	if snapshot.Integration.NoPassword {
-		return nil, usererror.BadRequest("this integration has no password to reconcile: to give it one again, write it to integrations/%s", req.name)
+		return nil, usererror.New(usererror.NoPassword, "this integration has no password to reconcile: to give it one again, write it to integrations/%s", req.name)
 	}
 	options, err := statementOf(req.fields)
 	if err != nil {
@@ -141,7 +141,7 @@ func (b *backend) countReset(ctx context.Context, req request, snapshot account.
 	if side == account.SideStandby {
 		snapshot = *snapshot.Standby
 	}
-	return b.engine.Verifier.CountReset(ctx, snapshot.Integration.Account(), snapshot.Policy) //nolint:wrapcheck // it says what could not be stored
+	return b.engine.Verifier.CountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
 }
 
 func reconcileSide(f fields) (account.Side, error) {
@@ -177,24 +177,24 @@ func (b *backend) stateWhichIsLive(ctx context.Context, owner account.Owner, o a
 	result, err := b.engine.Rotator.Reconcile(limited, owner, o)
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, rotation.ErrOvertaken):
-		return usererror.BadRequest("nothing changed, because a rotation is running: read the status, then try again")
+		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: read the status, then try again")
 	case err != nil:
-		return err //nolint:wrapcheck // Reconcile says what could not be read or stored
+		return err
 	case result.Missing:
-		return usererror.BadRequest("nothing changed, because the engine has no such password: read the status, or set a password by hand in Oracle and use action=adopt")
+		return usererror.New(usererror.NoPassword, "nothing changed, because the engine has no such password: read the status, or set a password by hand in Oracle and use action=adopt")
 	case result.Decision.Denial != account.Allowed:
-		return usererror.BadRequest("nothing changed and no login was sent: %s", account.Denied(result.Decision))
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(result.Decision))
 	}
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
 		return nil
 	case oracle.LoginRefused:
-		return usererror.LoginRefused("nothing changed, because Oracle refused this password (HTTP 401): look at the account in Fusion before you try another one, because about five failed logins in a row lock it. If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
+		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): look at the account in Fusion before you try another one, because about five failed logins in a row lock it. If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
 	case oracle.LoginUnanswered:
-		return usererror.BadRequest("nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.", account.CouldNotAsk(result.Findings.Cause, serverURL))
+		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.", account.CouldNotAsk(result.Findings.Cause, serverURL))
 	case oracle.LoginUnproved:
 	}
-	return usererror.BadRequest("nothing changed: %s", account.CouldNotAsk(result.Findings.Cause, serverURL))
+	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings.Cause, serverURL))
 }
 
 // release spends one login of a person: on a rotation that is under way, else on the stored password.

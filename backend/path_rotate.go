@@ -57,20 +57,20 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 	if cas, sent := req.fields["cas"].(int); sent && cas != snapshot.Integration.CredentialVersion {
-		return nil, usererror.BadRequest("cas does not match, because credential_version is now %d: read the integration again", snapshot.Integration.CredentialVersion)
+		return nil, usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again", snapshot.Integration.CredentialVersion)
 	}
 	if snapshot.Integration.NoPassword {
-		return nil, usererror.BadRequest("nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate", snapshot.Token.Name)
+		return nil, usererror.New(usererror.NoPassword, "nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate", snapshot.Token.Name)
 	}
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
-		return nil, usererror.BadRequest("nothing was rotated, because the last rotation is unresolved: read status/%s, then name the valid password with reconcile/%s", req.name, req.name)
+		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: read status/%s, then name the valid password with reconcile/%s", req.name, req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	before := snapshot.Integration.CredentialVersion
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By: account.ByPerson, Actor: actorOf(req.Request), Permitted: func(h account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != h.Integration.CredentialVersion {
-				return usererror.BadRequest("cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
+				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
 			}
 			return nil
 		},
@@ -106,7 +106,7 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if outcome.Denial != account.Allowed {
 		words += "; no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
-	return usererror.BadRequest("nothing was rotated: %s", words)
+	return usererror.New(usererror.RotationFailed, "nothing was rotated: %s", words)
 }
 
 // warnOfRotation says in the answer what the status alone would not make plain.

@@ -45,7 +45,7 @@ func signerContent() map[string]*framework.FieldSchema {
 }
 
 // ofSigner are the fields that only a read fills: sent back, they are ignored, for they change by themselves.
-var ofSigner = []string{"state", "state_since", "message", "last_success_time", "certificates"} //nolint:gochecknoglobals // a constant list
+var ofSigner = []string{"state", "state_since", "message", "last_success_time", "certificates"}
 
 func (b *backend) pathSigners() *framework.Path {
 	fields := signerContent()

@@ -68,7 +68,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 	if entry.Signer == "" {
 		// Package client falls back to the password on the words "has no access tokens": Vault's errors carry no code.
-		return nil, usererror.BadRequest("this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s", req.name, req.name)
+		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s", req.name, req.name)
 	}
 	b.engine.RecordTokenRead(req.name)
 	token, err := b.engine.UserToken(ctx, req.name, entry, atLeast)
@@ -86,7 +86,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 	return &logical.Response{Warnings: warnings, Data: map[string]any{
 		"token": token.Token.Reveal(), "token_type": "Bearer", "expires_time": clock.Stamp(token.Expires),
-		"ttl": max(1, seconds(left*2/3)), "rotation_period": seconds(life), //nolint:mnd // as the contract has it
+		"ttl": max(1, seconds(left*2/3)), "rotation_period": seconds(life),
 		"username": entry.Username, "server_url": entry.ServerURL, "rest_api_url": oracle.RESTAPIURL(entry.ServerURL),
 		"timeout": seconds(entry.Timeout), "retry_attempts": entry.RetryAttempts, "modules": moduleCodes(entry.Modules),
 	}}, nil

@@ -25,7 +25,7 @@ func keepsUsers(old, next rotation.IntegrationEntry, found bool, f fields) error
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)
 	err := keepsLogins(old, next, f, confirmation)
 	if err != nil && old.Standby != nil && old.Accounts()[1] == next.Account() {
-		return usererror.BadRequest("nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
+		return usererror.New(usererror.ReplacesUser, "nothing was stored, because username is now the standby account of this pair, as rotations exchange the two accounts: "+
 			"omit both user names and their passwords, or send %s to replace them", confirmation)
 	}
 	return err
@@ -37,6 +37,6 @@ func keepsLogins(old, next rotation.Entry, f fields, confirmation string) error 
 	if !lost || get(f, "replace_user", false) {
 		return nil
 	}
-	return usererror.BadRequest("nothing was stored, because this would delete the password of the user %s on %s: write the other user under another name, or send %s to replace the user",
+	return usererror.New(usererror.ReplacesUser, "nothing was stored, because this would delete the password of the user %s on %s: write the other user under another name, or send %s to replace the user",
 		login.Username, oracle.Host(old.Endpoint().URL), confirmation)
 }

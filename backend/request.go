@@ -3,7 +3,6 @@ package backend
 import (
 	"context"
 	"errors"
-	"net/http"
 	"strings"
 	"time"
 
@@ -36,7 +35,7 @@ type fieldsKey struct{}
 func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*logical.Response, error) {
 	path, checked := b.path(req)
 	if !checked {
-		return b.Backend.HandleRequest(ctx, req) //nolint:wrapcheck // Vault knows the framework's own errors
+		return b.Backend.HandleRequest(ctx, req)
 	}
 	if path == nil {
 		if noun, rest, found := strings.Cut(req.Path, "/"); found && rest != "" && b.Route(noun+"/a") != nil {
@@ -72,7 +71,7 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 	}
 	answer, err := b.frameworkFor(path, req.Operation).HandleRequest(ctx, withoutData(req))
 	if err != nil || !writes(req.Operation) {
-		return answer, err //nolint:wrapcheck // as above
+		return answer, err
 	}
 	return withWarnings(answer, unitWarnings(path.Fields, req.Data)), nil
 }
@@ -109,7 +108,7 @@ func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request
 	defer cancel()
 	checkFound, exists, err = b.Backend.HandleExistenceCheck(ctx, withoutData(req))
 	if err == nil || errors.Is(err, logical.ErrUnsupportedPath) {
-		return checkFound, exists, err //nolint:wrapcheck // as above
+		return checkFound, exists, err
 	}
 	return true, true, nil
 }
@@ -122,9 +121,9 @@ func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	}
 	checked, exists, err := b.Backend.HandleExistenceCheck(ctx, withoutData(req))
 	if err == nil && checked && !exists {
-		return &usererror.Error{Status: http.StatusServiceUnavailable, Text: "nothing was stored, because it was not clear whether this name exists: send the request again"}
+		return &usererror.Error{Code: usererror.TryAgain, Text: "nothing was stored, because it was not clear whether this name exists: send the request again"}
 	}
-	return err //nolint:wrapcheck // it says what could not be read
+	return err
 }
 
 // existence tells Vault whether a write is a create.

@@ -79,11 +79,11 @@ func (b *backend) tellOfPolicy(ctx context.Context, mountPoint, name string) (re
 	err = b.engine.PolicyInTurn(ctx, managerTurn+name, name, func(p account.Policy) error {
 		if job := jobOf(mountPoint, name, p); job != nil {
 			_, err := b.System().RegisterRotationJob(ctx, job)
-			return err //nolint:wrapcheck // its code is read, which a wrapping would hide
+			return err
 		}
 		registers = false
 		gone := &manager.RotationJobDeregisterRequest{MountPoint: mountPoint, ReqPath: jobPath(name)}
-		return b.System().DeregisterRotationJob(ctx, gone) //nolint:wrapcheck // as above
+		return b.System().DeregisterRotationJob(ctx, gone)
 	})
 	return registers, err
 }

@@ -198,7 +198,7 @@ type lines struct {
 func (l *lines) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.text.Write(p) //nolint:wrapcheck // it never fails
+	return l.text.Write(p)
 }
 
 func (l *lines) String() string {

@@ -126,7 +126,7 @@ func signerTimes(s *rotation.SignerEntry, f fields) error {
 	}{
 		{"token_ttl", s.Signer.TokenTTL, minTokenTTL, maxTokenTTL},
 		{"certificate_ttl", s.Signer.CertificateTTL, 2 * account.Day, maxCertificateTTL},
-		{"renew_before", s.Signer.RenewBefore, account.Day, s.Signer.CertificateTTL / 2}, //nolint:mnd // a next certificate is made once in the life of one
+		{"renew_before", s.Signer.RenewBefore, account.Day, s.Signer.CertificateTTL / 2},
 	} {
 		if field.value < field.least || field.value > field.most {
 			return usererror.BadRequest("%s must be from %s to %s", field.name, inWords(field.least), inWords(field.most))

@@ -204,7 +204,7 @@ func (b *backend) usageAnswer(name string, now time.Time) map[string]any {
 	}
 	if len(readers) > 0 {
 		answer["password_readers"] = readers
-		answer["password_last_read_time"] = readers[0].(map[string]any)["time"] //nolint:forcetypeassert // made above
+		answer["password_last_read_time"] = readers[0].(map[string]any)["time"]
 	}
 	return answer
 }

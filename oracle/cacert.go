@@ -40,7 +40,7 @@ func CountCACert(text string) (read, all int) {
 // rootsWith is the system's roots with every certificate of a text that can be read; none for an empty text.
 func rootsWith(text string) (*x509.CertPool, error) {
 	if text == "" {
-		return nil, nil //nolint:nilnil // no pool means the system's roots, as crypto/tls has it
+		return nil, nil
 	}
 	certificates := certificatesIn(text)
 	switch {

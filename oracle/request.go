@@ -127,7 +127,7 @@ func (r request) outgoing(ctx context.Context, serverURL string) (*retryablehttp
 	body, mediaType := r.body()
 	outgoing, err := retryablehttp.NewRequestWithContext(ctx, r.method, serverURL+r.place, body)
 	if err != nil {
-		return nil, err //nolint:wrapcheck // do says what is wrong, in words that repeat no address
+		return nil, err
 	}
 	outgoing.Header.Set("Accept", r.accept)
 	outgoing.Header.Set("User-Agent", userAgent)

@@ -193,7 +193,7 @@ func (t *tokens) takeTurn(ctx context.Context, directory Directory) (done func()
 	case turn <- struct{}{}:
 		return func() { <-turn }, nil
 	case <-ctx.Done():
-		return nil, context.Cause(ctx) //nolint:wrapcheck // the caller puts its own words for it
+		return nil, context.Cause(ctx)
 	}
 }
 

@@ -76,7 +76,7 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
 			conn, err := dialer.DialContext(ctx, network, address)
 			if err != nil {
-				return nil, err //nolint:wrapcheck // the transport wraps it with the operation and the address
+				return nil, err
 			}
 			deadline, bounded := ctx.Value(deadlineKey{}).(time.Time)
 			if bounded {
@@ -112,7 +112,7 @@ func (c *punctualConn) Write(data []byte) (int, error) {
 	if !c.deadline.IsZero() && isOver(c.deadline, time.Now()) {
 		return 0, errTooLate
 	}
-	return c.Conn.Write(data) //nolint:wrapcheck // a net.Conn returns the errors of the one it wraps
+	return c.Conn.Write(data)
 }
 
 // isOver compares on the monotonic clock, which stands still while a machine sleeps, and on the wall
@@ -152,7 +152,7 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	})
 	response, err := r.next.RoundTrip(request.WithContext(ctx))
 	if err != nil {
-		return nil, err //nolint:wrapcheck // http.Client wraps it with the URL
+		return nil, err
 	}
 	r.status = response.StatusCode
 	if _, err := response.Location(); err != nil {

@@ -11,8 +11,6 @@ import (
 const Name = "vault-plugin-secrets-oracle-financials"
 
 // Set by the linker: -X vault-plugin-secrets-oracle-financials/plugin.version=v1.2.3
-//
-//nolint:gochecknoglobals // the linker knows no other place
 var version, commit, buildTime string
 
 // unreleased is the version of a build that nobody gave one. Vault wants semantic versions with a v.

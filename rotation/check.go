@@ -132,7 +132,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
 	user, err := c.integrations.AccountOf(ctx, name, options.Side)
 	if err != nil {
-		return account.Verification{}, account.Snapshot{}, err //nolint:wrapcheck // the caller says which check
+		return account.Verification{}, account.Snapshot{}, err
 	}
 	verification, err = c.verifier.Verify(ctx, user, options.By, func(ctx context.Context) (Attempt, error) {
 		var credential StoredLogin

@@ -22,7 +22,7 @@ func (e *Engine) DeleteDirectory(ctx context.Context, name string, force bool) e
 		return err
 	}
 	if entry, _ := e.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
-		return usererror.BadRequest("a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, or delete with force=true, which deletes every password that may be valid", name)
+		return usererror.New(usererror.RotationOpen, "a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, or delete with force=true, which deletes every password that may be valid", name)
 	}
 	for _, key := range []string{directoryPrefix + name, healthPrefix + name} {
 		if err := e.store.delete(ctx, key); err != nil {
@@ -57,7 +57,7 @@ func (e *Engine) DeleteIntegration(ctx context.Context, name string, force bool)
 	defer unlock()
 	entry, found := e.EntryOf(name)
 	if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
-		return usererror.BadRequest("a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
+		return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
 	}
 	if err := pinPod(ctx, e, entry.Signer); err != nil {
 		return err

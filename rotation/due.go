@@ -57,7 +57,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	default:
 		result.Reason = "rotated"
 	}
-	return e.withState(result), err //nolint:wrapcheck // Rotate says which integration and what failed
+	return e.withState(result), err
 }
 
 // errNotDue ends a rotation that somebody else made, or put off, while it waited for its turn.
@@ -123,14 +123,14 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	defer cancel()
 	decision, err := e.checker.Check(limited, name, options)
 	if err != nil || decision.Denial == account.DenyRotating || !e.keptMayBeLive(name, options.Side) {
-		return decision, err //nolint:wrapcheck // Check says which integration and what failed
+		return decision, err
 	}
 	if options.Permit != nil && options.Permit.Take(limited) != nil { // the guard held the check back before it took one
 		return decision, nil
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	if _, err := e.Rotator.TryKept(limited, owner, options.Side, func() bool { return e.keptMayBeLive(name, options.Side) }); err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, ErrOvertaken) {
-		return decision, err //nolint:wrapcheck // TryKept says which integration and what failed
+		return decision, err
 	}
 	return decision, nil
 }

@@ -20,7 +20,7 @@ type hungStorage struct {
 
 func (s *hungStorage) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
 	<-s.released
-	return s.InmemStorage.Get(ctx, key) //nolint:wrapcheck // a double of storage
+	return s.InmemStorage.Get(ctx, key)
 }
 
 // Storage that hangs for one who reads the key of fingerprints holds nobody else up for longer than he wants to wait.

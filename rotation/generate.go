@@ -16,13 +16,13 @@ import (
 func (e *Engine) Draw(ctx context.Context, h account.Credential, username string) (secret.Value, error) {
 	rules, policy := e.passwordRules(h, username), h.Policy.PasswordPolicy
 	if policy == "" {
-		return generator.Password(rules) //nolint:wrapcheck // it says which rules contradict each other
+		return generator.Password(rules)
 	}
 	made := true
 	password, err := generator.Choose(func() (secret.Value, error) {
 		text, err := e.vault.System().GeneratePasswordFromPolicy(ctx, policy)
 		made = err == nil
-		return secret.New(text), err //nolint:wrapcheck // it may repeat a password, and is told to nobody
+		return secret.New(text), err
 	}, rules)
 	switch {
 	case !made:
@@ -73,18 +73,18 @@ func (r *Rotator) draw(ctx context.Context, h account.Credential) (secret.Value,
 	username := h.Rotating().Username
 	password, err := r.around.Draw(ctx, h, username)
 	if err == nil || h.Method != account.MethodDirectory {
-		return password, err //nolint:wrapcheck // it says which rules contradict each other
+		return password, err
 	}
 	before, failed := r.ledger(ctx, h)
 	if failed != nil || before.PasswordRules() == nil {
-		return password, err //nolint:wrapcheck // as above
+		return password, err
 	}
 	seen, outcome, failed := r.find(ctx, h)
 	if failed != nil || outcome.Error != account.NoFailure || !account.ChangedRules(before, seen.Status) {
-		return password, err //nolint:wrapcheck // as above
+		return password, err
 	}
 	h.PasswordRules = account.PasswordRules(seen.Status)
-	return r.around.Draw(ctx, h, username) //nolint:wrapcheck // as above
+	return r.around.Draw(ctx, h, username)
 }
 
 // redrawn gives a rotation another password where the directory has changed its rules since they were read to draw the one
@@ -97,7 +97,7 @@ func (r *Rotator) redrawn(ctx context.Context, h account.Credential, before acco
 	h.PasswordRules = account.PasswordRules(view)
 	password, err := r.around.Draw(ctx, h, h.Rotating().Username)
 	if err != nil {
-		return h, err //nolint:wrapcheck // as above
+		return h, err
 	}
 	h.Progress.Password = password
 	return h, nil

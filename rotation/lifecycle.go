@@ -62,7 +62,7 @@ func withOwnIndex(ctx context.Context) (own context.Context, ended func()) {
 type lifecycle struct {
 	mu     sync.Mutex
 	stop   context.CancelFunc // nothing new begins
-	work   context.Context    //nolint:containedctx // every login runs under it, whoever asked, until Clean
+	work   context.Context
 	abort  context.CancelFunc // ends work: what runs is called off
 	ended  chan struct{}
 	ending bool

@@ -221,7 +221,7 @@ func (a Attempt) takePermit(ctx context.Context) error {
 	if a.Permit == nil {
 		return nil
 	}
-	return a.Permit.Take(ctx) //nolint:wrapcheck // it is one of ours, and ends as a decision
+	return a.Permit.Take(ctx)
 }
 
 // ask pings where it has to, then surveys. pinged says whether the pod answered a ping. A ping takes

@@ -329,7 +329,7 @@ func (r *Rotator) refusedSince(ctx context.Context, h account.Credential, k acco
 	user := h.Account(k)
 	mark, err := r.around.Fingerprint(ctx, user, password)
 	if err != nil {
-		return false, err //nolint:wrapcheck // it says what could not be read
+		return false, err
 	}
 	ledger, err := r.verifier.ledgers.LoadLedger(ctx, user)
 	if err != nil {

@@ -180,7 +180,7 @@ func (r *Rotator) verify(ctx context.Context, h account.Credential, p verificati
 	user := h.Account(p.passwords)
 	mark, err := r.around.Fingerprint(limited, user, p.password)
 	if err != nil {
-		return account.Verification{}, err //nolint:wrapcheck // it says what could not be read
+		return account.Verification{}, err
 	}
 	a := Attempt{
 		Subject: p.subject, IntegrationID: h.ID, CredentialVersion: h.Integration.CredentialVersion, Endpoint: h.Endpoint,

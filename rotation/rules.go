@@ -20,7 +20,7 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	for before, after := range keptLogins(old, next) {
 		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
 		if moved && after.SecretField != "" && !sent(after.SecretField) {
-			return usererror.BadRequest("%s must be sent again when %s, %s or ca_cert changes", after.SecretField, to.Field, after.UserField)
+			return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes", after.SecretField, to.Field, after.UserField)
 		}
 	}
 	return nil
@@ -55,11 +55,11 @@ func keptLogins(old, next Entry) iter.Seq2[Login, Login] {
 // checkEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
 func checkEntry(c *Cache, entry Entry) error {
 	if endpoint := entry.Endpoint(); !oracle.HostAllowed(c.Settings().AllowedHosts, endpoint.URL) {
-		return usererror.BadRequest("allowed_hosts does not allow the host of %s: add it to config first", endpoint.Field)
+		return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: add it to config first", endpoint.Field)
 	}
 	for _, ref := range entry.References() {
 		if !exists(c, ref) {
-			return usererror.BadRequest("the %s does not exist: list %s/ to see the names", ref.noun(), ref.plural())
+			return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.noun(), ref.plural())
 		}
 	}
 	return nil
@@ -68,7 +68,7 @@ func checkEntry(c *Cache, entry Entry) error {
 // checkUnused returns an error if other entries name ref. A damaged entry serves nobody, so it can always be deleted.
 func checkUnused(c *Cache, ref Reference) error {
 	if users := referrers(c, ref); len(users) > 0 && exists(c, ref) {
-		return usererror.BadRequest("%s %q is used by %s: choose another %[1]s for them, or none, first", ref.noun(), ref.name, usererror.SomeOf(users))
+		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.noun(), ref.name, usererror.SomeOf(users))
 	}
 	return nil
 }

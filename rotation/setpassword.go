@@ -58,7 +58,7 @@ func (r *Rotator) findSelf(ctx context.Context, h account.Credential) (Seen, Out
 	user := h.Account(passwords)
 	mark, err := r.around.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
-		return Seen{}, Outcome{}, err //nolint:wrapcheck // it says what could not be read
+		return Seen{}, Outcome{}, err
 	}
 	var look looked
 	verification, err := r.verifier.attempt(limited, user, account.ByEngine, Attempt{
@@ -102,7 +102,7 @@ func (r *Rotator) setSelf(ctx context.Context, h account.Credential) (oracle.Set
 	user := h.Account(passwords)
 	mark, err := r.around.Fingerprint(ctx, user, passwords.Stored)
 	if err != nil {
-		return oracle.Setting{}, err //nolint:wrapcheck // it says what could not be read
+		return oracle.Setting{}, err
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	err = r.verifier.change(ctx, user, Attempt{

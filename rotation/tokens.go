@@ -54,7 +54,7 @@ func (e *Engine) UserToken(ctx context.Context, name string, entry IntegrationEn
 			return known.token, nil
 		}
 		if _, trusted := signer.key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
-			return oracle.UserToken{}, usererror.BadRequest("the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
+			return oracle.UserToken{}, usererror.New(usererror.SignerUntrusted, "the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
 		}
 		token, err := e.tokens.await(ctx, kept, e.ask(ctx, name, entry, kept, atLeast))
 		if err != nil {
@@ -74,10 +74,10 @@ func (c *Cache) permittedSigner(ctx context.Context, name string, entry Integrat
 	}
 	signer, found := c.Signer(entry.Signer)
 	if !found {
-		return signer, usererror.BadRequest("integration %q has no access by tokens: add a signer first", name)
+		return signer, usererror.New(usererror.NoSigner, "integration %q has no access by tokens: add a signer first", name)
 	}
 	if err := c.signerPermits(signer, name, entry); err != nil {
-		return signer, usererror.BadRequest("signer %q: %v", entry.Signer, err)
+		return signer, usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
 	}
 	return signer, nil
 }
@@ -149,7 +149,7 @@ func (e *Engine) askToken(ctx context.Context, name string, entry IntegrationEnt
 		return err
 	}
 	if err := e.signerPermits(signer, name, entry); err != nil { // written since the reader looked
-		return usererror.BadRequest("signer %q: %v", entry.Signer, err)
+		return usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
 	}
 	trial := newKeyTrial(e, signer, account.KeyCurrent, account.KeyNext)
 	trial.client.onDelay = func(until time.Time, err error) {

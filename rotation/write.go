@@ -67,7 +67,7 @@ func (e *Engine) claimAll(entry IntegrationEntry, name string) error {
 
 // errHeldBy keeps one integration per user and pod: two would spend each other's logins.
 func errHeldBy(owner string) error {
-	return usererror.BadRequest("integration %q already has this user on this pod: change that one, or delete it first", owner)
+	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
 
 // commit stores the entry and then its record. A process that dies between the two leaves a record of
@@ -137,7 +137,7 @@ func (e *Engine) stillAsSeen(ctx context.Context, name string, seen, next Integr
 		return err
 	}
 	if stored.ID != seen.ID || stored.Revision != seen.Revision {
-		return usererror.BadRequest("nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
+		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
 	}
 	if err := checkIntegration(e.Cache, name, seen, next); err != nil {
 		return err
@@ -325,8 +325,8 @@ func (e *Engine) replaced(ctx context.Context, old PasswordsEntry, oldURL string
 // errReplaced says what to do, also to a person who really has set the old password again.
 func errReplaced(d account.Decision, field, name string, old IntegrationEntry) error {
 	if old.ID == "" {
-		return usererror.BadRequest("nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, add cas=0", account.Denied(d))
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, add cas=0", account.Denied(d))
 	}
-	return usererror.BadRequest("nothing was stored and no login was sent: %s: omit %s; if somebody set the old one again in Oracle, write it to reconcile/%s action=adopt, or add cas=%d",
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; if somebody set the old one again in Oracle, write it to reconcile/%s action=adopt, or add cas=%d",
 		account.Denied(d), field, name, old.CredentialVersion)
 }

@@ -26,17 +26,17 @@ type DirectoryChange struct {
 // verifyDirectory looks a user up. It returns nothing when that was not needed or not wanted.
 func (e *Engine) verifyDirectory(ctx context.Context, req Write, old DirectoryEntry, m *DirectoryChange) (*oracle.LookUp, error) {
 	if !m.Verification {
-		return nil, nil //nolint:nilnil // nothing that its login depends on has changed
+		return nil, nil
 	}
 	if err := e.secretNotReplaced(ctx, req, old, m); err != nil {
 		return nil, err
 	}
 	if !req.Verify {
 		if !m.Changed {
-			return nil, nil //nolint:nilnil // the stored secret was sent again, and nobody wants it verified
+			return nil, nil
 		}
 		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until the next check of an integration with this directory")
-		return nil, nil //nolint:nilnil // as asked
+		return nil, nil
 	}
 	ctx, cancel := e.LoginContext(ctx)
 	defer cancel()
@@ -51,14 +51,14 @@ func (e *Engine) verifyDirectory(ctx context.Context, req Write, old DirectoryEn
 	}
 	look, decision, err := e.DirectoryClient.Verify(ctx, directory, e.directoryLogin(m.Entry), policy, probeUser(m.Entry))
 	if err != nil {
-		return nil, err //nolint:wrapcheck // Verify says what failed
+		return nil, err
 	}
 	switch decision.Denial {
 	case account.Allowed:
 	case account.DenyRejected:
-		return nil, usererror.BadRequest("nothing was stored and no login was sent: Oracle refused this secret before, and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: Oracle refused this secret before, and the engine does not try it again until %s: write the right one; if this one is right and the user was unlocked since, store it with verify_connection=false, then send it once more", clock.Stamp(decision.Until))
 	default:
-		return nil, usererror.BadRequest("nothing was stored and no login was sent: %s", account.Denied(decision))
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(decision))
 	}
 	return &look, directoryRefusal(m.Entry, look)
 }
@@ -75,9 +75,9 @@ func (e *Engine) secretNotReplaced(ctx context.Context, req Write, old Directory
 		return err
 	}
 	if old.ID == "" {
-		return usererror.BadRequest("nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", account.Denied(decision))
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: set a new one in Oracle, and write that", account.Denied(decision))
 	}
-	return usererror.BadRequest("nothing was stored and no login was sent: %s: omit password; if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt", account.Denied(decision), req.Name)
+	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt", account.Denied(decision), req.Name)
 }
 
 // probeUser is whom to look up as a verification: a name that the directory permits, for "no such user" is an answer
@@ -99,15 +99,15 @@ func directoryRefusal(entry DirectoryEntry, look oracle.LookUp) error {
 	case look.Answered():
 		return nil
 	case look.Login == oracle.LoginRefused && entry.Kind == oracle.IdentityDomain:
-		return usererror.LoginRefused("nothing was stored, because %s and %s were refused (HTTP %d): compare both with the application in the domain, and check that it is active", userField, secretField, look.Answer.HTTPStatus)
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): compare both with the application in the domain, and check that it is active", userField, secretField, look.Answer.HTTPStatus)
 	case look.Login == oracle.LoginRefused:
-		return usererror.LoginRefused("nothing was stored, because %s and %s were refused (HTTP %d): look at the user in Oracle before you try again, because about five failed logins lock it", userField, secretField, look.Answer.HTTPStatus)
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): look at the user in Oracle before you try again, because about five failed logins lock it", userField, secretField, look.Answer.HTTPStatus)
 	case look.Answer.Outcome == oracle.Forbidden && entry.Kind == oracle.FusionDirectory:
-		return usererror.BadRequest("nothing was stored: the login works, but the user is not allowed to look users up: grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV)")
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but the user is not allowed to look users up: grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV)")
 	case look.Answer.Outcome == oracle.Forbidden:
-		return usererror.BadRequest("nothing was stored: the client is not allowed to look users up: grant it the app role User Administrator or Identity Domain Administrator; if it only renews the certificates of signers, send verify_connection=false")
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up: grant it the app role User Administrator or Identity Domain Administrator; if it only renews the certificates of signers, send verify_connection=false")
 	}
-	return usererror.BadRequest("nothing was stored: %s To store it anyway, send verify_connection=false.", account.DirectoryCouldNotAsk(look.Answer, entry.URL))
+	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
 
 func (e *Engine) commitDirectory(ctx context.Context, name string, seen DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
@@ -121,7 +121,7 @@ func (e *Engine) commitDirectory(ctx context.Context, name string, seen Director
 		return err
 	}
 	if stored.ID != seen.ID || stored.Revision != seen.Revision {
-		return usererror.BadRequest("nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
+		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
 	}
 	if err := checkEntry(e.Cache, m.Entry); err != nil {
 		return err

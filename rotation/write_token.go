@@ -26,7 +26,7 @@ func (e *Engine) verifyTokens(ctx context.Context, req Write, old IntegrationEnt
 		}
 	}
 	if m.RemovesPassword && !tokensProven(e.Cache, req.Name, m, verified) {
-		return nil, usererror.BadRequest("nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
+		return nil, usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
 	}
 	return verified, nil
 }
@@ -35,7 +35,7 @@ func (e *Engine) verifyTokens(ctx context.Context, req Write, old IntegrationEnt
 func (e *Engine) verifyToken(ctx context.Context, req Write, m *IntegrationChange) (*tokenVerification, error) {
 	if !req.Verify {
 		m.Warnings = append(m.Warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
-		return nil, nil //nolint:nilnil // as asked
+		return nil, nil
 	}
 	ctx, cancel := e.LoginContext(ctx)
 	defer cancel()
@@ -48,16 +48,16 @@ func (e *Engine) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 	case usererror.Is(verified.err), errors.As(verified.err, new(PacedError)):
 		return nil, verified.err
 	case verified.refusal != oracle.NotRefused:
-		return nil, usererror.BadRequest("nothing was stored, because the identity domain issues no token for %s (%s): check that the user is in that domain, active and with the same spelling, and read signers/%s",
+		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): check that the user is in that domain, active and with the same spelling, and read signers/%s",
 			m.Entry.Username, account.AnswerWords(f.Cause), m.Entry.Signer)
 	case f.Login == oracle.LoginRefused:
-		return nil, usererror.BadRequest("nothing was stored, because the identity domain issued a token for %s, but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
+		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
 			m.Entry.Username, oracle.Host(m.Entry.ServerURL), m.Entry.Signer)
 	case f.Login != oracle.LoginAccepted:
-		return nil, usererror.BadRequest("nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerWords(f.Cause))
+		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerWords(f.Cause))
 	}
 	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) > 0 {
-		return nil, usererror.BadRequest("nothing was stored: the token works, but the user has no privilege for %s: grant a role that has it, or deselect the module", strings.Join(forbidden, ", "))
+		return nil, usererror.New(usererror.NoPrivilege, "nothing was stored: the token works, but the user has no privilege for %s: grant a role that has it, or deselect the module", strings.Join(forbidden, ", "))
 	}
 	m.Warnings = append(m.Warnings, moduleWarnings(f)...)
 	return &verified, nil

@@ -101,10 +101,10 @@ func (e *Engine) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 		}, checkIntegration(e.Cache, req.Name, stored, m.Entry)
 	})
 	if err != nil {
-		return nil, err //nolint:wrapcheck // Verify says what failed
+		return nil, err
 	}
 	if verification.Decision.Denial != account.Allowed {
-		return nil, usererror.BadRequest("nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // replaced: while this waited
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // replaced: while this waited
 	}
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err
@@ -147,24 +147,24 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 	case oracle.LoginRefused:
 		hold := account.HoldOf(verification.Ledger, policy, time.Now())
 		if until, lags := verification.Ledger.LagsUntil(policy, time.Now()); lags {
-			return usererror.LoginRefused("nothing was stored, because Oracle refused this user name and password (HTTP 401). They may be right, because the account was unlocked recently and Oracle's API may refuse it until %s; "+
+			return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401). They may be right, because the account was unlocked recently and Oracle's API may refuse it until %s; "+
 				"%s in a row now: if the password is right, store it with verify_connection=false, and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
 		}
 		if words := account.DirectoryWords(verification.Ledger); words != "" {
-			return usererror.LoginRefused("nothing was stored, because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
+			return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
 		}
-		return usererror.LoginRefused("nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
+		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+
 			"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again", refusedLogins(hold.Refused))
 	case oracle.LoginUnanswered:
-		return usererror.BadRequest("nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
+		return usererror.New(usererror.LoginUnanswered, "nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
 			"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f.Cause, serverURL))
 	case oracle.LoginUnproved:
-		return usererror.BadRequest("nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f.Cause, serverURL))
+		return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f.Cause, serverURL))
 	}
 	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) == len(f.Modules) {
-		return usererror.BadRequest("nothing was stored: the login works, but every selected module answers 403: grant the user its roles (such as Financial Integration Specialist); if location-based access is on, add Vault's outgoing address in Fusion")
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but every selected module answers 403: grant the user its roles (such as Financial Integration Specialist); if location-based access is on, add Vault's outgoing address in Fusion")
 	} else if len(forbidden) > 0 {
-		return usererror.BadRequest("nothing was stored: the login works, but the user has no privilege for %s: grant a role that has it, or deselect the module", strings.Join(forbidden, ", "))
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but the user has no privilege for %s: grant a role that has it, or deselect the module", strings.Join(forbidden, ", "))
 	}
 	return nil
 }

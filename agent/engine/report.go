@@ -42,7 +42,7 @@ func (e *Engine) Report(ctx context.Context, mount, since, after string) (estate
 
 func (e *Engine) pageSize(mount string) int {
 	if size, known := e.pageSizes.Load(mount); known {
-		return size.(int) //nolint:forcetypeassert // nothing else is stored
+		return size.(int)
 	}
 	return PageSize
 }

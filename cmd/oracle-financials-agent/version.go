@@ -12,8 +12,6 @@ import (
 )
 
 // Set by the linker: -X main.version=v1.2.3
-//
-//nolint:gochecknoglobals // the linker knows no other place
 var version, commit, buildTime string
 
 // unreleased is the version of a build that nobody gave one.

@@ -36,7 +36,7 @@ type load struct {
 	work   sync.WaitGroup
 
 	mu      sync.Mutex
-	epoch   context.Context //nolint:containedctx // of all requests, until the test interrupts them
+	epoch   context.Context
 	cancel  context.CancelFunc
 	rotated int            // rotations that were answered with success
 	found   map[string]int // those that were not, by the phase in which they were found; idle: they did not begin, or had ended

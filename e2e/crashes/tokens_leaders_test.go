@@ -27,7 +27,7 @@ func (r *tokenReader) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		got, err := r.m.Try(ctx, "read", "token/gl", func(ctx context.Context, c *api.Logical, full string) error {
 			_, err := c.ReadWithContext(ctx, full)
-			return err //nolint:wrapcheck // try says what was asked
+			return err
 		})
 		switch {
 		case err == nil && got.Status == http.StatusOK && got.Data["token"] != nil:

@@ -5,35 +5,37 @@ package usererror
 import (
 	"errors"
 	"fmt"
-	"net/http"
 	"time"
 )
 
-// Error is such a mistake.
+// An Error is a mistake that the sender of a request can correct.
 type Error struct {
-	Status int
-	Text   string
-	Login  bool // Oracle refused a login with what was sent
+	Code Code
+	Text string
 }
 
 // Error implements error.
 func (e *Error) Error() string { return e.Text }
 
-// BadRequest is a mistake in the request: nothing was changed.
-func BadRequest(format string, values ...any) error {
-	return &Error{http.StatusBadRequest, fmt.Sprintf(format, values...), false}
+// New returns an Error with a formatted text.
+func New(code Code, format string, values ...any) error {
+	return &Error{code, fmt.Sprintf(format, values...)}
 }
 
-// LoginRefused is a login that Oracle refused: nothing was changed.
-func LoginRefused(format string, values ...any) error {
-	return &Error{http.StatusBadRequest, fmt.Sprintf(format, values...), true}
-}
+// BadRequest returns an Error with the code Invalid.
+func BadRequest(format string, values ...any) error { return New(Invalid, format, values...) }
 
-// Is says whether the person who asked has to mend it.
-func Is(err error) bool {
+// CodeOf returns the code of the Error in err's chain, or "" if there is none.
+func CodeOf(err error) Code {
 	var user *Error
-	return errors.As(err, &user)
+	if errors.As(err, &user) {
+		return user.Code
+	}
+	return ""
 }
+
+// Is reports whether err's chain has an Error.
+func Is(err error) bool { return CodeOf(err) != "" }
 
 // UnknownIntegration is a name that is not stored.
 func UnknownIntegration(name string) error { return unknown("integration", "integrations", name) }
@@ -48,7 +50,7 @@ func UnknownSigner(name string) error { return unknown("signer", "signers", name
 func UnknownPolicy(name string) error { return unknown("policy", "policies", name) }
 
 func unknown(what, listed, name string) error {
-	return &Error{http.StatusNotFound, fmt.Sprintf("there is no %s named %q: list %s/ to see the names", what, name, listed), false}
+	return New(NotFound, "there is no %s named %q: list %s/ to see the names", what, name, listed)
 }
 
 // Stamp is a time in an answer.

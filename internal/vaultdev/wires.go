@@ -13,7 +13,7 @@ import (
 // wires carry what the nodes of a cluster say to each other. Each node tells the others the address of its wire as
 // its own. All come from the loopback address, so that only the kernel knows which node has opened a connection.
 type wires struct {
-	ctx context.Context //nolint:containedctx // of the wires, until close ends them
+	ctx context.Context
 	end context.CancelFunc
 
 	mu        sync.Mutex

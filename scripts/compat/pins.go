@@ -70,7 +70,7 @@ func versionIn(dir string) (string, error) {
 		text, err = os.ReadFile(file)
 	}
 	if err != nil {
-		return "", err //nolint:wrapcheck // it names the file
+		return "", err
 	}
 	found := pattern.FindSubmatch(text)
 	if found == nil {

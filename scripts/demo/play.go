@@ -86,7 +86,7 @@ func (s scene) await(ctx context.Context, on *stage.Stage) (stage.Result, error)
 	for end := time.Now().Add(lookFor); ; {
 		result, err := on.Run(ctx, s.run)
 		if err != nil || s.until == "" || strings.Contains(spaced(result), s.until) || time.Now().After(end) {
-			return result, err //nolint:wrapcheck // Run says which command
+			return result, err
 		}
 		select {
 		case <-ctx.Done():

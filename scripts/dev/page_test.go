@@ -25,7 +25,7 @@ type person struct {
 }
 
 // steering is a command of two words to the simulator.
-var steering = regexp.MustCompile(`oracle-financials-sim \S+ \S+`) //nolint:gochecknoglobals // a constant pattern
+var steering = regexp.MustCompile(`oracle-financials-sim \S+ \S+`)
 
 // newPerson reads what dev printed.
 func newPerson(t *testing.T, d *dev) person {

@@ -19,7 +19,7 @@ import (
 const signer = "podtest-signer"
 
 // signingKey is made once for all pods, because that takes long.
-var signingKey = sync.OnceValues(func() (der []byte, private string) { //nolint:gochecknoglobals // as above
+var signingKey = sync.OnceValues(func() (der []byte, private string) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
 		panic(err)

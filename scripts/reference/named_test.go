@@ -12,7 +12,7 @@ import (
 )
 
 // named is how a page names a test: by its package's folder and its own name.
-var named = regexp.MustCompile("`([a-z0-9/]+)\\.(Test\\w+)`") //nolint:gochecknoglobals // a constant pattern
+var named = regexp.MustCompile("`([a-z0-9/]+)\\.(Test\\w+)`")
 
 // A claim that rests on a test which was renamed or deleted rests on nothing.
 func TestEveryTestThatAPageNamesExists(t *testing.T) {

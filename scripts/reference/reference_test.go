@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-var root = filepath.Join("..", "..") //nolint:gochecknoglobals // where the source tree is
+var root = filepath.Join("..", "..")
 
 func TestGeneratedPagesAreFresh(t *testing.T) {
 	t.Parallel()

@@ -131,7 +131,7 @@ func (s *stage) startGrown(ctx context.Context, sizes []int, all []grown) error 
 	}
 	// Vault starts a plugin that died again when it is asked for the next time.
 	if _, err := s.KillPlugins(ctx); err != nil {
-		return err //nolint:wrapcheck // it says all there is
+		return err
 	}
 	for i, size := range sizes {
 		start, err := s.begins(ctx, mountOf(size), size)
@@ -150,7 +150,7 @@ func (s *stage) startGrown(ctx context.Context, sizes []int, all []grown) error 
 func (s *stage) memoryOf(ctx context.Context, plugin string) (float64, error) {
 	pids, err := s.PluginPIDs(ctx)
 	if err != nil {
-		return 0, err //nolint:wrapcheck // it says all there is
+		return 0, err
 	}
 	for _, pid := range pids {
 		if path, err := os.Readlink(fmt.Sprintf("/proc/%d/exe", pid)); err == nil && filepath.Base(path) == plugin {

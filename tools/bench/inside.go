@@ -71,25 +71,25 @@ type counted struct {
 // Get implements logical.Storage.
 func (c *counted) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
 	c.reads.Add(1)
-	return c.InmemStorage.Get(ctx, key) //nolint:wrapcheck // it stands in for the one below
+	return c.InmemStorage.Get(ctx, key)
 }
 
 // List implements logical.Storage.
 func (c *counted) List(ctx context.Context, prefix string) ([]string, error) {
 	c.reads.Add(1)
-	return c.InmemStorage.List(ctx, prefix) //nolint:wrapcheck // as above
+	return c.InmemStorage.List(ctx, prefix)
 }
 
 // Put implements logical.Storage.
 func (c *counted) Put(ctx context.Context, entry *logical.StorageEntry) error {
 	c.writes.Add(1)
-	return c.InmemStorage.Put(ctx, entry) //nolint:wrapcheck // as above
+	return c.InmemStorage.Put(ctx, entry)
 }
 
 // Delete implements logical.Storage.
 func (c *counted) Delete(ctx context.Context, key string) error {
 	c.writes.Add(1)
-	return c.InmemStorage.Delete(ctx, key) //nolint:wrapcheck // as above
+	return c.InmemStorage.Delete(ctx, key)
 }
 
 // instant is an Oracle that accepts every login at once.

@@ -143,7 +143,7 @@ func awaitAddress(ctx context.Context, address string) error {
 		var dialer net.Dialer
 		conn, err := dialer.DialContext(ctx, "tcp", address)
 		if err == nil {
-			return conn.Close() //nolint:wrapcheck // nothing was sent
+			return conn.Close()
 		}
 		select {
 		case <-ctx.Done():

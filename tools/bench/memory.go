@@ -85,7 +85,7 @@ func (e *estate) watch(ctx context.Context, program, mount string, length time.D
 	defer func() { err = errors.Join(err, stop()) }()
 	plugins, err := e.PluginPIDs(ctx)
 	if err != nil {
-		return 0, 0, err //nolint:wrapcheck // it says all there is
+		return 0, 0, err
 	}
 	began, scraped := time.Now(), time.Time{}
 	for time.Since(began) < length || scraped.IsZero() {

@@ -39,7 +39,7 @@ func (b *bench) measureMinute(ctx context.Context) error {
 	defer e.write(ctx, engineName+"/policies/default", map[string]any{"check_period": int(checkPeriod / time.Second)}) //nolint:errcheck // the next part that needs it waits in vain, and says so
 	audit := filepath.Join(e.AuditDir(), "audit.log")
 	if err := vaultdev.EnableFileAudit(ctx, e.Client(), audit); err != nil {
-		return err //nolint:wrapcheck // it says all there is
+		return err
 	}
 	defer e.Client().Sys().DisableAuditWithContext(ctx, "file") //nolint:errcheck // nothing is asked any more
 	var full, minute []cost

@@ -41,7 +41,7 @@ type bench struct {
 func (b *bench) open(ctx context.Context, start func(context.Context, vaultdev.Options) (*vaultdev.Server, error)) (*stage, error) {
 	server, err := start(ctx, vaultdev.Options{LogLevel: "warn"})
 	if err != nil {
-		return nil, err //nolint:wrapcheck // it says all there is
+		return nil, err
 	}
 	s := &stage{Server: server, binaries: b.binaries}
 	build := func(ctx context.Context, dir string) (string, error) {
@@ -77,7 +77,7 @@ func (s *stage) registerAs(ctx context.Context, plugin vaultdev.Plugin, build fu
 		return fmt.Errorf("put %s into vault's directory: %w", name, err)
 	}
 	plugin.Binary = placed
-	return vaultdev.RegisterPlugin(ctx, s.Client(), plugin) //nolint:wrapcheck // it names the plugin
+	return vaultdev.RegisterPlugin(ctx, s.Client(), plugin)
 }
 
 // mount enables a registered plugin.

@@ -40,10 +40,10 @@ func (b *bench) measureUnseal(ctx context.Context) error {
 	var creds, empty, queue []time.Duration
 	for range b.count(5) {
 		if err := s.Seal(ctx); err != nil {
-			return err //nolint:wrapcheck // it says all there is
+			return err
 		}
 		if err := s.Unseal(ctx); err != nil {
-			return err //nolint:wrapcheck // as above
+			return err
 		}
 		start, err := s.begins(ctx, engineName, size)
 		if err != nil {

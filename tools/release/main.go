@@ -18,7 +18,7 @@ func main() {
 	defer stop()
 	if err := run(ctx, os.Args[1:]); err != nil {
 		fmt.Fprintln(os.Stderr, "release: "+err.Error())
-		os.Exit(1) //nolint:gocritic // exitAfterDefer: the process ends, and the signals with it
+		os.Exit(1)
 	}
 }
 

@@ -143,7 +143,7 @@ func (d *drive) do(ctx context.Context, of kindOfOperation, operation func() err
 		}
 	}
 	if err := ctx.Err(); err != nil { // as Vault's storage refuses, too
-		return err //nolint:wrapcheck // a double of storage
+		return err
 	}
 	if err := operation(); err != nil {
 		return err

@@ -58,7 +58,7 @@ func answer(context.Context, *logical.Request, *framework.FieldData) (*logical.R
 }
 
 // tokenText is as long as a short token of an identity domain.
-var tokenText = strings.Repeat("t", 1200) //nolint:gochecknoglobals // a constant
+var tokenText = strings.Repeat("t", 1200)
 
 // token is answer for the engine's own token.
 func token(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {

@@ -1,0 +1,50 @@
+package usererror
+
+import "net/http"
+
+// A Code identifies the cause of an Error. Code and tests match on it, because the wording may change.
+type Code string
+
+// The codes.
+const (
+	Invalid           Code = "invalid"             // a field is missing, malformed or contradicts another
+	UnknownField      Code = "unknown_field"       // the path has no such field
+	NotFound          Code = "not_found"           // no entry has this name
+	MissingReference  Code = "missing_reference"   // a named policy, directory or signer does not exist
+	InUse             Code = "in_use"              // another entry refers to this one
+	UserTaken         Code = "user_taken"          // another integration has this user
+	ReplacesUser      Code = "replaces_user"       // the write would delete a secret, and was not confirmed
+	SecretRequired    Code = "secret_required"     // a secret must be sent again with a new address, user or authority
+	HostNotAllowed    Code = "host_not_allowed"    // allowed_hosts excludes the host
+	NotPermitted      Code = "not_permitted"       // a directory's or signer's allowlist excludes the integration
+	CASMismatch       Code = "cas_mismatch"        // cas is not the current version
+	Conflict          Code = "conflict"            // another write came first
+	TryAgain          Code = "try_again"           // the request can be repeated as it is
+	NoPassword        Code = "no_password"         // the entry has no such password
+	NoSigner          Code = "no_signer"           // the integration has no signer
+	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted
+	PasswordReplaced  Code = "password_replaced"   // a rotation has replaced this password
+	BadPasswordPolicy Code = "bad_password_policy" // Vault's password policy generates no usable password
+	RotationOpen      Code = "rotation_open"       // a rotation is not finished
+	RotationFailed    Code = "rotation_failed"     // a rotation changed nothing
+	LoginHeld         Code = "login_held"          // the lockout guard allows no login
+	LoginRefused      Code = "login_refused"       // Oracle refused the login
+	LoginUnanswered   Code = "login_unanswered"    // a login got no answer, and may count as failed
+	Unreachable       Code = "unreachable"         // Oracle could not be asked
+	NoPrivilege       Code = "no_privilege"        // the login works, but lacks a privilege
+	SignerUntrusted   Code = "signer_untrusted"    // the identity domain has accepted no key of the signer
+	TokenDenied       Code = "token_denied"        // the identity domain issues no token for the user
+	TokenRefused      Code = "token_refused"       // the pod refused a token
+)
+
+// Status returns the HTTP status of an error with this code.
+func (c Code) Status() int {
+	switch c {
+	case NotFound:
+		return http.StatusNotFound
+	case TryAgain:
+		return http.StatusServiceUnavailable
+	default:
+		return http.StatusBadRequest
+	}
+}
