@@ -205,15 +205,15 @@ func TestClientDoesNotLockAnAccountWhosePasswordIsWrong(t *testing.T) {
 		defer c.mu.Unlock()
 		return c.withheld > 100
 	})
-	if n := e2etest.Refusals(pod, e2etest.User); n < 1 || n > 3 {
-		t.Errorf("%d logins were refused, want MaxInFlight, 3, at most", n)
+	if n := e2etest.Refusals(pod, e2etest.User); n < 1 || n > 4 {
+		t.Errorf("%d logins were refused, want at most MaxInFlight, 3, and the check of the engine", n)
 	}
 	m.Write("integrations/gl", e2etest.Fields{"password": elsewhere}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	c.awaitVersion(t, 2)
 	if state, err := pod.Pod().State(e2etest.User); err != nil || state.Locks > 0 {
 		t.Errorf("the account was locked %d times (%v)", state.Locks, err)
 	}
-	if n := e2etest.Refusals(pod, e2etest.User); n > 3 {
-		t.Errorf("%d logins were refused in all, want 3 at most", n)
+	if n := e2etest.Refusals(pod, e2etest.User); n > 4 {
+		t.Errorf("%d logins were refused in all, want 4 at most", n)
 	}
 }

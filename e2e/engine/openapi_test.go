@@ -35,6 +35,7 @@ var contract = map[string][]string{
 	"history/{name}":               {"get"},
 	"status/":                      {"get"},
 	"status/{name}":                {"get"},
+	"release":                      {"post"},
 	"sweep":                        {"post"},
 	"report":                       {"get"},
 	"info":                         {"get"},

@@ -81,7 +81,7 @@ func wantOutageEndured(t *testing.T, begin, end func(*oraclesim.Server)) {
 		m.CheckInTurn("gl").Has(e2etest.Fields{"state": "ok", "consecutive_failures": n})
 	}
 	for range 3 {
-		m.CheckInTurn("gl").Has(e2etest.Fields{"state": "unreachable", "severity": "warning", "refused_logins": 0})
+		m.CheckInTurn("gl").Has(e2etest.Fields{"state": "unreachable", "severity": "critical", "refused_logins": 0})
 	}
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {

@@ -172,8 +172,12 @@ func TestEngineRotatesByItselfWhatIsDue(t *testing.T) {
 			t.Errorf("%s: last_vault_rotation is %s (%v), want now", w, creds.Text("last_vault_rotation"), err)
 		}
 		next, err := time.Parse(time.RFC3339, m.Read("status/"+string(w)).Text("next_rotation_time"))
-		if ahead := time.Until(next); err != nil || ahead < 50*e2etest.Day || ahead > 61*e2etest.Day {
-			t.Errorf("%s: the next rotation is in %s (%v), want about 60 days", w, ahead, err)
+		least, most := 50*e2etest.Day, 61*e2etest.Day
+		if w == e2etest.AsPair { // half of the 29 days that its standby password has left
+			least, most = 14*e2etest.Day, 15*e2etest.Day
+		}
+		if ahead := time.Until(next); err != nil || ahead < least || ahead > most {
+			t.Errorf("%s: the next rotation is in %s (%v), want %s to %s", w, ahead, err, least, most)
 		}
 	}
 }
