@@ -45,7 +45,11 @@ func (w *world) play(atLeast time.Duration) {
 	w.install()
 	// A schedule that got no warning needs nobody to look after the integrations.
 	w.unattended = w.schedule != "manual" && len(w.look("status/gl").Warnings) == 0
-	w.live(pick(w, 10*day, 170*day, 170*day))
+	quiet := pick(w, 10*day, 170*day, 170*day)
+	if w.unattended {
+		quiet = 170 * day // two lives of a password
+	}
+	w.live(quiet)
 	w.unattended = false
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
 	played := 0
