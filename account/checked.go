@@ -6,19 +6,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Change is what happened to a record.
+// A Change describes an update to a record.
 type Change struct {
 	At    time.Time
 	Kind  EventKind
 	Actor string
-	// Always counts it as an event, also when it moves nothing that is shown.
+	// Always records an event even if the visible status stays the same.
 	Always bool
 	// LoggedIn: the stored password has logged in.
 	LoggedIn time.Time
 	Decide   func(Snapshot) Record
 }
 
-// LoggedIn is the instant before the login, where it was accepted.
+// LoggedIn returns the time just before the login, if the login was accepted.
 func (p Verification) LoggedIn() time.Time {
 	if p.Findings.Login != oracle.LoginAccepted {
 		return time.Time{}
@@ -26,18 +26,18 @@ func (p Verification) LoggedIn() time.Time {
 	return p.Began
 }
 
-// Barred says whether this account's stored password may not be the live one: then only its rotation logs in.
+// Barred reports whether the stored password may be outdated, in which case only the account's rotation may log in.
 func (s Snapshot) Barred() bool {
 	r := s.Integration.Rotation
 	return r.Open() && r.Pair == r.Standby
 }
 
-// Looked is the record after a check that only asked the directory, not yet judged.
+// Looked returns the record after a check that only queried the directory. It does not update the verdict.
 func Looked(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.Current()
 	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
 	if view, fresh := verification.Ledger.Evidence(); fresh && troubled(view) && r.Login == LoginAccepted {
-		r.Login, r.Modules = LoginNever, nil // what the last login said is not the case any more
+		r.Login, r.Modules = LoginNever, nil // the last login's result is outdated
 	}
 	if !s.NextSlot(now).After(now) {
 		r = r.scheduled(s, now)
@@ -45,8 +45,8 @@ func Looked(s Snapshot, verification Verification, now time.Time) Record {
 	return r
 }
 
-// AcceptedElsewhere is the record when a write that was not stored has shown that the stored password logs in; not
-// yet judged. What the modules answer is for a check to say, which is due at once.
+// AcceptedElsewhere returns the record after a discarded write showed that the stored password works. It does not update the
+// verdict. A check of the modules becomes due at once.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	r.Login, r.LastSuccess, r.Failures, r.Cause, r.CauseDetail = LoginAccepted, now, 0, "", ""
@@ -54,7 +54,7 @@ func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// silent says whether the integration has a directory that said nothing at this check, asked or not.
+// silent reports whether the integration has a directory that was skipped or did not answer during this check.
 func silent(s Snapshot, verification Verification) bool {
 	return s.Integration.Directory != "" && !verification.Looked
 }
@@ -65,8 +65,8 @@ func (r Record) scheduled(s Snapshot, now time.Time) Record {
 	return r
 }
 
-// foreignAfter counts other people's failures: before an accepted login, which sets Oracle's count to 0, and
-// with what the directory says after any other. Nil where no directory counts.
+// foreignAfter returns the number of failed logins by other clients, or nil if no directory counts them. An accepted login resets
+// Oracle's count, so in that case it uses the count from before the login.
 func foreignAfter(verification Verification) *int {
 	observation := verification.Ledger.Observation
 	if !verification.Looked || observation == nil || observation.Status.LoginAttempts == nil {
@@ -76,7 +76,7 @@ func foreignAfter(verification Verification) *int {
 	return &n
 }
 
-// Checked is the record after a check found something, not yet judged.
+// Checked returns the record with a check's findings. It does not update the verdict.
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
 	r, f := s.Current(), verification.Findings
 	r.LastCheck = now
@@ -112,7 +112,7 @@ func causeOf(f oracle.Findings, selected []oracle.Finding) Reason {
 	return reasonOf(f.Cause.Outcome)
 }
 
-// split parts the findings about selected modules from the others.
+// split separates the findings for selected modules from the rest.
 func split(i Integration, all []oracle.Finding) (selected, excess []oracle.Finding) {
 	chosen := map[oracle.Module]bool{}
 	for _, m := range i.Modules {
@@ -138,8 +138,8 @@ func answering(findings []oracle.Finding) []oracle.Module {
 	return modules
 }
 
-// NeverVerified is the record of a password that was stored without a login. Its first check comes by schedule:
-// whoever stored it so may have wanted no login now.
+// NeverVerified returns the record for a password stored without a login. The first check waits for the schedule, because the
+// operator may have wanted to avoid a login now.
 func NeverVerified(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	return Record{
@@ -148,13 +148,13 @@ func NeverVerified(s Snapshot, now time.Time) Record {
 	}
 }
 
-// Verification is what an attempt came to.
+// A Verification is the result of a login attempt.
 type Verification struct {
 	Decision Decision        // when its Denial is not Allowed, no login was sent and Findings is empty
 	Findings oracle.Findings // a ping that was not answered leaves Login LoginUnproved and the answer in Cause
 	Ledger   Ledger          // as stored at the end
 	Asked    bool            // the directory was asked before the login
-	Looked   bool            // and answered
+	Looked   bool            // the directory answered
 	Began    time.Time       // before the login left
-	Foreign  int             // refused logins that it counted before the login, and that were not the engine's own
+	Foreign  int             // refused logins by other clients, as the directory counted them before this login
 }

@@ -22,13 +22,13 @@ type Checklist struct {
 	AccountActive, RoleAssigned, RESTPrivilege, APITested, ModulesAccessible, BaseURLConfirmed Mark
 }
 
-// ChecklistOf fills the list from evidence; what the evidence does not say stays unknown.
+// ChecklistOf returns the checklist. Items without evidence stay unknown.
 func ChecklistOf(s Snapshot) Checklist {
 	r := s.Current()
 	list := Checklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
 	switch r.Login {
 	case LoginRefused:
-		list.APITested = Fail // a 401 is not Oracle's alone, so it confirms no address
+		list.APITested = Fail // any server can answer 401, so the address is not confirmed
 	case LoginAccepted:
 		list.AccountActive, list.BaseURLConfirmed = Pass, Pass
 		list.fromModules(r)
@@ -41,9 +41,8 @@ func ChecklistOf(s Snapshot) Checklist {
 	return list
 }
 
-// integrationRole is the job role that Oracle delivers for such users (Financial Integration Specialist job
-// role, security reference for Financials). Others can grant the same privileges, so that where the user has
-// others only, what the modules answer decides.
+// integrationRole is Oracle's Financial Integration Specialist job role (security reference for Financials). Other roles can grant
+// the same privileges, so a user without this one is judged by the modules' responses.
 const integrationRole = "financial integration specialist"
 
 // fromDirectory fills in what a directory knows better than a login.
@@ -53,7 +52,7 @@ func (list *Checklist) fromDirectory(s Snapshot) {
 		return
 	}
 	switch {
-	case view.Found == oracle.No && list.AccountActive == Pass: // it knows nothing of a user who logs in
+	case view.Found == oracle.No && list.AccountActive == Pass: // the user can log in but is missing from the directory
 	case troubled(view):
 		list.AccountActive = Fail
 	case view.Active == oracle.Yes && list.AccountActive == Unknown && view.Locked == oracle.No:

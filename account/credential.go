@@ -17,7 +17,7 @@ const (
 	OwnerDirectory   OwnerKind = "directory"
 )
 
-// Owner names who holds passwords.
+// An Owner identifies the integration or directory that holds passwords.
 type Owner struct {
 	Kind OwnerKind
 	Name string
@@ -42,16 +42,15 @@ const (
 	SideStandby Side = "standby"
 )
 
-// Rotations is what is stored of the rotations of one owner, beside the passwords and the one under way.
+// Rotations is an owner's stored rotation state, apart from its passwords and the rotation in progress.
 type Rotations struct {
-	// Revision counts the changes of passwords and phase, so that nobody's is overwritten unseen.
+	// Revision counts changes of passwords and phase, to detect concurrent writes.
 	Revision int64 `json:"step,omitempty"`
-	// VerifiedBy is who set a password that a login then verified, as SetBy names it; empty: nobody yet.
+	// VerifiedBy is the SetBy value of a rotation that a login verified, or empty if there was none.
 	VerifiedBy string `json:"proven_by,omitempty"`
 	Retry      Retry  `json:"retry,omitzero"`
-	KeptWait   Retry  `json:"kept_wait,omitzero"` // of tries of kept passwords that were not answered
-	// LastRotation is when the last one was promoted. LastError says why the last attempt came to nothing; empty
-	// once one was promoted.
+	KeptWait   Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with kept passwords
+	// LastRotation is the time of the last promotion. LastError is why the last attempt failed; a promotion clears it.
 	LastRotation    time.Time `json:"last,omitzero"`
 	LastError       Failure   `json:"error,omitempty"`
 	LastErrorDetail string    `json:"error_detail,omitempty"`
@@ -59,7 +58,7 @@ type Rotations struct {
 	LastLoginRevision int64 `json:"basis_made,omitempty"`
 }
 
-// Credential is an owner with all its passwords, as it is stored, and what surrounds it.
+// A Credential holds an owner's stored passwords and the context needed to rotate them.
 type Credential struct {
 	Owner    Owner
 	ID       string
@@ -68,12 +67,12 @@ type Credential struct {
 	Progress Progress
 	Rotations
 
-	// What surrounds it is read anew with each load, and never stored.
+	// The fields below are filled in on each load and never stored.
 	Method          Method
-	SetBy           string // who sets the password: another directory, or another address, is another one
-	Shared          bool   // somebody else in this mount logs in as the user whose password is set
+	SetBy           string // identifies the directory and address that set the password
+	Shared          bool   // another owner in this mount logs in as the same user
 	Policy          Policy
-	Ledger          Ledger      // of the account that rotates, from before this work on it: what is shown was judged by it
+	Ledger          Ledger      // the rotating account's ledger before this operation, on which the last status was based
 	Integration     Integration // of the account that rotates; zero for a directory
 	Directory       Directory   // of a directory
 	DirectoryLogin  oracle.Directory
@@ -81,8 +80,7 @@ type Credential struct {
 	ServerURL       string
 	ReplacesExpired bool // see Snapshot.ReplacesExpired
 	Announce        bool // a proxy may be using the password, so a change waits for RotationNotice
-	// PasswordRules is what the directory said of new passwords when this rotation asked it; nil: it did not yet, or says
-	// nothing of them.
+	// PasswordRules holds the rules that this rotation read from the directory, or nil if it has read none.
 	PasswordRules *oracle.PasswordRules
 }
 
@@ -94,7 +92,7 @@ func (h *Credential) Rotating() *Passwords {
 	return &h.Current
 }
 
-// Side gives an account of a pair; the current one when there is no other.
+// Side returns one account of a pair, or the current account if there is no pair.
 func (h *Credential) Side(side Side) *Passwords {
 	if side == SideStandby && h.Standby != nil {
 		return h.Standby
@@ -110,10 +108,10 @@ func (h Credential) Served(username string) secret.Value {
 	return h.Current.Stored
 }
 
-// Account is that of some passwords.
+// Account returns the ID of the account that the passwords belong to.
 func (h Credential) Account(k Passwords) ID { return IDOf(k.Username, h.ServerURL) }
 
-// Subject names what a login with the stored password of some passwords verifies.
+// Subject returns the subject that a login with the stored password verifies.
 func (h Credential) Subject(k Passwords) Subject {
 	return Subject{IntegrationID: h.ID, LoginRevision: k.LoginRevision}
 }
@@ -128,7 +126,7 @@ func (h *Credential) NextLoginRevision() int64 {
 	return h.LastLoginRevision
 }
 
-// Cloned keeps a transition from writing into the credential that it began with.
+// Cloned returns a copy that a transition can modify without affecting the original.
 func (h Credential) Cloned() Credential {
 	if h.Standby != nil {
 		other := *h.Standby
@@ -137,13 +135,13 @@ func (h Credential) Cloned() Credential {
 	return h
 }
 
-// Prepared begins a rotation to a password, of which nothing was sent.
+// Prepared starts a rotation whose new password has not been sent yet.
 func (h Credential) Prepared(password secret.Value, drawn int, by Initiator, actor string, now time.Time) Credential {
 	h.Progress = Progress{Phase: PhasePrepared, Password: password, Drawn: drawn, Began: now, By: by, Actor: actor}
 	return h
 }
 
-// Sent is the credential as it has to be stored before a request that sets the password may leave.
+// Sent returns the credential that must be stored before the password change is sent.
 func (h Credential) Sent(view oracle.UserStatus, deadline time.Time) Credential {
 	if h.Progress.Sends == 0 {
 		h.Progress.UserID, h.Progress.SetBefore = view.ID, view.PasswordSet
@@ -171,21 +169,21 @@ func (h Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 	return h
 }
 
-// verifiedOnce says whether a login has verified a password that Oracle said it set this way.
+// verifiedOnce reports whether a login has ever verified a password set by the current method.
 func (h Credential) verifiedOnce() bool { return h.VerifiedBy != "" && h.VerifiedBy == h.SetBy }
 
-// Awaited says whether somebody is left without a working password until a new one is verified: applications that read the
-// one before, because no rotation was ever verified; or whoever asks a directory, which is closed meanwhile.
+// Awaited reports whether a client lacks a working password until the new one is verified. Applications do if no rotation was ever
+// verified, because they still read the old password. A directory cannot be used at all in the meantime.
 func (h Credential) Awaited() bool {
 	return h.Owner.Kind == OwnerDirectory || h.Standby == nil && !h.verifiedOnce()
 }
 
-// Ahead says whether a clock that was ahead wrote anything of this.
+// Ahead reports whether the credential holds times written by a clock that was ahead.
 func (h Credential) Ahead(now time.Time) bool {
 	return h.Progress.ahead(now) || h.Current.ahead(now) || h.Standby != nil && h.Standby.ahead(now)
 }
 
-// Rebased corrects it.
+// Rebased returns the credential with such future times corrected.
 func (h Credential) Rebased(now time.Time) Credential {
 	h = h.Cloned()
 	h.Progress, h.Current = h.Progress.rebased(now), h.Current.rebased(now)
@@ -202,9 +200,8 @@ func (h *Credential) swap() {
 	}
 }
 
-// Unverified is the credential when Oracle said that it set the password and no login has verified it. Once one rotation
-// was verified by login, Oracle's word is enough to serve it; before, the directory may not be where the pod
-// checks passwords; and a pair never needs to.
+// Unverified returns the credential after Oracle acknowledged a password that no login has verified. The password is served only if
+// an earlier rotation was verified, because the pod might not use this directory. A pair never needs to serve it.
 func (h Credential) Unverified(refused bool, now time.Time) Credential {
 	h = h.Cloned()
 	if h.verifiedOnce() && h.Standby == nil && !h.Progress.Served {
@@ -235,26 +232,26 @@ func (h Credential) Settled() Credential {
 	return h
 }
 
-// Failed is a rotation that came to nothing, to be tried again later.
+// Failed records a failed rotation and schedules a retry.
 func (h Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
 	h.LastError, h.LastErrorDetail = why, detail
 	h.Retry = h.Retry.Failed(now, jitter)
-	if why == DirectorySilent || why == NotDone || why == NotApplied || why == DirectoryRefused || why == LoginHeldBack { // an outage says nothing about this rotation: it is tried again however long that lasts
+	if why == DirectorySilent || why == NotDone || why == NotApplied || why == DirectoryRefused || why == LoginHeldBack { // outages are retried indefinitely
 		h.Retry.Failures, h.Retry.Stopped = min(h.Retry.Failures, MaxRotationRetries-1), false
 	}
 	return h
 }
 
-// Waits is a rotation under way that could not be settled now.
+// Waits postpones a rotation in progress that could not be settled now.
 func (h Credential) Waits(jitter float64, now time.Time) Credential {
 	h.Progress.Wait = h.Progress.Wait.Failed(now, jitter)
-	if slot := h.Policy.NextSlot(h.Integration.Name, now); !slot.IsZero() { // at the latest with what would be a check
+	if slot := h.Policy.NextSlot(h.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
 		h.Progress.Wait.NotBefore = clock.Earlier(h.Progress.Wait.NotBefore, slot)
 	}
 	return h
 }
 
-// KeptLater is the credential when a kept password could not be tried now.
+// KeptLater postpones the next login with a kept password.
 func (h Credential) KeptLater(jitter float64, now time.Time) Credential {
 	h.KeptWait = h.KeptWait.Failed(now, jitter)
 	if slot := h.Policy.NextSlot(h.Integration.Name, now); !slot.IsZero() {
@@ -263,8 +260,7 @@ func (h Credential) KeptLater(jitter float64, now time.Time) Credential {
 	return h
 }
 
-// Stated makes a password the stored one because a person said so and a login verified it. The one before may be
-// needed yet.
+// Stated stores a password that an operator named and a login verified. The previous password may still be needed.
 func (h Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	h = h.Cloned()
 	if h.Rotating() == h.Side(side) {
@@ -274,7 +270,7 @@ func (h Credential) Stated(side Side, password secret.Value, own bool, set, veri
 	h.KeptWait = Retry{}
 	if passwords.Stored.Equal(password) {
 		*passwords = passwords.Verified(verified)
-		passwords.LoginRevision = h.NextLoginRevision() // what was said of it before is over
+		passwords.LoginRevision = h.NextLoginRevision() // invalidates earlier results for this password
 		return h
 	}
 	*passwords = passwords.replaced(password, verified, now, h.NextLoginRevision())
@@ -282,7 +278,7 @@ func (h Credential) Stated(side Side, password secret.Value, own bool, set, veri
 	return h
 }
 
-// Watcher is the ID of the directory whose word about the account counts.
+// Watcher returns the ID of the directory whose observations apply to the account.
 func (h Credential) Watcher() string {
 	if h.Owner.Kind == OwnerDirectory {
 		return h.Directory.WatchedBy
@@ -290,7 +286,7 @@ func (h Credential) Watcher() string {
 	return h.Integration.DirectoryID
 }
 
-// OwnDirectoryLogin is the pod's own directory, as the user whose password is set logs in to it.
+// OwnDirectoryLogin returns the pod's own directory with the login of the user being rotated.
 func (h Credential) OwnDirectoryLogin() oracle.Directory {
 	passwords := *h.Rotating()
 	return oracle.Directory{

@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Directory is where an administrator manages the users of a pod, as far as using it needs.
+// A Directory holds the settings for using the service that manages a pod's users.
 type Directory struct {
 	Name string
-	// ID is new with every create, so that what one directory said is never taken for another's word.
+	// ID is unique to each creation, so that observations are never attributed to another directory.
 	ID string
 	// LoginRevision is new whenever something changes that its login depends on.
 	LoginRevision int64
@@ -22,12 +22,12 @@ type Directory struct {
 	URL           string
 	User          string      // its own user, or its OAuth client's ID
 	Fingerprint   Fingerprint // of its secret; empty where it is not at hand
-	Written       bool        // somebody has just sent the secret, and another one is stored, or none
-	// WatchedBy is the ID of the directory that knows of its user, where an integration of the same user names
-	// one: what that said binds this directory's own logins, too.
+	Written       bool        // the secret comes from the current write and is not stored yet
+	// WatchedBy is the ID of the directory named by an integration with the same user, if any. That directory's observations also
+	// restrict this directory's logins.
 	WatchedBy             string
 	Phase                 Phase // of the rotation of its own password
-	Rotating              bool  // and which of its passwords is live is not settled
+	Rotating              bool  // a rotation has not yet determined which password is valid
 	RotatingSince         time.Time
 	Password              PasswordAge // of a fusion directory
 	PasswordsMayHaveEnded bool        // password_end_date has passed, or an integration of its pod reports the end
@@ -48,9 +48,8 @@ var (
 	ErrUserUnaskable  = errors.New(`directories cannot look this user name up, because it contains a quotation mark, a backslash, a control character or surrounding white space`)
 )
 
-// Permits says whether a user on a pod may be read and changed through the directory. It is asked on every
-// write of an integration and again before every request, because a directory can reset any user's password:
-// whoever may write integrations must not get at users that the directory's administrator did not name.
+// Permits checks that the directory may read and change a user on a pod. A directory can reset any password, so authors of
+// integrations must be limited to the users that its administrator listed. Permits runs on each write and before each request.
 func (d Directory) Permits(username, serverURL string) error {
 	odd := func(r rune) bool { return r < ' ' || r == '"' || r == '\\' || r == 0x7f }
 	if strings.ContainsFunc(username, odd) || strings.TrimSpace(username) != username {
@@ -98,9 +97,9 @@ const (
 	DirectoryUnchecked   DirectoryState = "unchecked"   // it was never verified
 )
 
-// Health is what is remembered of a directory's answers.
+// Health summarizes a directory's recent responses.
 type Health struct {
-	LoginRevision int64          `json:"basis"` // of the directory that it speaks of
+	LoginRevision int64          `json:"basis"` // the directory's revision when this was recorded
 	State         DirectoryState `json:"state"`
 	Since         time.Time      `json:"since,omitzero"`
 	LastSuccess   time.Time      `json:"last_success,omitzero"`
@@ -108,8 +107,7 @@ type Health struct {
 	Detail        string         `json:"detail,omitempty"`
 }
 
-// healthEvery is how old a stored last success may get before it is stored anew: it is for people, and each
-// look-up would otherwise cost a write of its own.
+// healthEvery is how often the time of the last success is stored. The time is informational and not worth a write per lookup.
 const healthEvery = 5 * time.Minute
 
 // After is the health after a look-up, and whether the difference is worth storing.
@@ -149,10 +147,10 @@ type DirectoryStatus struct {
 	LastSuccess time.Time
 	HeldSince   time.Time
 	Message     string
-	more        string // what else a message of a hold says
+	more        string // extra text for the message about a hold
 }
 
-// DirectoryStatusOf is the one function that says how a directory is.
+// DirectoryStatusOf returns the status of a directory.
 func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time) DirectoryStatus {
 	status := DirectoryStatus{State: DirectoryUnchecked}
 	if h.LoginRevision == d.LoginRevision && h.State != "" {

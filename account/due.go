@@ -6,8 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Due says what the sweep does next with an integration, and when; a zero time: nothing before a person acts.
-// Status, dry runs and the sweep itself ask it.
+// Due returns the sweep's next action and its time, which is zero if an operator must act first. Status and dry runs use it too.
 func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if s.Integration.Rotation.Phase != PhaseIdle && s.Integration.Rotation.Phase != "" {
 		resume, check := s.ResumeAt(now), s.TokenDueAt(now)
@@ -32,7 +31,7 @@ func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	return ActionCheck, check
 }
 
-// DirectoryDue is when the rotation of a directory's own password begins or goes on; zero: not by itself.
+// DirectoryDue returns when rotation of a directory's own password starts or resumes, or zero if none is scheduled.
 func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	switch {
 	case s.Integration.Rotation.Phase != PhaseIdle:
@@ -43,7 +42,7 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	return s.beginsAt(now)
 }
 
-// keptAt is when a kept password is tried next, of either account; zero: not now.
+// keptAt returns when to try a kept password of either account, or zero if no attempt is due.
 func (s Snapshot) keptAt(now time.Time) time.Time {
 	if !s.keptDue(now) && (s.Standby == nil || !s.Standby.keptDue(now)) {
 		return time.Time{}
@@ -54,8 +53,8 @@ func (s Snapshot) keptAt(now time.Time) time.Time {
 	return now
 }
 
-// beginsAt is when the sweep begins a rotation: when the schedule wants it, but not while a charge stands against the
-// account, or the directory shows that nobody logs in. A check that ends this makes it due.
+// beginsAt returns when the sweep starts a scheduled rotation. If the account has a charge or the directory shows that logins would
+// fail, the rotation waits until a check clears that.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next, ledger := s.NextRotation(now), s.rotating().Ledger
 	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.shown() != Allowed {
@@ -78,8 +77,8 @@ func (s Snapshot) StoredRefused() bool {
 	return refused
 }
 
-// keptDue says whether the stored password was refused last, and one that Oracle may have set late has not been tried
-// since: without waiting for the hold. More than one refusal means that it was, or that this one was tried again.
+// keptDue reports whether to try, despite the hold, a password that Oracle may have set late. That happens only after the first
+// refusal of the stored password: a second refusal means that one of the two was already tried.
 func (s Snapshot) keptDue(now time.Time) bool {
 	charges, r := s.Ledger.Charges, s.Integration.Rotation
 	if r.Kept == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
@@ -94,8 +93,8 @@ func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
 }
 
-// NextRotation is when the schedule wants another password, after a pause and after the delay of what failed; zero:
-// never by itself. A password that never logged in is not rotated, nor one that nobody can set.
+// NextRotation returns the next scheduled rotation, allowing for pauses and backoff, or zero if there is none. A password that never
+// logged in or cannot be set is not rotated.
 func (s Snapshot) NextRotation(now time.Time) time.Time {
 	r := s.Integration.Rotation
 	if !s.rotates() || !r.KnownUser || r.Shared || !s.HostAllowed || s.Integration.NotServed != nil || s.Integration.NoPassword || s.PasswordLoginsEnded() {
@@ -127,16 +126,15 @@ func (s Snapshot) RotationBasis() RotationBasis {
 	}
 }
 
-// ResumeAt is when a rotation that is under way goes on by itself. A pause does not keep it: which password is live
-// has to be known.
+// ResumeAt returns when a rotation in progress resumes. It ignores pauses, because the engine must learn which password is valid.
 func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
 	if r.turn().ahead(now) {
-		return now // it has to be corrected before anything of it is believed
+		return now // correct the future times before relying on them
 	}
 	at := r.Begun
 	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // a clock that was ahead wrote any later one
-		at = clock.Later(at, wait) // and never Stopped: a settling is not given up
+		at = clock.Later(at, wait) // Stopped is ignored, because settling is never abandoned
 	}
 	switch r.Phase {
 	case PhaseIdle:
@@ -160,7 +158,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case decision.Denial == DenyInFlight || decision.Denial == DenyUnlocked:
 		return clock.Later(at, decision.Until)
 	case r.Phase == PhaseSent:
-		return at // to ask what needs no login, and to say that it is unresolved
+		return at // to run the steps that need no login and report the rotation as unresolved
 	case s.Integration.Directory != "":
 		return clock.Later(at, s.NextSlot(now)) // the directory may show that it changed
 	}

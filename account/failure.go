@@ -39,8 +39,7 @@ func Failures() []Failure {
 	}
 }
 
-// ChangedNothing says whether it is certain, where no rotation is under way any more, that the password before is the one
-// in Oracle. Of the others a password was set, or may have been.
+// ChangedNothing reports whether a rotation that ended with this failure certainly left Oracle's password unchanged.
 func (f Failure) ChangedNothing() bool {
 	switch f {
 	case NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectorySilent, DirectoryRefused,
@@ -51,9 +50,8 @@ func (f Failure) ChangedNothing() bool {
 	return false
 }
 
-// MayBegin says why a rotation may not begin, by what is stored (protocol B1). A person's rotation through a
-// directory heals an account whose login was refused, as long as no login may still arrive. Where a user sets its own
-// password, the login that comes first sets back what was refused with other passwords.
+// MayBegin returns the failure, if any, that prevents a rotation from starting. An operator may rotate through a directory to repair
+// a refused account if no login is in flight. For a self-managed user, the initial login clears refusals of other passwords.
 func (h Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 	passwords := *h.Rotating()
 	switch {

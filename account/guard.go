@@ -33,8 +33,8 @@ import "time"
 // written by a clock that was wrong.
 const maxInFlight = 2 * time.Minute
 
-// maxInARow is how many logins in a row may be refused or lost, whoever caused them: Oracle locks an account at about
-// five. Budgets alone do not keep below that, because people's begins anew with each window.
+// maxInARow limits consecutive refused or unanswered logins by all initiators, because Oracle locks an account at about five. The
+// budgets alone are not enough, since the operator budget resets with each window.
 const maxInARow = 4
 
 // loginMargin is added to a charge's deadline before another login may begin: the time for a request that
@@ -62,7 +62,7 @@ const (
 	DenyReplaced     Denial = "password_replaced"    // a rotation has replaced this very password
 )
 
-// NeedsPerson says whether no time and no directory ends a denial.
+// NeedsPerson reports whether only an operator can end the denial.
 func (d Denial) NeedsPerson() bool {
 	return d == DenyWaits || d == DenyUnanswered || d == DenyInARow
 }
@@ -70,7 +70,7 @@ func (d Denial) NeedsPerson() bool {
 // Decision is the guard's answer.
 type Decision struct {
 	Denial Denial
-	Until  time.Time // when to ask again; zero: not before a person acts, or a directory says more
+	Until  time.Time // when to ask again, or zero to wait for an operator or the directory
 	By     Initiator // on whose budget the login goes
 	Ping   bool      // ask without the password first
 	Since  time.Time // with DenyReplaced: when it was replaced
@@ -129,8 +129,8 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 	return Decision{By: ByEngine, Ping: ping}
 }
 
-// inARowSpent says whether one more refused login may be the one that locks, by what the engine has counted since the end of
-// the last lock. A directory that has counted them, too, knows better how many are left.
+// inARowSpent reports whether one more refusal could lock the account, going by the charges since the last lock ended. A directory's
+// count takes precedence if it includes those logins.
 func (l Ledger) inARowSpent(unlocked time.Time) bool {
 	view, fresh := l.Evidence()
 	counted := fresh && l.Counted && view.LoginAttempts != nil && view.Rules.LockAfter != nil
@@ -152,8 +152,7 @@ func (l Ledger) budgetSpent(p Policy) bool {
 	return l.countBy(ByEngine, time.Time{}) >= p.LoginFailureBudget
 }
 
-// spentUnanswered says whether the engine's budget went without a second 401. A login that may still be
-// answered is not counted as one that was not.
+// spentUnanswered reports whether the engine's budget ran out without a second 401. Logins in flight do not count.
 func (l Ledger) spentUnanswered(p Policy, now time.Time) bool {
 	return l.budgetSpent(p) && l.refusals() < p.LoginFailureBudget && !now.Before(l.InFlightUntil(now))
 }
@@ -163,9 +162,8 @@ func (l Ledger) waitsAfterUnlock(p Policy, now time.Time) bool {
 	return !l.Lifted.IsZero() && now.Before(l.Lifted.Add(p.UnlockDelay))
 }
 
-// hold says whether the hold that the last refusal of the stored password began still runs, and until when; a zero
-// end never comes. Unlocked or active again since that refusal, or so shortly before that the API may not have known it yet,
-// the account is given its next try without it.
+// hold reports whether the hold after the stored password's last refusal is active, and returns its end, or zero if it has none. The
+// hold is skipped if the account was unlocked or reactivated after the refusal, or too shortly before for the API to know.
 func (l Ledger) hold(p Policy, now time.Time) (end time.Time, held bool) {
 	last := l.storedRefusal()
 	switch {
@@ -186,7 +184,7 @@ func (l Ledger) allowPerson(p Policy, ping bool, now time.Time) Decision {
 	return Decision{Denial: DenyPeopleBudget, Until: l.oldestBy(ByPerson, since).Add(p.OperatorLoginWindow)}
 }
 
-// heldForGood says whether the engine logs in no more until a person, or a directory, ends that.
+// heldForGood reports whether only an operator or a directory can end the hold.
 func (s Snapshot) heldForGood(now time.Time) bool {
 	return Allow(s.Ledger, s.Policy, ByEngine, now).Denial.NeedsPerson()
 }
@@ -199,7 +197,7 @@ type Hold struct {
 	Refused int       // logins in a row that Oracle refused
 }
 
-// HoldOf says what the guard holds back, and until when.
+// HoldOf returns the account's current hold.
 func HoldOf(l Ledger, p Policy, now time.Time) Hold {
 	hold := Hold{Refused: l.refusals()}
 	for _, c := range l.Charges {

@@ -27,7 +27,7 @@ func EventKinds() []EventKind {
 	return []EventKind{EventWrite, EventCheck, EventRotation, EventHold, EventRelease, EventReconcile, EventPause}
 }
 
-// ActorEngine is who acts when nobody asked.
+// ActorEngine is the actor of events that no request caused.
 const ActorEngine = "engine"
 
 // MaxEvents is how many events of an integration are kept: a bad month of one that flaps every hour is
@@ -57,8 +57,7 @@ type History struct {
 	Events        []Event `json:"events"`
 }
 
-// With adds events. One with a number that is there already takes its place: its record was then never
-// stored, so that it did not happen.
+// With adds events. An event replaces an existing one with the same number, because the older event's record was never stored.
 func (h History) With(integrationID string, events ...Event) History {
 	if h.IntegrationID != integrationID {
 		h = History{IntegrationID: integrationID}
@@ -77,7 +76,7 @@ func (h History) With(integrationID string, events ...Event) History {
 	return h
 }
 
-// Of gives the events of an integration; none when they are those of another one, of the same name.
+// Of returns an integration's events, or none if the history belongs to another integration with the same name.
 func (h History) Of(integrationID string) []Event {
 	if h.IntegrationID != integrationID {
 		return nil
@@ -85,9 +84,8 @@ func (h History) Of(integrationID string) []Event {
 	return h.Events
 }
 
-// Recently adds events to those that are stored with the record, and says which have to be in the history before
-// that. Once there is no room for another they all leave but the new ones, so that the history only tells what was
-// stored with its number. One change that brings more than there is room for keeps them together.
+// Recently adds events to the record and returns those that must be written to the history first. When the record is full, only the
+// older events move, so the history never holds an uncommitted event. The events of one change always stay together.
 func (h History) Recently(integrationID string, added ...Event) (recent History, leaving []Event) {
 	all := h.With(integrationID, added...)
 	all.order(len(added))
@@ -98,7 +96,7 @@ func (h History) Recently(integrationID string, added ...Event) (recent History,
 	return History{IntegrationID: integrationID, Events: slices.Clone(all.Events[older:])}, all.Events[:older]
 }
 
-// order tells none of the last n events before the one above it, unless a clock was set back meanwhile.
+// order keeps the times of the last n events ascending, unless the clock was set back.
 func (h History) order(n int) {
 	for i := max(1, len(h.Events)-n); i < len(h.Events); i++ {
 		above, newest := h.Events[i-1].Time, h.Events[len(h.Events)-1].Time
@@ -108,8 +106,8 @@ func (h History) order(n int) {
 	}
 }
 
-// EventsOf gives the events between what was last stored as shown and what is to be: first those that time
-// alone brought, then what a changed setting did or no check has told, then what happened at the change.
+// EventsOf returns the events between the stored status and the new one: first those caused by time, then those caused by settings
+// or not yet reported by a check, then those of the change itself.
 func EventsOf(before, after Snapshot, shown ReportedState, change Change) []Event {
 	var events []Event
 	var last time.Time

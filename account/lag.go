@@ -8,15 +8,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// When a refused login says little of the password: a lock is over and its traces are not, or the environment refuses
-// everybody for a while.
+// This file handles refusals of a correct password, which occur just after a lock ends or during a fault of the environment.
 
 // longestLock is for how long an identity domain locks at most (OCI SDK, PasswordPolicy lockoutDuration: 5 to 1440
 // minutes). It is taken where the policy cannot be read.
 const longestLock = 24 * time.Hour
 
-// lockEnds is when the lock that a directory shows is over by the domain's own rules; zero: none is shown, or that is not
-// known.
+// lockEnds returns when the domain's policy ends the observed lock, or zero if there is no lock or its end is unknown.
 func (l Ledger) lockEnds() time.Time {
 	view, fresh := l.Evidence()
 	if !fresh || view.Locked != oracle.Yes || view.LockedSince.IsZero() {
@@ -26,15 +24,14 @@ func (l Ledger) lockEnds() time.Time {
 	if view.Rules.LockDuration != nil {
 		lasts = *view.Rules.LockDuration
 	}
-	if lasts == 0 { // no domain says so: its locks last for five minutes at least
+	if lasts == 0 { // unknown, since real locks last at least five minutes
 		return time.Time{}
 	}
 	return view.LockedSince.Add(lasts + clock.MaxStep) // by the domain's clock, which may be behind this one
 }
 
-// at is the login ledger as time has made it. A lock whose time is over is one that was lifted then, although a
-// directory may go on showing it until somebody logs in: one login tells whether it is. The count that locked is over
-// with it, and what is left of the budgets stays.
+// at returns the ledger with an expired lock treated as lifted, because a directory may show the lock until the next login. The
+// failure count that caused the lock ends with it. The budgets are unchanged.
 func (l Ledger) at(p Policy, now time.Time) Ledger {
 	end := l.lockEnds()
 	if end.IsZero() || now.Before(end) || l.refusedFrom(end.Add(p.UnlockDelay)) {
@@ -51,19 +48,17 @@ func (l Ledger) refusedFrom(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
 }
 
-// triedAfterLock says whether a login was refused after the time of the lock that was last seen: it is that login which
-// lifted the lock, and the unlock needs no other.
+// triedAfterLock reports whether a login was refused after the last lock expired. That login lifted the lock, so no other is needed.
 func (l Ledger) triedAfterLock(p Policy) bool {
 	end := l.lockEnds()
 	return !end.IsZero() && l.refusedFrom(end.Add(p.UnlockDelay))
 }
 
-// Lagging is the ledger after a refusal that says nothing of the password yet: the API may still remember a lock that was
-// lifted. That a directory showed, or who released the account says so. The engine then logs in once when it remembers none
-// any more, and not after the hold.
+// Lagging returns the ledger after a refusal that may stem from a lock which a directory or operator reported as lifted. The engine
+// then retries once after the unlock delay instead of waiting for the hold.
 func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) Ledger {
 	switch before = before.at(p, now); {
-	case released && p.UnlockDelay > 0: // also again: what was refused just now needs its time anew
+	case released && p.UnlockDelay > 0: // each release restarts the delay
 		l.Lifted = now
 	case before.waitsAfterUnlock(p, now):
 		l.Lifted = before.Lifted
@@ -86,8 +81,8 @@ const (
 	sparedAttempts = 2
 )
 
-// faultEnds is when an environment that refused everybody, the right password included, is well again. Zero: to find out
-// costs too much, because no directory counted the refusal and shows that enough attempts are left, or it may be a long lag.
+// faultEnds returns when to retry in case the environment was refusing all logins. It returns zero if a retry is too risky: no
+// directory counted the refusal and shows enough attempts left, or the API may still lag behind an unlock.
 func (l Ledger) faultEnds() time.Time {
 	view, fresh := l.Evidence()
 	if !fresh || !l.Counted || l.LagsOn || view.Rules.LockAfter == nil {

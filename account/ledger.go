@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Initiator is whose login it is.
+// An Initiator identifies the party that caused a login.
 type Initiator string
 
 // The initiators of a login.
@@ -34,20 +34,19 @@ const (
 type Charge struct {
 	ID  string  `json:"id"`
 	For Subject `json:"for,omitzero"` // what was tried; zero for a password that is not stored
-	// Other: it tried another password than the stored one, so that a refusal holds that one not back. Missing where an
-	// earlier version of the engine charged it.
+	// Other marks a login with a password other than the stored one, whose refusal starts no hold. Older versions did not set it.
 	Other    bool        `json:"other,omitempty"`
 	By       Initiator   `json:"by"`
 	State    ChargeState `json:"state"`
 	Time     time.Time   `json:"time"`
 	Deadline time.Time   `json:"deadline"` // nothing of this login leaves after it
-	// Token: it was a request with a fresh access token, which Oracle refused. Whether it counts those towards a lock is not
-	// known, so that they stand with the others; no budget pays for them.
+	// Token marks a refused request with a fresh access token. Oracle may count it towards a lock, so it is recorded, but it uses no
+	// budget.
 	Token bool `json:"token,omitempty"`
-	// TokenSince: the pod has accepted a token of the user after it, so that it stands in the way of passwords alone.
+	// TokenSince is set if the pod later accepted a token for the user. The charge then blocks only password logins.
 	TokenSince bool `json:"token_since,omitempty"`
-	// Change: it set a password, and the password that it carried had logged in right before. Its lost answer is
-	// settled as a rotation, and is no refused login.
+	// Change marks a password change authenticated with a just-verified password. A lost response is left to the rotation to settle and
+	// does not count as a refusal.
 	Change bool `json:"change,omitempty"`
 }
 
@@ -55,7 +54,7 @@ type Charge struct {
 type Subject struct {
 	IntegrationID string `json:"integration_id,omitempty"`
 	LoginRevision int64  `json:"basis,omitempty"`
-	Token         string `json:"token,omitempty"` // of access by tokens: who signs, and for which user
+	Token         string `json:"token,omitempty"` // the signer and user, for token access
 }
 
 // Fingerprint stands for a password in the ledger: a keyed hash that nobody without the mount's key can
@@ -71,14 +70,12 @@ type Rejection struct {
 // maxRejections is more passwords than people and engine can have refused within the longest useful window.
 const maxRejections = 8
 
-// Ledger is the account of one user's logins on one pod since the last accepted one, and what a directory
-// said about the user.
+// A Ledger records a user's logins on one pod since the last accepted one, and a directory's observations of that user.
 type Ledger struct {
 	Charges []Charge `json:"charges,omitempty"`
 	// Ping: the pod did not answer a request; ask without the password first.
 	Ping bool `json:"knock,omitempty"`
-	// NewPassword: a person wrote another password while the account was held; one login of theirs may
-	// try it by schedule.
+	// NewPassword is set if an operator wrote a password during a hold. One scheduled login may try it on the operator budget.
 	NewPassword bool `json:"new_password,omitempty"`
 	// Rejections are the passwords that were refused since the last accepted login or unlock.
 	Rejections []Rejection `json:"rejections,omitempty"`
@@ -88,15 +85,14 @@ type Ledger struct {
 	LoggedIn Fingerprint   `json:"logged_in,omitempty"`
 	Replaced []Replacement `json:"replaced,omitempty"`
 
-	// Revision counts accepted logins and written passwords: what a directory said before the last of
-	// them is no evidence. A count and not a time, because clocks are set.
+	// Revision counts accepted logins and written passwords. Each invalidates earlier observations. It is a counter because clocks jump.
 	Revision    int64        `json:"generation,omitempty"`
 	Observation *Observation `json:"sighting,omitempty"`
-	// Counts: two looks around one login showed that the directory saw it. The count of one that has not shown
-	// that is no evidence: a domain that is not where the pod checks passwords shows 0 for ever.
+	// Counts is set once lookups before and after a login prove that the directory sees logins. Until then its count is ignored, because
+	// a domain that the pod does not use always shows 0.
 	Counts bool `json:"counts,omitempty"`
-	// Counted: it was seen to count one of the refused logins that are charged. Where it did not, its 0 says
-	// nothing of them: Oracle may count that kind of refusal elsewhere.
+	// Counted is set if the directory counted one of the charged refusals. Otherwise its count of 0 proves nothing, because Oracle may
+	// count such refusals elsewhere.
 	Counted bool `json:"counted,omitempty"`
 	// SeenLocked and SeenInactive: a directory showed the user so, and has not shown the contrary since.
 	SeenLocked   bool `json:"seen_locked,omitempty"`
@@ -107,8 +103,7 @@ type Ledger struct {
 	LagsOn bool `json:"lags_on,omitempty"`
 }
 
-// Charged adds a login that is about to leave. A pending one whose time is over is from now on one that
-// was not answered.
+// Charged adds a login that is about to be sent, and marks overdue pending logins as unanswered.
 func (l Ledger) Charged(charge Charge) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {
@@ -127,9 +122,8 @@ func (l Ledger) Refunded(id string) Ledger {
 	return l
 }
 
-// Kept settles a charge as refused or unanswered. Where somebody else cleared the ledger meanwhile, the
-// charge is there again: Oracle may have counted this login after that one. Whoever settles knows that
-// nothing of this login leaves any more.
+// Kept settles a charge as refused or unanswered; the request must have ended. If another login cleared the ledger meanwhile, the
+// charge is restored, because Oracle may have counted it afterwards.
 func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
 	l = l.Refunded(charge.ID)
 	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
@@ -161,9 +155,8 @@ func (l Ledger) Accepted() Ledger {
 	}
 }
 
-// acceptedAt is Accepted by the login of a charge, which its process may settle long after it left. Where another
-// process has logged in since, that login came later, for none begins while one may still arrive: what it brought
-// stands.
+// acceptedAt is like Accepted for a charge that may be settled late. It keeps the results of logins that other processes made since.
+// Those reached Oracle later, because logins never overlap.
 func (l Ledger) acceptedAt(id string) Ledger {
 	at := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
 	switch {
@@ -196,8 +189,7 @@ func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
 	})
 }
 
-// PasswordSet is the ledger when the engine may have set another password: what a directory said before is no
-// evidence of that one.
+// PasswordSet returns the ledger after the engine may have changed the password, which invalidates earlier observations.
 func (l Ledger) PasswordSet() Ledger {
 	l.Revision++
 	return l
@@ -223,8 +215,8 @@ func (l Ledger) KnowsRejected(fingerprint Fingerprint, p Policy, now time.Time) 
 	return time.Time{}, false
 }
 
-// Rebased corrects what a clock wrote that was ahead: it happened at the latest now. The hold and people's
-// window then begin anew, which is the safe side; dates years ahead would otherwise bind for years.
+// Rebased moves future times back to now, so that a wrong clock cannot block logins for years. To be safe, the hold and the operator
+// window restart.
 func (l Ledger) Rebased(now time.Time) Ledger {
 	latest := now.Add(clock.MaxStep)
 	l.Charges, l.Rejections = slices.Clone(l.Charges), slices.Clone(l.Rejections)
@@ -322,7 +314,7 @@ func (l Ledger) refusals() int {
 	return n
 }
 
-// storedRefusal is when the stored password was last refused; zero: not since the last accepted login.
+// storedRefusal returns when the stored password was last refused, or zero if it was not refused since the last accepted login.
 func (l Ledger) storedRefusal() time.Time {
 	var last time.Time
 	for _, c := range l.Charges {

@@ -11,7 +11,7 @@ import (
 type Observation struct {
 	Directory      string    `json:"directory"` // the ID of the directory that said it
 	Observed       time.Time `json:"observed"`
-	LedgerRevision int64     `json:"generation"` // the ledger's before the directory was asked
+	LedgerRevision int64     `json:"generation"` // the ledger's revision before the lookup
 	ChargesBefore  int       `json:"charges_before"`
 	// IntegrationID and CredentialVersion name the stored password of which a date of setting speaks.
 	IntegrationID     string            `json:"integration_id,omitempty"`
@@ -35,7 +35,7 @@ func (l Ledger) PasswordRules() *oracle.PasswordRules {
 	return l.Observation.Status.Rules.Password
 }
 
-// ObservedBy is the ledger as far as this directory is concerned: what another one said is no evidence.
+// ObservedBy returns the ledger without the observations of other directories.
 func (l Ledger) ObservedBy(directory string) Ledger {
 	if l.Observation != nil && l.Observation.Directory != directory {
 		l.Observation, l.SeenLocked, l.SeenInactive, l.Lifted, l.Counts, l.Counted = nil, false, false, time.Time{}, false, false
@@ -43,18 +43,16 @@ func (l Ledger) ObservedBy(directory string) Ledger {
 	return l
 }
 
-// WantsSecondLook says whether the directory can tell more after a login: unless what it said before still
-// holds, and it has shown already that it sees such logins, or that it cannot.
+// WantsSecondLook reports whether to query the directory again after a login. There is no need if the last observation still holds
+// and it is already known whether the directory sees such logins.
 func (l Ledger) WantsSecondLook() bool {
 	view, fresh := l.Evidence()
 	return !fresh || len(l.Charges) > 0 || view.LoginAttempts != nil && !l.Counts
 }
 
-// Observed takes over what a directory said. The charges follow it where it is evidence (protocol A5): they
-// drop to what the directory counts once it shows the user unlocked after it was seen locked, or counts no
-// refused login while no hold runs; a count is none from a directory that never showed that it counts, or did
-// not count the refused ones. Active again after it was seen inactive, the user gets the second try of what is
-// left of the budget. That somebody set a password is no evidence.
+// Observed records a directory's observation. The charges drop to the directory's count if a locked user is now unlocked, or if the
+// count is 0 and no hold is active. The count is trusted only if the directory is known to have counted the refusals. A reactivated
+// user gets a second try from the remaining budget. A password change alone proves nothing.
 func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
 		return l // something happened while the directory was asked, or may still happen
@@ -99,8 +97,8 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	return l
 }
 
-// NotAnswered is the ledger when the directory could not be asked: its last word is not known to hold any more.
-// That the user was seen locked or inactive is kept, for what may follow it.
+// NotAnswered returns the ledger after a failed lookup, which invalidates the last observation. SeenLocked and SeenInactive are kept
+// so that a later unlock is noticed.
 func (l Ledger) NotAnswered() Ledger {
 	if _, fresh := l.Evidence(); fresh {
 		l.Revision++
@@ -131,7 +129,7 @@ func newest(charges []Charge, n int) []Charge {
 	return slices.Clone(charges[len(charges)-n:])
 }
 
-// shown is why nobody may log in, by what a directory shows.
+// shown returns the denial that follows from the directory's observation.
 func (l Ledger) shown() Denial {
 	view, fresh := l.Evidence()
 	if !fresh {

@@ -13,25 +13,24 @@ type Passwords struct {
 	Username      string
 	LoginRevision int64        // new with everything that a login of this user depends on
 	Stored        secret.Value // the stored one
-	// LoggedIn: Password has logged in. KnownUser: a stored password has, since user name or server changed;
-	// without it nobody may set a password, or whoever writes an integration could take any user over.
+	// LoggedIn is set once the stored password has logged in. KnownUser is set once any stored password has, for this user and server.
+	// Rotation requires KnownUser; otherwise the author of an integration could take over any user.
 	LoggedIn  bool
 	KnownUser bool
 	// Previous is the last other password that logged in. Two unverified writes do not push it out.
 	Previous    secret.Value
 	PreviousSet time.Time // when it was set, as far as that was known
 	Candidates  []Candidate
-	Own         bool      // the engine drew Password
+	Own         bool      // the engine generated the stored password
 	Set         time.Time // when Password was set in Oracle, as far as somebody stated it
-	SetByUs     bool      // and it was the engine
+	SetByUs     bool      // the engine set the password in Oracle
 }
 
 // Candidate is a password that Oracle was asked to set and perhaps did, or may do yet.
 type Candidate struct {
 	Password secret.Value
 	Deadline time.Time // of the request that set it
-	// Own: the engine drew it, and it was never served. What a person wrote is never sent: whoever writes must not
-	// choose the live password.
+	// Own marks a generated password that was never served. Only these are sent, so that an operator cannot choose the live password.
 	Own bool
 	// Acknowledged: Oracle said that it set it. It is kept until another password has logged in, and a day longer.
 	Acknowledged bool
@@ -88,8 +87,8 @@ func (k Passwords) full(now time.Time) bool {
 	return open >= maxCandidates
 }
 
-// Verified notes that the stored password logged in after an instant: what Oracle said before of others is over, and
-// what could not be set any more by then is forgotten. Nothing is by time alone, in which perhaps nobody tried.
+// Verified records that the stored password logged in after the given time. It clears acknowledgements of other passwords and drops
+// candidates that had expired by then. Time alone drops none, because they may never have been tried.
 func (k Passwords) Verified(now time.Time) Passwords {
 	k.LoggedIn, k.KnownUser = true, true
 	k.Candidates = slices.DeleteFunc(slices.Clone(k.Candidates), func(c Candidate) bool { return c.over(now) })
@@ -135,7 +134,7 @@ func (k Passwords) served(password secret.Value) Passwords {
 // Others gives the candidates that are not the stored password, the newest first.
 func (k Passwords) Others() []Candidate { return newestFirst(without(k.Candidates, k.Stored)) }
 
-// Resendable gives what the engine drew and may send again, the newest last.
+// Resendable returns the generated passwords that may be sent again, newest last.
 func (k Passwords) Resendable(now time.Time) []Candidate {
 	return slices.DeleteFunc(without(k.Candidates, k.Stored), func(c Candidate) bool { return !c.Own || c.over(now) })
 }

@@ -5,13 +5,12 @@ import (
 	"time"
 )
 
-// object is a JSON object of a server, read member by member: one that is absent, null or of another type is taken
-// for not said, and costs no other member.
+// An object is a JSON object decoded one member at a time. A missing, null or mistyped member is ignored without affecting the rest.
 //
-// It is a map because a struct takes members in other letters as well: Items and Count are DynamoDB's envelope.
+// It is a map because struct fields match case-insensitively and would accept DynamoDB's Items and Count.
 type object map[string]json.RawMessage
 
-// objectFrom reads a JSON text; what is no object has no members.
+// objectFrom parses a JSON object. Any other input yields an object without members.
 func objectFrom(text []byte) object {
 	var o object
 	if json.Unmarshal(text, &o) != nil {
@@ -43,7 +42,7 @@ func (o object) decimal(name string) float64 {
 	return value
 }
 
-// fact gives what a boolean says.
+// fact returns a boolean member as a Fact.
 func (o object) fact(name string) Fact {
 	switch said, known := member[bool](o, name); {
 	case !known:
@@ -54,7 +53,7 @@ func (o object) fact(name string) Fact {
 	return No
 }
 
-// member reads one member as a type, through a pointer because null is of every type and says nothing.
+// member decodes one member. It uses a pointer to tell null from the zero value.
 func member[T any](o object, name string) (T, bool) {
 	var value *T
 	if json.Unmarshal(o[name], &value) != nil || value == nil {

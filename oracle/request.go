@@ -36,12 +36,12 @@ type request struct {
 	form   string       // the body of a POST, as an HTML form; none when empty
 	json   secret.Value // the body of a PUT or PATCH, which holds a password; none when zero
 	by     credential
-	// understand says what a whole JSON answer with a status that has no meaning of its own (200, 400 and the like)
-	// came to, and, when the answer's own words would mislead, what to tell people instead.
+	// understand classifies a complete JSON response whose status (such as 200 or 400) is not decisive. It may also return a message to
+	// replace a misleading one from the server.
 	understand func(status int, body []byte) (Outcome, string)
 	// judge, where there is one, sees every answer as it came and has the last word on the outcome.
 	judge func(came reply, outcome Outcome) Outcome
-	// yieldsSecret: a good answer holds a secret, so that nothing of a 2xx that was not understood is shown.
+	// yieldsSecret marks a response that holds a secret, so an unrecognized 2xx body is never shown.
 	yieldsSecret bool
 }
 
@@ -55,10 +55,10 @@ type reply struct {
 
 // credential is what a request authenticates with: a bearer token, else a name and password, else nothing.
 type credential struct {
-	login Login // with a token: what the token was got with, so that no answer shows that either
+	login Login // with a token, the login that obtained it, kept for redaction
 	token secret.Value
-	fresh secret.Value // the password that the request sets, which authenticates nothing; kept so that no answer shows it
-	// signed are the assertions in the request's form; kept for the same.
+	fresh secret.Value // the new password being set, kept for redaction
+	// signed holds the assertions in the request's form, kept for redaction.
 	signed []secret.Value
 	// client: the login is that of an OAuth client, whose id and secret go into the header as a form encodes them.
 	client bool
@@ -151,12 +151,12 @@ func (r request) body() (content any, mediaType string) {
 	return nil, "" // no typed nil, which would be a body of no bytes
 }
 
-// unsent is the answer to what cannot be asked: nothing left, and detail says why.
+// unsent returns the Answer for a request that could not be sent.
 func unsent(detail string) Answer {
 	return Answer{Outcome: UnexpectedContent, Delivery: NotSent, Detail: detail}
 }
 
-// read turns an HTTP answer into ours.
+// read converts an HTTP response to an Answer.
 func (r request) read(response *http.Response) Answer {
 	defer response.Body.Close()
 	status, header := response.StatusCode, response.Header

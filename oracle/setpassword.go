@@ -99,7 +99,7 @@ func unsettable(directory Directory, userID, username string, password secret.Va
 	return ""
 }
 
-// notSet is a setting of which it is certain that nothing was done.
+// notSet returns a Setting for a password that was certainly not changed.
 func notSet(login LoginResult, answer Answer) Setting {
 	return Setting{Login: login, Answer: answer, Result: SetNotDone}
 }
@@ -185,8 +185,7 @@ func (c *Client) setByToken(
 	return setting
 }
 
-// set sends a request once. A second one would be a second change, and the refusal of it (the password is in the history
-// now) would be read as that of the first.
+// set sends a request without retries. Password history would reject a retry, making a successful change look like a failure.
 func (c *Client) set(ctx context.Context, endpoint Endpoint, ask request, userID string) Setting {
 	endpoint.RetryAttempts = 0
 	setting := Setting{Result: SetUnknown}
@@ -197,7 +196,7 @@ func (c *Client) set(ctx context.Context, endpoint Endpoint, ask request, userID
 	return setting
 }
 
-// judged gives the request what reads its answer, and writes down in result what became of the password.
+// judged returns the request with response handlers that store the outcome in result.
 func (r request) judged(userID string, result *SetResult) request {
 	r.understand = understandSetting(userID)
 	r.judge = func(came reply, outcome Outcome) Outcome {
@@ -229,9 +228,8 @@ func understandSetting(userID string) func(int, []byte) (Outcome, string) {
 
 // setting says what became of the password. outcome is what classify and understandSetting made of the answer.
 //
-// A status from 400 to 499 says that nothing was done, but for two doubts: what stands before Oracle puts its own page
-// in the place of an answer under 400 and 403, whatever that answer was, and 408 is also said of an answer that was late.
-// The page of a 401 is none of these: an identity domain has no other.
+// A 4xx status means that nothing changed, with two exceptions: a proxy may replace any response with its own 400 or 403 page, and
+// 408 may mean a late response. An HTML 401 is reliable, because identity domains always answer 401 that way.
 func (r reply) setting(outcome Outcome) SetResult {
 	switch {
 	case outcome == Rows, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:

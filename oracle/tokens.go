@@ -29,9 +29,9 @@ type granted struct {
 	life  time.Duration // 0 when the domain does not say
 }
 
-// tokenFor gives a token, and logs in for it unless somebody else just did. Without a token, the answer says why.
+// tokenFor returns a token, logging in unless another caller just did. On failure, the answer holds the cause.
 //
-// Those who want a token of one client take turns, so that one login serves all of them.
+// Callers for the same client are serialized, so that they share one login.
 func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential, LoginResult, Answer) {
 	done, err := c.tokens.takeTurn(ctx, directory)
 	if err != nil {
@@ -131,15 +131,15 @@ type tokens struct {
 	slots map[tokenOwner]*tokenSlot
 }
 
-// tokenOwner is whose a token is. The secret belongs to it, too, and is compared apart, because a key can be printed.
+// A tokenOwner is the cache key of a token. The secret is compared separately, because a key could be printed.
 type tokenOwner struct{ url, clientID, caCert string }
 
-// tokenSlot is one owner's token, and whose turn it is to get one.
+// A tokenSlot holds one owner's token and the lock for fetching it.
 type tokenSlot struct {
 	turn    chan struct{} // holds one element while somebody logs in
-	secret  secret.Value  // that the token was got with
+	secret  secret.Value  // the client secret that obtained the token
 	token   secret.Value  // zero: none
-	useless time.Time     // from when on the token is used no more
+	useless time.Time     // when to stop using the token
 	issued  time.Time
 }
 
@@ -175,7 +175,7 @@ func (t *tokens) keep(directory Directory, grant granted) {
 	slot.useless = time.Now().Add(grant.life - tokenMargin)
 }
 
-// drop forgets a token that the domain does not accept any more, but not one that somebody got since.
+// drop removes a rejected token, unless another caller has already replaced it.
 func (t *tokens) drop(directory Directory, refused secret.Value) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -184,7 +184,7 @@ func (t *tokens) drop(directory Directory, refused secret.Value) {
 	}
 }
 
-// takeTurn waits until nobody else gets a token for this owner. done has to be called when ours is kept.
+// takeTurn takes the owner's fetch lock. The caller must call done after caching the token.
 func (t *tokens) takeTurn(ctx context.Context, directory Directory) (done func(), err error) {
 	t.mu.Lock()
 	turn := t.slot(directory).turn

@@ -1,4 +1,4 @@
-// Package keylock gives one lock for each key, whose wait ends with a context.
+// Package keylock provides per-key locks that respect context cancellation.
 package keylock
 
 import (
@@ -13,7 +13,7 @@ type Locks[Key comparable] struct {
 	locks map[Key]*lock
 }
 
-// lock is a channel of one place, so that waiting for it can end with a context.
+// A lock uses a channel of capacity one, so that a context can cancel the wait.
 type lock struct {
 	place chan struct{}
 	users int
