@@ -169,7 +169,7 @@ func (l Ledger) hold(p Policy, now time.Time) (end time.Time, held bool) {
 	switch {
 	case last.IsZero() || last.Before(l.Lifted.Add(p.UnlockDelay)):
 		return time.Time{}, false
-	case p.HoldPeriod == 0:
+	case p.HoldPeriod == 0, l.ReaderFailures > 0 && !l.Counted && l.ReaderFailures+len(l.Charges) >= maxInARow:
 		return time.Time{}, true
 	}
 	end = last.Add(p.HoldPeriod)

@@ -101,6 +101,8 @@ type Ledger struct {
 	Lifted time.Time `json:"lifted,omitzero"`
 	// LagsOn: UnlockDelay after an unlock a login was refused, so that the API may lag for longer.
 	LagsOn bool `json:"lags_on,omitempty"`
+	// ReaderFailures is the highest number of failed logins in a row that an application has reported.
+	ReaderFailures int `json:"reader_failures,omitempty"`
 }
 
 // Charged adds a login that is about to be sent, and marks overdue pending logins as unanswered.

@@ -213,6 +213,8 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 			s.Keys[i].TrialError, s.Keys[i].DirectoryError = "", ""
 		case k.Phase == KeyCurrent:
 			s.Keys[i].Phase, s.Keys[i].Over = KeyRetired, now.Add(longestToken)
+		case k.Phase == KeyRetired && len(s.Keys) >= maxCertificates: // makes room for another renewal
+			s.Keys[i].Over = clock.Earlier(k.Over, now)
 		}
 	}
 	return s

@@ -45,6 +45,10 @@ application how to call the REST API.
 		Type: framework.TypeInt, Query: true,
 		Description: "With watch: the credential_version that Oracle has just refused. The engine checks it within its login budget, and answers verified if it logs in.",
 	}
+	path.Fields["refused_logins"] = &framework.FieldSchema{
+		Type: framework.TypeInt, Query: true,
+		Description: "With refused_version: the number of the reader's failed logins. The engine omits its second try if that could lock the account.",
+	}
 	return path
 }
 
@@ -106,7 +110,9 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry rotati
 	if err == nil && !entry.NoPassword {
 		b.engine.RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
 		if get(req.fields, "watch", false) {
-			entry, state, err = b.engine.WatchPassword(ctx, req.name, actorOf(req.Request), get(req.fields, "refused_version", 0))
+			entry, state, err = b.engine.WatchPassword(ctx, req.name, rotation.Refusal{
+				Actor: actorOf(req.Request), Version: get(req.fields, "refused_version", 0), Logins: get(req.fields, "refused_logins", 0),
+			})
 		}
 	}
 	if err == nil && entry.NoPassword {

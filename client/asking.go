@@ -86,6 +86,7 @@ func (c *Client) arguments(now time.Time) url.Values {
 	}
 	if c.held.refused() && !c.held.byToken() {
 		arguments.Set("refused_version", strconv.Itoa(c.held.Version))
+		arguments.Set("refused_logins", strconv.Itoa(c.held.strikes+c.held.inFlight))
 	}
 	return arguments
 }

@@ -10,12 +10,22 @@ import (
 // recheckWait limits how long a reader waits for the check that its report started.
 const recheckWait = 5 * time.Second
 
-// WatchPassword returns an integration and the state of its password. If refusedVersion is the current credential version, the
+// maxReported limits the writes that reports cause. A higher count changes no decision.
+const maxReported = 3
+
+// A Refusal is a reader's report that Oracle refused the password.
+type Refusal struct {
+	Actor   string
+	Version int // the credential version, or 0 if there is no report
+	Logins  int // the reader's logins that have failed or may still fail
+}
+
+// WatchPassword returns an integration and the state of its password. If the reader reports a refusal of it, the
 // engine first checks the password, so that all readers learn of a refusal from one login.
-func (e *Engine) WatchPassword(ctx context.Context, name, actor string, refusedVersion int) (IntegrationEntry, account.PasswordState, error) {
+func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal) (IntegrationEntry, account.PasswordState, error) {
 	reported := time.Now()
-	if refusedVersion > 0 {
-		e.recheck(ctx, name, actor, refusedVersion)
+	if refused.Version > 0 {
+		e.recheck(ctx, name, refused)
 	}
 	// Record the watch before reading the entry: either the rotation sees this reader, or the reader sees the rotation.
 	e.Usage.recordWatch(name, time.Now())
@@ -31,14 +41,14 @@ func (e *Engine) WatchPassword(ctx context.Context, name, actor string, refusedV
 		snapshot.Record = cached.record
 	}
 	state := snapshot.PasswordState(time.Now())
-	if state == account.PasswordUsable && refusedVersion == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(reported) {
+	if state == account.PasswordUsable && refused.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(reported) {
 		state = account.PasswordVerified
 	}
 	return entry, state, nil
 }
 
 // recheck checks a password that a reader reported as refused, within the engine's login budget.
-func (e *Engine) recheck(ctx context.Context, name, actor string, version int) {
+func (e *Engine) recheck(ctx context.Context, name string, refused Refusal) {
 	if !e.vault.WriteSafeReplicationState() {
 		return
 	}
@@ -51,9 +61,29 @@ func (e *Engine) recheck(ctx context.Context, name, actor string, version int) {
 			return Outcome{}, ErrRunning
 		}
 		defer unlock()
-		if s, found := e.Snapshot(name); found && s.Integration.CredentialVersion == version && s.MayRecheck(time.Now()) {
-			_, err = e.checkOne(detached, name, CheckOptions{By: account.ByEngine, Kind: account.EventCheck, Actor: actor})
+		s, found := e.Snapshot(name)
+		if !found || s.Integration.CredentialVersion != refused.Version {
+			return Outcome{}, nil
+		}
+		if n := min(refused.Logins, maxReported); n > s.Ledger.ReaderFailures {
+			err = e.Verifier.recordReaderFailures(detached, s.Integration.Account(), n)
+		}
+		if err == nil && s.MayRecheck(time.Now()) {
+			_, err = e.checkOne(detached, name, CheckOptions{By: account.ByEngine, Kind: account.EventCheck, Actor: refused.Actor})
 		}
 		return Outcome{}, err
+	})
+}
+
+// recordReaderFailures stores a reader's failed logins, so that the engine's second try is not the one that locks.
+func (p *Verifier) recordReaderFailures(ctx context.Context, user account.ID, n int) error {
+	unlock, err := p.locks.Lock(ctx, user)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	return p.amend(ctx, user, func(l account.Ledger) account.Ledger {
+		l.ReaderFailures = n
+		return l
 	})
 }

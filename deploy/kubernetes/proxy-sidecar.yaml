@@ -1,7 +1,7 @@
 # An application that knows only a user name and a password, with the proxy of its integration beside it. It is told
 # http://127.0.0.1:9721 as Fusion's address; nobody outside of the pod reaches that. Needs Kubernetes 1.29 for a sidecar that
 # starts before the application and ends after it. What to replace: image, name, gl-prod and Vault's address.
-# With a password, run one replica, or up to three with --max-in-flight=1: more can lock the account if somebody changes the
+# With a password, run one replica, or two with --max-in-flight=1: more can lock the account if somebody changes the
 # password outside Vault. Tokens have no such limit. See docs/proxy.md.
 #
 #   vault policy write gl-prod-proxy deploy/policies/proxy.hcl

@@ -108,3 +108,18 @@ func TestSignerWriteWarns(t *testing.T) {
 		}
 	}
 }
+
+func TestReportedFailuresCountTowardsTheLock(t *testing.T) {
+	t.Parallel()
+	for reported, want := range map[int]int{2: 2, 3: 1} {
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.Passes(time.Minute)
+			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Other-67890"))
+			m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true, "refused_version": 1, "refused_logins": reported})
+			m.Passes(7 * 24 * time.Hour)
+			if got := m.Sim.Pod().FailedInARow(mounttest.User); got != want {
+				m.T.Errorf("after %d reported failures the engine added %d, want %d", reported, got, want)
+			}
+		})
+	}
+}
