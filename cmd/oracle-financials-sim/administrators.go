@@ -2,14 +2,15 @@ package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/spf13/pflag"
 )
 
-// administratorCommands steer what the directories of a pod show of its users.
+// administratorCommands returns the commands that remove users and change their flags and roles.
 func administratorCommands() []command {
 	var list []command
 	for _, verb := range []struct{ name, summary string }{
@@ -19,13 +20,13 @@ func administratorCommands() []command {
 	} {
 		list = append(list, command{
 			name: "user " + verb.name, args: "NAME on|off", summary: verb.summary, example: "user " + verb.name + " INT_GL on",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				on, err := parseOn(args[1])
 				if err != nil {
 					return err
 				}
 				return c.user(ctx, s, http.MethodPost, userPath(args[0], "/"+verb.name), map[string]bool{"on": on})
-			}),
+			},
 		})
 	}
 	return append(list,
@@ -33,13 +34,13 @@ func administratorCommands() []command {
 			name: "user remove", args: "NAME", summary: "delete a user",
 			details: "A user created later with the same name has another id.",
 			example: "user remove INT_GL",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				if err := c.call(ctx, http.MethodDelete, userPath(args[0], ""), nil, nil); err != nil {
 					return err
 				}
 				fmt.Fprintf(s.out, "%s is removed\n", args[0])
 				return nil
-			}),
+			},
 		},
 		command{
 			name: "role add", args: "NAME CODE", summary: "assign a role, which SCIM shows, to a user",
@@ -50,17 +51,16 @@ func administratorCommands() []command {
 		command{
 			name: "role remove", args: "NAME CODE", summary: "remove a role from a user",
 			example: "role remove INT_GL ORA_FUN_FINANCIAL_INTEGRATION_SPECIALIST_JOB",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.user(ctx, s, http.MethodDelete, userPath(args[0], "/roles/"+url.PathEscape(args[1])), nil)
-			}),
+			},
 		},
 	)
 }
 
-func defineRole(flags *flag.FlagSet) action {
-	c := controlFlag(flags)
+func defineRole(flags *pflag.FlagSet) action {
 	name := flags.String("name", "", "display `NAME` of the role (default: that of a predefined role, or the code)")
-	return func(ctx context.Context, s streams, args []string) error {
+	return func(ctx context.Context, s streams, c *client, args []string) error {
 		body := map[string]string{"code": args[1], "name": *name}
 		return c.user(ctx, s, http.MethodPost, userPath(args[0], "/roles"), body)
 	}
@@ -76,7 +76,7 @@ func parseOn(word string) (bool, error) {
 	return false, usagef("%q is neither on nor off", word)
 }
 
-// parseRoles reads a list of codes.
+// parseRoles parses a comma-separated list of role codes.
 func parseRoles(list string) []map[string]string {
 	var roles []map[string]string
 	for code := range strings.SplitSeq(list, ",") {

@@ -2,16 +2,16 @@ package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// applicationCommands steer the applications of the identity domain that may name users, and their certificates.
 func applicationCommands() []command {
 	return []command{
 		{
@@ -24,26 +24,26 @@ func applicationCommands() []command {
 		{
 			name: "application active", args: "ID on|off", summary: "activate or deactivate an application; its tokens stay valid",
 			example: "application active signer-app off",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				on, err := parseOn(args[1])
 				if err != nil {
 					return err
 				}
 				return c.applications(ctx, s, http.MethodPost, applicationPath(args[0], "/active"), map[string]bool{"on": on})
-			}),
+			},
 		},
 		{
 			name: "application list", summary: "list the applications and their certificates", example: "application list",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.applications(ctx, s, http.MethodGet, "", nil)
-			}),
+			},
 		},
 		{
 			name: "application remove", args: "ID", summary: "delete an application; its tokens stay valid",
 			example: "application remove signer-app",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.applications(ctx, s, http.MethodDelete, applicationPath(args[0], ""), nil)
-			}),
+			},
 		},
 		{
 			name: "application assign", args: "ID ALIAS", summary: "assign a certificate to an application",
@@ -56,10 +56,10 @@ func applicationCommands() []command {
 		{
 			name: "application unassign", args: "ID ALIAS", summary: "remove a certificate from an application",
 			example: "application unassign signer-app signer-1",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				path := applicationPath(args[0], "/certificates/"+url.PathEscape(args[1]))
 				return c.certificates(ctx, s, http.MethodDelete, path, nil)
-			}),
+			},
 		},
 		{
 			name: "certificate import", args: "ALIAS", summary: "add a certificate to the domain's trusted partner certificates",
@@ -69,27 +69,26 @@ func applicationCommands() []command {
 		},
 		{
 			name: "certificate list", summary: "list the certificates of applications and of trusted partners", example: "certificate list",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.certificates(ctx, s, http.MethodGet, "/certificates", nil)
-			}),
+			},
 		},
 		{
 			name: "certificate remove", args: "ALIAS", summary: "remove one of the domain's trusted partner certificates",
 			example: "certificate remove signer-1",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.certificates(ctx, s, http.MethodDelete, "/certificates/"+url.PathEscape(args[0]), nil)
-			}),
+			},
 		},
 	}
 }
 
 func applicationPath(id, rest string) string { return "/applications/" + url.PathEscape(id) + rest }
 
-func defineApplication(flags *flag.FlagSet) action {
-	c := controlFlag(flags)
+func defineApplication(flags *pflag.FlagSet) action {
 	file := flags.String("secret-file", "", "`PATH` of a secret, - for standard input")
 	inactive := flags.Bool("inactive", false, "create the application deactivated")
-	return func(ctx context.Context, s streams, args []string) error {
+	return func(ctx context.Context, s streams, c *client, args []string) error {
 		body := map[string]any{"id": args[0], "inactive": *inactive}
 		if *file != "" {
 			secret, err := readSecret("application secret", *file, s.in)
@@ -102,12 +101,11 @@ func defineApplication(flags *flag.FlagSet) action {
 	}
 }
 
-// importCertificate makes the definition of a command that sends a certificate to where its arguments say.
-func importCertificate(target func(args []string) (path, alias string)) func(*flag.FlagSet) action {
-	return func(flags *flag.FlagSet) action {
-		c := controlFlag(flags)
+// importCertificate defines a command that uploads a certificate. The target function derives the path and alias from the arguments.
+func importCertificate(target func(args []string) (path, alias string)) func(*pflag.FlagSet) action {
+	return func(flags *pflag.FlagSet) action {
 		file := flags.String("certificate-file", "-", "`PATH` of the certificate, - for standard input")
-		return func(ctx context.Context, s streams, args []string) error {
+		return func(ctx context.Context, s streams, c *client, args []string) error {
 			certificate, err := readCertificate(*file, s.in)
 			if err != nil {
 				return err
@@ -119,7 +117,7 @@ func importCertificate(target func(args []string) (path, alias string)) func(*fl
 	}
 }
 
-// applications makes a call that answers the applications, and prints them one a line.
+// applications sends a request and prints the applications in the response, one per line.
 func (c *client) applications(ctx context.Context, s streams, method, path string, body any) error {
 	var answer struct {
 		Applications []oraclesim.ApplicationState `json:"applications"`
@@ -142,12 +140,12 @@ func (c *client) applications(ctx context.Context, s streams, method, path strin
 		if a.HasSecret {
 			secret = "secret"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", a.ID, active, secret, listed(a.Certificates, "no certificate"))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", a.ID, active, secret, joinOr(a.Certificates, "no certificate"))
 	}
 	return table.Flush()
 }
 
-// certificates makes a call that answers the certificates, and prints them one a line.
+// certificates sends a request and prints the certificates in the response, one per line.
 func (c *client) certificates(ctx context.Context, s streams, method, path string, body any) error {
 	var answer struct {
 		Certificates []oraclesim.CertificateState `json:"certificates"`
@@ -165,15 +163,15 @@ func (c *client) certificates(ctx context.Context, s streams, method, path strin
 			trusted = "trusted"
 		}
 		fmt.Fprintf(table, "%s\tends %s\t%s\t%s\t%s\n",
-			known.Alias, instant(known.NotAfter), trusted, listed(known.Applications, "no application"), known.SHA256)
+			known.Alias, formatTime(known.NotAfter), trusted, joinOr(known.Applications, "no application"), known.SHA256)
 	}
 	return table.Flush()
 }
 
-// listed joins names, or says that there is none.
-func listed(names []string, none string) string {
+// joinOr joins names with commas, or returns fallback if there are none.
+func joinOr(names []string, fallback string) string {
 	if len(names) == 0 {
-		return none
+		return fallback
 	}
 	return strings.Join(names, ",")
 }

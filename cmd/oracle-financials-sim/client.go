@@ -5,27 +5,19 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"net/http"
 	"strings"
 	"time"
 )
 
-// controlTimeout bounds one call; the control port answers at once.
+// controlTimeout limits the duration of one request. The control port normally responds immediately.
 const controlTimeout = 30 * time.Second
 
-// client speaks to the control port of a running simulator.
+// A client sends requests to the control port of a running simulator.
 type client struct{ address string }
 
-// controlFlag defines the flag every steering command has.
-func controlFlag(flags *flag.FlagSet) *client {
-	c := &client{}
-	flags.StringVar(&c.address, "control", defaultControl, "`ADDRESS` of the simulator's control port")
-	return c
-}
-
-// call sends one request, with body as JSON unless it is nil, and decodes the answer into answer unless it is nil.
+// call sends body as JSON and decodes the response into answer. Either may be nil.
 func (c *client) call(ctx context.Context, method, path string, body, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, controlTimeout)
 	defer cancel()
@@ -48,7 +40,7 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 	}
 	defer func() { _ = response.Body.Close() }()
 	if response.StatusCode != http.StatusOK {
-		return refusal(response)
+		return responseError(response)
 	}
 	if answer == nil {
 		return nil
@@ -59,8 +51,8 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 	return nil
 }
 
-// refusal is the sentence with which the control port refused a call.
-func refusal(response *http.Response) error {
+// responseError returns the error that the control port reported in response.
+func responseError(response *http.Response) error {
 	var body struct {
 		Error string `json:"error"`
 	}

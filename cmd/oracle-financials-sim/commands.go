@@ -3,26 +3,18 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 )
 
-// commands lists every command in the order of the help text.
+// commands returns all commands in the order of the help text.
 func commands() []command {
-	list := []command{serveCommand()}
-	list = append(list, userCommands()...)
-	list = append(list, administratorCommands()...)
-	list = append(list, domainCommands()...)
-	list = append(list, applicationCommands()...)
-	list = append(list, tokenCommands()...)
-	list = append(list, logCommands()...)
-	list = append(list, faultCommands()...)
-	list = append(list, podCommands()...)
-	return append(list, switchCommands()...)
+	return slices.Concat([]command{serveCommand()}, userCommands(), administratorCommands(), domainCommands(), applicationCommands(),
+		tokenCommands(), logCommands(), faultCommands(), podCommands(), switchCommands())
 }
 
 func podCommands() []command {
@@ -31,50 +23,50 @@ func podCommands() []command {
 			name: "clock advance", args: "DURATION", summary: "move the pod's clock forward",
 			details: "Locks end and passwords expire according to this clock. Put two dashes before a negative duration.",
 			example: "clock advance 80d",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.clock(ctx, s, http.MethodPost, map[string]string{"advance": args[0]})
-			}),
+			},
 		},
 		{
 			name: "clock show", summary: "show the pod's clock", example: "clock show",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.clock(ctx, s, http.MethodGet, nil)
-			}),
+			},
 		},
 		{
 			name: "report run", summary: "run the Password Expiry Report, which replaces expired passwords",
 			example: "report run",
-			define:  steer(runReport),
+			run:     runReport,
 		},
 		{
 			name: "module remove", args: "MODULE", summary: "answer 404 for all resources of a module",
 			details: "Modules: GL, AP, AR, FA, CM, PA; PO (suppliers) and COMMON.",
 			example: "module remove FA",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.remove(ctx, s, "/modules/", args[0])
-			}),
+			},
 		},
 		{
 			name: "resource remove", args: "NAME", summary: "answer 404 for one resource",
 			example: "resource remove ledgersLOV",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.remove(ctx, s, "/resources/", args[0])
-			}),
+			},
 		},
 		{
 			name: "resource add", args: "NAME MODULE", summary: "serve an additional resource",
 			example: "resource add chartOfAccounts GL",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				body := map[string]string{"name": args[0], "module": args[1]}
 				if err := c.call(ctx, http.MethodPost, "/resources", body, nil); err != nil {
 					return err
 				}
 				fmt.Fprintf(s.out, "%s is served\n", args[0])
 				return nil
-			}),
+			},
 		},
-		{name: "down", summary: "make the pod refuse connections", example: "down", define: steer(setDown("/down"))},
-		{name: "up", summary: "make the pod serve again, on the same port", example: "up", define: steer(setDown("/up"))},
+		{name: "down", summary: "make the pod refuse connections", example: "down", run: setDown("/down")},
+		{name: "up", summary: "make the pod serve again, on the same port", example: "up", run: setDown("/up")},
 	}
 }
 
@@ -83,9 +75,9 @@ func switchCommands() []command {
 		{
 			name: "switch show", summary: "show the switches for Oracle behaviour that is not documented",
 			example: "switch show",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.switches(ctx, s, http.MethodGet, nil)
-			}),
+			},
 		},
 		{
 			name: "switch set", args: "KEY=VALUE...", summary: "change switches; the others keep their values",
@@ -98,16 +90,8 @@ func switchCommands() []command {
 				"  domain_audience    domain, generic, or empty for either\n" +
 				"  domain_error_form  bare (400 without a body), or empty for JSON",
 			example: "switch set lock_threshold=3 no_api_lock_lag=true maintenance=page",
-			define:  steer(setSwitches),
+			run:     setSwitches,
 		},
-	}
-}
-
-// steer makes the definition of a command that has no flag but --control.
-func steer(act func(context.Context, streams, *client, []string) error) func(*flag.FlagSet) action {
-	return func(flags *flag.FlagSet) action {
-		c := controlFlag(flags)
-		return func(ctx context.Context, s streams, args []string) error { return act(ctx, s, c, args) }
 	}
 }
 
@@ -146,7 +130,7 @@ func (c *client) remove(ctx context.Context, s streams, path, name string) error
 	return nil
 }
 
-func setDown(path string) func(context.Context, streams, *client, []string) error {
+func setDown(path string) action {
 	return func(ctx context.Context, s streams, c *client, _ []string) error {
 		var answer struct {
 			URL  string `json:"url"`

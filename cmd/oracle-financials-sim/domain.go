@@ -2,16 +2,16 @@ package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
 
+	"github.com/spf13/pflag"
+
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// domainCommands steer the identity domain and its clients.
 func domainCommands() []command {
 	return []command{
 		{
@@ -29,32 +29,31 @@ func domainCommands() []command {
 		{
 			name: "client list", summary: "list the clients, their rights, and the number of their valid tokens",
 			example: "client list",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.clients(ctx, s, http.MethodGet, "", nil)
-			}),
+			},
 		},
 		{
 			name: "client remove", args: "ID", summary: "delete a client with its tokens", example: "client remove vault-app",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.clients(ctx, s, http.MethodDelete, "/"+url.PathEscape(args[0]), nil)
-			}),
+			},
 		},
 		{
 			name: "domain down", summary: "make the identity domain refuse connections", example: "domain down",
-			define: steer(setDown("/domain/down")),
+			run: setDown("/domain/down"),
 		},
 		{
 			name: "domain up", summary: "make the identity domain serve again, on the same port", example: "domain up",
-			define: steer(setDown("/domain/up")),
+			run: setDown("/domain/up"),
 		},
 	}
 }
 
-func defineClient(flags *flag.FlagSet) action {
-	c := controlFlag(flags)
+func defineClient(flags *pflag.FlagSet) action {
 	file := flags.String("secret-file", "-", "`PATH` of the secret, - for standard input")
 	rights := flags.String("rights", "", "`LIST` of rights (default: all)")
-	return func(ctx context.Context, s streams, args []string) error {
+	return func(ctx context.Context, s streams, c *client, args []string) error {
 		secret, err := readSecret("client secret", *file, s.in)
 		if err != nil {
 			return err
@@ -67,10 +66,9 @@ func defineClient(flags *flag.FlagSet) action {
 	}
 }
 
-func defineSecret(flags *flag.FlagSet) action {
-	c := controlFlag(flags)
+func defineSecret(flags *pflag.FlagSet) action {
 	file := flags.String("secret-file", "-", "`PATH` of the secret, - for standard input")
-	return func(ctx context.Context, s streams, args []string) error {
+	return func(ctx context.Context, s streams, c *client, args []string) error {
 		secret, err := readSecret("client secret", *file, s.in)
 		if err != nil {
 			return err
@@ -80,7 +78,7 @@ func defineSecret(flags *flag.FlagSet) action {
 	}
 }
 
-// clients makes a call that answers the clients, and prints them one a line.
+// clients sends a request and prints the clients in the response, one per line.
 func (c *client) clients(ctx context.Context, s streams, method, path string, body any) error {
 	var answer struct {
 		Clients []oraclesim.ClientState `json:"clients"`

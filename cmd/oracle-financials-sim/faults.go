@@ -3,9 +3,10 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"net/http"
+
+	"github.com/spf13/pflag"
 )
 
 func faultCommands() []command {
@@ -32,24 +33,24 @@ func faultCommands() []command {
 		},
 		{
 			name: "fault list", summary: "list the armed faults", example: "fault list",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.faults(ctx, s, http.MethodGet, nil)
-			}),
+			},
 		},
 		{
 			name: "fault clear", summary: "disarm all faults", example: "fault clear",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				return c.faults(ctx, s, http.MethodDelete, nil)
-			}),
+			},
 		},
 		{
 			name: "fault release", summary: "carry out the requests that late faults delay", example: "fault release",
-			define: steer(releaseLate),
+			run: releaseLate,
 		},
 	}
 }
 
-// fault is the body of POST /faults; what is not set on the command line is left out.
+// fault is the body of POST /faults. Flags that are not set are omitted.
 type fault struct {
 	Kind       string `json:"kind"`
 	Domain     bool   `json:"domain,omitempty"`
@@ -67,8 +68,7 @@ type fault struct {
 	MiB        int    `json:"mib,omitempty"`
 }
 
-func defineFault(flags *flag.FlagSet) action {
-	c := controlFlag(flags)
+func defineFault(flags *pflag.FlagSet) action {
 	var f fault
 	flags.BoolVar(&f.Domain, "domain", false, "simulate the fault in the identity domain, not in the pod")
 	flags.StringVar(&f.Method, "method", "", "only requests of the method `NAME`, such as PATCH")
@@ -83,7 +83,7 @@ func defineFault(flags *flag.FlagSet) action {
 	flags.StringVar(&f.Location, "location", "", "`URL` to redirect to")
 	flags.StringVar(&f.Delay, "delay", "", "`DURATION` to wait")
 	flags.IntVar(&f.MiB, "mib", 0, "answer `N` mebibytes")
-	return func(ctx context.Context, s streams, args []string) error {
+	return func(ctx context.Context, s streams, c *client, args []string) error {
 		f.Kind = args[0]
 		return c.faults(ctx, s, http.MethodPost, f)
 	}
@@ -100,7 +100,7 @@ func releaseLate(ctx context.Context, s streams, c *client, _ []string) error {
 	return nil
 }
 
-// faults makes a call that answers the armed faults, and prints them one a line.
+// faults sends a request and prints the active faults in the response, one per line.
 func (c *client) faults(ctx context.Context, s streams, method string, body any) error {
 	var answer struct {
 		Faults []json.RawMessage `json:"faults"`

@@ -11,49 +11,49 @@ import (
 	"strings"
 )
 
-// The most that is read of a file; one beyond it is the wrong file.
+// Limits on the bytes read from an input file. A larger file was given by mistake.
 const (
 	maxPassword    = 4096
 	maxCertificate = 64 << 10
 )
 
-// open opens a file, or standard input when the path is "-"; what names it in errors.
-func open(what, path string, stdin io.Reader) (io.ReadCloser, error) {
+// open opens the file at path, or standard input if path is "-". The label describes the file in errors.
+func open(label, path string, stdin io.Reader) (io.ReadCloser, error) {
 	if path == "-" {
 		return io.NopCloser(stdin), nil
 	}
-	file, err := os.Open(path) //nolint:gosec // G304: the path is the caller's own, on his own machine.
+	file, err := os.Open(path) //nolint:gosec // G304: the user chose the path, on their own machine.
 	if err != nil {
-		return nil, fmt.Errorf("read the %s: %w", what, err)
+		return nil, fmt.Errorf("read the %s: %w", label, err)
 	}
 	return file, nil
 }
 
-// readPassword reads the first line of a file, or of standard input when the path is "-". The command line is no
-// place for a password: every user of the machine can read it.
+// readPassword reads a password with readSecret.
 func readPassword(path string, stdin io.Reader) (string, error) {
 	return readSecret("password", path, stdin)
 }
 
-// readSecret does so for anything that nobody may see; what names it in errors.
-func readSecret(what, path string, stdin io.Reader) (string, error) {
-	source, err := open(what, path, stdin)
+// readSecret returns the first line of the file at path, or of standard input if path is "-". The label describes the secret in
+// errors. Secrets are never passed as arguments, because every user of the machine can read those.
+func readSecret(label, path string, stdin io.Reader) (string, error) {
+	source, err := open(label, path, stdin)
 	if err != nil {
 		return "", err
 	}
 	defer source.Close()
 	line, err := bufio.NewReader(io.LimitReader(source, maxPassword)).ReadString('\n')
 	if err != nil && !errors.Is(err, io.EOF) {
-		return "", fmt.Errorf("read the %s: %w", what, err)
+		return "", fmt.Errorf("read the %s: %w", label, err)
 	}
 	secret := strings.TrimRight(line, "\r\n")
 	if secret == "" {
-		return "", fmt.Errorf("the %s is empty: put it on the first line of the file or of standard input", what)
+		return "", fmt.Errorf("the %s is empty: put it on the first line of the file or of standard input", label)
 	}
 	return secret, nil
 }
 
-// readCertificate reads a whole file, and gives it as text: PEM as it is, anything else in Base64.
+// readCertificate returns the content of a certificate file: unchanged if it is PEM, and Base64-encoded otherwise.
 func readCertificate(path string, stdin io.Reader) (string, error) {
 	source, err := open("certificate", path, stdin)
 	if err != nil {

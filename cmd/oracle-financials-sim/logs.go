@@ -17,31 +17,31 @@ func logCommands() []command {
 			name: "logins", args: "NAME", summary: "list the logins of a user, oldest first",
 			details: "One line a login: time on the pod's clock, accepted or refused, reason, path, user agent.",
 			example: "logins INT_GL",
-			define:  steer(listLogins),
+			run:     listLogins,
 		},
 		{
 			name: "requests", summary: "list the requests that reached the pod or its identity domain, oldest first",
 			details: "One line a request: time on the pod's clock, method, path, status (0 = no answer), user name, and\n" +
 				"whether it carried a password; for the domain also the client whose access token it carried.",
 			example: "requests",
-			define:  steer(listRequests),
+			run:     listRequests,
 		},
 		{
 			name: "password-changes", args: "NAME", summary: "list the changes of a user's password, oldest first",
 			details: "One line a change: time on the pod's clock, and who: admin, report, self, scim:NAME, user_accounts:NAME,\n" +
 				"domain:CLIENT, or reset:NAME for a random password that is not shown.",
 			example: "password-changes INT_GL",
-			define:  steer(listPasswordChanges),
+			run:     listPasswordChanges,
 		},
 		{
 			name: "logs reset", summary: "forget all logins and requests; locks and counts stay", example: "logs reset",
-			define: steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+			run: func(ctx context.Context, s streams, c *client, _ []string) error {
 				if err := c.call(ctx, http.MethodDelete, "/logs", nil, nil); err != nil {
 					return err
 				}
 				fmt.Fprintln(s.out, "the logs are empty")
 				return nil
-			}),
+			},
 		},
 	}
 }
@@ -94,7 +94,7 @@ func listRequests(ctx context.Context, s streams, c *client, _ []string) error {
 		if r.HadPassword {
 			password = "password"
 		}
-		// The user is what a client sent, so it is quoted; the path is escaped.
+		// The user name and path come from a client, so they are quoted and escaped.
 		fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%q\t%s",
 			r.Time.Format(time.RFC3339), r.Method, target.String(), r.Status, r.User, password)
 		if r.Domain {

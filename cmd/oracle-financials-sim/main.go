@@ -1,6 +1,6 @@
-// Command oracle-financials-sim serves a simulated Oracle Fusion pod, and steers one that is running.
+// Command oracle-financials-sim serves a simulated Oracle Fusion pod, or controls a running one.
 //
-// It is for tests, demonstrations and development; package oraclesim says what it simulates. Run it with --help.
+// It is for tests, demonstrations and development. Package oraclesim describes the simulation. Run the command with --help for usage.
 package main
 
 import (

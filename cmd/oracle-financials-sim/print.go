@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// printState prints one fact a line: name, a space, value. A time that there is none of is "-".
+// printState prints the name and value of each field on a line. A zero time is printed as "-".
 func printState(w io.Writer, s oraclesim.State) error {
 	lines := [][2]string{
 		{"name", s.Name},
@@ -22,11 +22,11 @@ func printState(w io.Writer, s oraclesim.State) error {
 		{"identity_admin", fmt.Sprint(s.IdentityAdmin)},
 		{"must_change", fmt.Sprint(s.MustChange)},
 		{"locked", fmt.Sprint(s.Locked)},
-		{"locked_until", instant(s.LockedUntil)},
-		{"api_locked_until", instant(s.APILockedUntil)},
+		{"locked_until", formatTime(s.LockedUntil)},
+		{"api_locked_until", formatTime(s.APILockedUntil)},
 		{"expired", fmt.Sprint(s.Expired)},
-		{"password_set_time", instant(s.PasswordSet)},
-		{"password_expiry_time", instant(s.PasswordExpiry)},
+		{"password_set_time", formatTime(s.PasswordSet)},
+		{"password_expiry_time", formatTime(s.PasswordExpiry)},
 		{"failed_in_a_row", fmt.Sprint(s.FailedInARow)},
 		{"refused_in_a_row_max", fmt.Sprint(s.RefusedInARowMax)},
 		{"locks", fmt.Sprint(s.Locks)},
@@ -45,15 +45,14 @@ func printState(w io.Writer, s oraclesim.State) error {
 	return nil
 }
 
-func instant(t time.Time) string {
+func formatTime(t time.Time) string {
 	if t.IsZero() {
 		return "-"
 	}
 	return t.Format(time.RFC3339)
 }
 
-// printFields prints a flat JSON object, one key=value a line in the order of the keys, so that a line can be
-// given back to "switch set".
+// printFields prints a flat JSON object as sorted key=value lines, the format that "switch set" accepts.
 func printFields(w io.Writer, object []byte) error {
 	var fields map[string]any
 	if err := json.Unmarshal(object, &fields); err != nil {

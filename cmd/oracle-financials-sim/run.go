@@ -3,10 +3,13 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
 
 const program = "oracle-financials-sim"
@@ -18,129 +21,148 @@ const (
 	exitUsage  = 2
 )
 
-// streams are what a command may read and write.
+// streams holds the standard input and output of a command.
 type streams struct {
-	in       io.Reader
-	out, err io.Writer
+	in  io.Reader
+	out io.Writer
 }
 
-// action runs a command whose flags have been parsed; args are as many as the command names.
-type action func(ctx context.Context, s streams, args []string) error
+// An action runs a command after its flags have been parsed and its arguments counted.
+type action func(ctx context.Context, s streams, c *client, args []string) error
 
-// command is one command of the program.
+// A command describes one subcommand. It sets either run or define.
 type command struct {
 	name    string // one or two words
-	args    string // the arguments, one word each
-	summary string // for the list of commands
-	details string // for the command's own help; may be empty
+	args    string // one word per argument; a final "..." allows more
+	summary string // shown in the list of commands
+	details string // shown in the command's help; optional
 	example string
-	define  func(*flag.FlagSet) action
+	run     action
+	define  func(*pflag.FlagSet) action // defines the command's own flags and returns its action
 }
 
 // usageError is a mistake on the command line.
-type usageError struct{ sentence string }
+type usageError struct{ message string }
 
-func (u usageError) Error() string { return u.sentence }
+func (u usageError) Error() string { return u.message }
 
 func usagef(format string, args ...any) error { return usageError{fmt.Sprintf(format, args...)} }
 
-// run is the program without its process: it returns the exit code.
+// run executes a command line and returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
-	err := dispatch(ctx, args, streams{in: stdin, out: stdout, err: stderr})
-	var usage usageError
-	switch {
-	case err == nil:
+	if len(args) == 0 || slices.Contains([]string{"help", "--help", "-h"}, args[0]) {
+		printCommands(stdout)
 		return exitOK
-	case errors.As(err, &usage):
-		fmt.Fprintf(stderr, "%s: %v\n", program, err)
-		return exitUsage
+	}
+	root := newRoot(ctx, streams{in: stdin, out: stdout})
+	root.SetOut(stdout)
+	root.SetErr(stderr)
+	root.SetArgs(normalizeFlags(root, args))
+	err := root.Execute()
+	if err == nil {
+		return exitOK
 	}
 	fmt.Fprintf(stderr, "%s: %v\n", program, err)
+	if errors.As(err, new(usageError)) {
+		return exitUsage
+	}
 	return exitFailed
 }
 
-func dispatch(ctx context.Context, args []string, s streams) error {
-	if len(args) == 0 || args[0] == "help" || args[0] == "--help" || args[0] == "-h" {
-		printCommands(s.out)
-		return nil
+// newRoot builds the command tree from the table of commands.
+func newRoot(ctx context.Context, s streams) *cobra.Command {
+	root := &cobra.Command{
+		Use: program, Args: cobra.ArbitraryArgs, DisableFlagParsing: true, SilenceErrors: true, SilenceUsage: true,
+		CompletionOptions: cobra.CompletionOptions{DisableDefaultCmd: true},
+		RunE: func(_ *cobra.Command, args []string) error {
+			return usagef("unknown command %q: %s --help lists the commands", args[0], program)
+		},
 	}
-	cmd, rest, err := find(args)
-	if err != nil {
-		return err
-	}
-	flags := flag.NewFlagSet(cmd.name, flag.ContinueOnError)
-	flags.SetOutput(io.Discard) // its errors are printed once, by run
-	act := cmd.define(flags)
-	positional, err := parse(flags, rest)
-	if errors.Is(err, flag.ErrHelp) {
-		cmd.printHelp(s.out, flags)
-		return nil
-	}
-	if err != nil {
-		return usagef("%v: see %s %s --help", err, program, cmd.name)
-	}
-	if want := len(strings.Fields(cmd.args)); !cmd.variadic() && len(positional) != want || len(positional) < want {
-		return usagef("usage: %s", cmd.usage())
-	}
-	return act(ctx, s, positional)
-}
-
-// find splits a command line into its command and the rest.
-func find(args []string) (command, []string, error) {
-	var group []string
-	for _, cmd := range commands() {
-		words := strings.Fields(cmd.name)
-		if words[0] != args[0] {
+	root.SetFlagErrorFunc(flagError)
+	var control client
+	root.PersistentFlags().StringVar(&control.address, "control", defaultControl, "`ADDRESS` of the simulator's control port")
+	groups, verbs := make(map[string]*cobra.Command), make(map[string][]string)
+	for _, c := range commands() {
+		noun, verb, nested := strings.Cut(c.name, " ")
+		if !nested {
+			root.AddCommand(c.build(ctx, noun, s, &control))
 			continue
 		}
-		if len(words) == 1 {
-			return cmd, args[1:], nil
+		if groups[noun] == nil {
+			groups[noun] = &cobra.Command{Use: noun, DisableFlagParsing: true, RunE: func(*cobra.Command, []string) error {
+				return usagef("%q needs one of: %s", noun, strings.Join(verbs[noun], ", "))
+			}}
+			root.AddCommand(groups[noun])
 		}
-		if len(args) > 1 && words[1] == args[1] {
-			return cmd, args[2:], nil
-		}
-		group = append(group, words[1])
+		groups[noun].AddCommand(c.build(ctx, verb, s, &control))
+		verbs[noun] = append(verbs[noun], verb)
 	}
-	if group != nil {
-		return command{}, nil, usagef("%q needs one of: %s", args[0], strings.Join(group, ", "))
-	}
-	return command{}, nil, usagef("unknown command %q: %s --help lists the commands", args[0], program)
+	return root
 }
 
-// parse reads flags before, between and after the arguments; after "--" everything is an argument.
-func parse(flags *flag.FlagSet, args []string) ([]string, error) {
-	var positional []string
-	for {
-		if err := flags.Parse(args); err != nil {
-			return nil, err
-		}
-		rest := flags.Args()
-		if len(rest) == 0 {
-			return positional, nil
-		}
-		if read := len(args) - len(rest); read > 0 && args[read-1] == "--" {
-			return append(positional, rest...), nil
-		}
-		positional = append(positional, rest[0])
-		args = rest[1:]
+// build returns c as a cobra command with the given name.
+func (c command) build(ctx context.Context, name string, s streams, control *client) *cobra.Command {
+	cmd := &cobra.Command{Use: name}
+	if c.define != nil {
+		c.run = c.define(cmd.Flags())
 	}
+	cmd.RunE = func(_ *cobra.Command, args []string) error {
+		if want := len(strings.Fields(c.args)); len(args) < want || len(args) > want && !strings.HasSuffix(c.args, "...") {
+			return usagef("usage: %s", c.usage())
+		}
+		return c.run(ctx, s, control, args)
+	}
+	cmd.SetHelpFunc(func(*cobra.Command, []string) { c.printHelp(s.out, cmd.Flags()) })
+	return cmd
 }
 
-// variadic commands end their arguments with dots.
-func (c command) variadic() bool { return strings.HasSuffix(c.args, "...") }
+// normalizeFlags makes cobra accept the syntax of package flag: it rewrites -name to --name, and drops everything after a help flag.
+func normalizeFlags(root *cobra.Command, args []string) []string {
+	cmd, _, _ := root.Find(args) // cannot fail, because root accepts any arguments
+	args = slices.Clone(args)
+	for i := 0; cmd != root && i < len(args) && args[i] != "--"; i++ {
+		if len(args[i]) < 2 || args[i][0] != '-' {
+			continue
+		}
+		args[i] = "--" + strings.TrimPrefix(args[i][1:], "-")
+		name, _, hasValue := strings.Cut(args[i][2:], "=")
+		if name == "h" || name == "help" {
+			return append(args[:i], "--help")
+		}
+		if f := cmd.Flag(name); f != nil && f.NoOptDefVal == "" && !hasValue {
+			i++ // skip the value, which may start with a dash
+		}
+	}
+	return args
+}
+
+// flagError returns err as a usage error, in the wording of package flag.
+func flagError(cmd *cobra.Command, err error) error {
+	if e, ok := errors.AsType[*pflag.NotExistError](err); ok {
+		err = fmt.Errorf("flag provided but not defined: -%s", e.GetSpecifiedName())
+	} else if e, ok := errors.AsType[*pflag.ValueRequiredError](err); ok {
+		err = fmt.Errorf("flag needs an argument: -%s", e.GetSpecifiedName())
+	} else if e, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
+		err = fmt.Errorf("invalid value %q for flag -%s: parse error", e.GetValue(), e.GetFlag().Name)
+	}
+	return usagef("%v: see %s --help", err, cmd.CommandPath())
+}
 
 func (c command) usage() string {
 	return strings.Join(strings.Fields(program+" "+c.name+" "+c.args+" [FLAGS]"), " ")
 }
 
-func (c command) printHelp(w io.Writer, flags *flag.FlagSet) {
+func (c command) printHelp(w io.Writer, flags *pflag.FlagSet) {
 	fmt.Fprintf(w, "%s\n\nUsage: %s\n", c.summary, c.usage())
 	if c.details != "" {
 		fmt.Fprintf(w, "\n%s\n", c.details)
 	}
 	fmt.Fprintf(w, "\nExample: %s %s\n\nFlags:\n", program, c.example)
-	flags.VisitAll(func(f *flag.Flag) {
-		value, usage := flag.UnquoteUsage(f)
+	flags.VisitAll(func(f *pflag.Flag) {
+		if f.Name == "help" {
+			return
+		}
+		value, usage := pflag.UnquoteUsage(f)
 		if f.DefValue != "" && f.DefValue != "0" && f.DefValue != "false" {
 			usage += fmt.Sprintf(" (default %s)", f.DefValue)
 		}

@@ -88,7 +88,8 @@ func TestHelpOfEveryCommand(t *testing.T) {
 				t.Errorf("help of %q lacks %q", c.name, want)
 			}
 		}
-		if _, rest, err := find(strings.Fields(c.example)); err != nil || len(c.args) > 0 && len(rest) == 0 {
+		found, rest, err := newRoot(t.Context(), streams{}).Find(strings.Fields(c.example))
+		if err != nil || found.CommandPath() != program+" "+c.name || len(c.args) > 0 && len(rest) == 0 {
 			t.Errorf("the example of %q does not run it: %v", c.name, err)
 		}
 	}

@@ -3,16 +3,17 @@ package main
 import (
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 
+	"github.com/spf13/pflag"
+
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Fixed default ports, so that the steering commands find the pod without a flag.
+// The default ports are fixed, so that the other commands find the simulator without a flag.
 const (
 	defaultListen  = "127.0.0.1:8443"
 	defaultControl = "127.0.0.1:8444"
@@ -26,7 +27,7 @@ func serveCommand() command {
 			"authority issues it at each start. The control port uses plain HTTP\n" +
 			"without authentication, on the loopback interface only. With port 0 the simulator uses a free port.",
 		example: "serve --ca-file ca.pem --user INT_GL --password-file password.txt",
-		define: func(flags *flag.FlagSet) action {
+		define: func(flags *pflag.FlagSet) action {
 			var o serveOptions
 			flags.StringVar(&o.listen, "listen", defaultListen, "`ADDRESS` of the pod")
 			flags.StringVar(&o.domain, "domain", "", "`ADDRESS` of an identity domain, such as 127.0.0.1:8445 (default: no identity domain)")
@@ -40,7 +41,7 @@ func serveCommand() command {
 			flags.StringVar(&o.application, "application", "", "`ID` of a first application of the domain, which can request tokens for users")
 			flags.StringVar(&o.applicationSecretFile, "application-secret-file", "", "`PATH` of its optional secret, - for standard input")
 			flags.StringVar(&o.readyFile, "ready-file", "", "`PATH` of a file that exists while the pod is served, with its addresses")
-			return func(ctx context.Context, s streams, _ []string) error { return o.serve(ctx, s) }
+			return func(ctx context.Context, s streams, _ *client, _ []string) error { return o.serve(ctx, s) }
 		},
 	}
 }
@@ -66,7 +67,7 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := o.removeReady(); err != nil { // one left by a killed process would lie
+	if err := o.removeReady(); err != nil { // a killed process may have left a stale file
 		return err
 	}
 	sim, err := oraclesim.Start(oraclesim.Config{
@@ -81,7 +82,7 @@ func (o serveOptions) serve(ctx context.Context, s streams) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, o.removeReady()) }()
-	o.announce(s.out, sim)
+	o.printSummary(s.out, sim)
 	<-ctx.Done()
 	return nil
 }
@@ -141,7 +142,7 @@ func (o serveOptions) applications(stdin io.Reader) ([]oraclesim.Application, er
 	return []oraclesim.Application{{ID: o.application, Secret: secret}}, nil
 }
 
-// writeFiles writes the ready file last: who sees it finds the other.
+// writeFiles writes the CA file and then the ready file, so the CA file exists once the ready file appears.
 func (o serveOptions) writeFiles(sim *oraclesim.Server) error {
 	if o.caFile != "" {
 		if err := replaceFile(o.caFile, sim.CACertPEM()); err != nil {
@@ -170,7 +171,7 @@ func (o serveOptions) removeReady() error {
 	return nil
 }
 
-func (o serveOptions) announce(w io.Writer, sim *oraclesim.Server) {
+func (o serveOptions) printSummary(w io.Writer, sim *oraclesim.Server) {
 	fmt.Fprintf(w, "pod      %s/fscmRestApi/resources/latest/\n", sim.URL())
 	if sim.DomainURL() != "" {
 		fmt.Fprintf(w, "domain   %s\n", sim.DomainURL())
@@ -191,7 +192,7 @@ func (o serveOptions) announce(w io.Writer, sim *oraclesim.Server) {
 	fmt.Fprintln(w, "serving until interrupted")
 }
 
-// replaceFile writes a file that appears in full or not at all.
+// replaceFile writes a file atomically.
 func replaceFile(path string, content []byte) (err error) {
 	temporary, err := os.CreateTemp(filepath.Dir(path), filepath.Base(path)+".*")
 	if err != nil {

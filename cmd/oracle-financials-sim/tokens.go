@@ -2,43 +2,41 @@ package main
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"net/http"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// tokenCommands show what became of the access tokens.
 func tokenCommands() []command {
 	return []command{
 		{
 			name: "token revoke", summary: "revoke the tokens with which clients administer the domain", example: "token revoke",
-			define: revoke("/tokens"),
+			run: revoke("/tokens"),
 		},
 		{
 			name: "user-token list", summary: "list the valid tokens for the pod, without their values",
 			details: "One line a token: its id, the user, the application, when it was issued, and when it ends.",
 			example: "user-token list",
-			define:  steer(listUserTokens),
+			run:     listUserTokens,
 		},
 		{
 			name: "user-token revoke", summary: "revoke every token for the pod", example: "user-token revoke",
-			define: revoke("/user-tokens"),
+			run: revoke("/user-tokens"),
 		},
 		{
 			name: "bearer-requests", args: "NAME", summary: "list the requests to the pod with tokens of a user, oldest first",
 			details: "One line a request: time on the pod's clock, accepted or refused, reason, method, path, id of the token.\n" +
 				"These requests do not count as logins.",
 			example: "bearer-requests INT_GL",
-			define:  steer(listBearerRequests),
+			run:     listBearerRequests,
 		},
 	}
 }
 
-// revoke makes the definition of a command that answers how many tokens it revoked.
-func revoke(path string) func(*flag.FlagSet) action {
-	return steer(func(ctx context.Context, s streams, c *client, _ []string) error {
+// revoke returns an action that revokes the tokens at path and prints their number.
+func revoke(path string) action {
+	return func(ctx context.Context, s streams, c *client, _ []string) error {
 		var answer struct {
 			Revoked int `json:"revoked"`
 		}
@@ -47,7 +45,7 @@ func revoke(path string) func(*flag.FlagSet) action {
 		}
 		fmt.Fprintf(s.out, "%d revoked\n", answer.Revoked)
 		return nil
-	})
+	}
 }
 
 func listUserTokens(ctx context.Context, s streams, c *client, _ []string) error {
@@ -59,7 +57,7 @@ func listUserTokens(ctx context.Context, s streams, c *client, _ []string) error
 	}
 	table := newTable(s)
 	for _, t := range answer.Tokens {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", t.ID, t.User, t.Application, instant(t.Issued), instant(t.Expires))
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", t.ID, t.User, t.Application, formatTime(t.Issued), formatTime(t.Expires))
 	}
 	return table.Flush()
 }
@@ -73,7 +71,7 @@ func listBearerRequests(ctx context.Context, s streams, c *client, args []string
 	}
 	table := newTable(s)
 	for _, r := range answer.Requests {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", instant(r.Time), verdict(r.Accepted), r.Reason, r.Method, r.Path, r.TokenID)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", formatTime(r.Time), verdict(r.Accepted), r.Reason, r.Method, r.Path, r.TokenID)
 	}
 	return table.Flush()
 }

@@ -2,10 +2,11 @@ package main
 
 import (
 	"context"
-	"flag"
 	"net/http"
 	"net/url"
 	"strings"
+
+	"github.com/spf13/pflag"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
@@ -22,9 +23,9 @@ func userCommands() []command {
 		commands = append(commands, command{
 			name: "user " + verb.name, args: "NAME", summary: verb.summary,
 			example: "user " + verb.name + " INT_GL",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.user(ctx, s, http.MethodPost, userPath(args[0], "/"+verb.name), nil)
-			}),
+			},
 		})
 	}
 	return append(commands,
@@ -33,16 +34,16 @@ func userCommands() []command {
 			details: "Modules: GL, AP, AR, FA, CM, PA, PO (suppliers).\n" +
 				"Accesses: granted (200 with rows), denied (403), no_data (200 without rows).",
 			example: "user privilege INT_GL AP denied",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				body := map[string]string{"module": args[1], "access": args[2]}
 				return c.user(ctx, s, http.MethodPost, userPath(args[0], "/privilege"), body)
-			}),
+			},
 		},
 		command{
 			name: "user show", args: "NAME", summary: "show a user's state", example: "user show INT_GL",
-			define: steer(func(ctx context.Context, s streams, c *client, args []string) error {
+			run: func(ctx context.Context, s streams, c *client, args []string) error {
 				return c.user(ctx, s, http.MethodGet, userPath(args[0], ""), nil)
-			}),
+			},
 		},
 	)
 }
@@ -52,8 +53,7 @@ func addUserCommand() command {
 		name: "user add", args: "NAME", summary: "create a user",
 		details: "The password is the first line of the file or of standard input.",
 		example: "user add INT_GL --access GL=granted,AP=no_data --password-age 80d < password.txt",
-		define: func(flags *flag.FlagSet) action {
-			c := controlFlag(flags)
+		define: func(flags *pflag.FlagSet) action {
 			passwordFile := flags.String("password-file", "-", "`PATH` of the password, - for standard input")
 			age := flags.String("password-age", "0", "`DURATION` since the password was set")
 			maxAge := flags.String("password-max-age", "90d", "`DURATION` after which a password expires, or never")
@@ -63,7 +63,7 @@ func addUserCommand() command {
 			federated := flags.Bool("federated", false, "do not let the user log in with a password, as with single sign-on")
 			roles := flags.String("roles", "", "`LIST` of role codes (default: Financial Integration Specialist)")
 			access := flags.String("access", "", "`LIST` of MODULE=ACCESS; other modules are denied (default: the six modules are granted)")
-			return func(ctx context.Context, s streams, args []string) error {
+			return func(ctx context.Context, s streams, c *client, args []string) error {
 				password, err := readPassword(*passwordFile, s.in)
 				if err != nil {
 					return err
@@ -92,10 +92,9 @@ func passwordCommand() command {
 		name: "user password", args: "NAME", summary: "set a user's password, as an administrator does",
 		details: "The age of the password starts again. A lock and the count of failed logins stay.",
 		example: "user password INT_GL --password-file new.txt",
-		define: func(flags *flag.FlagSet) action {
-			c := controlFlag(flags)
+		define: func(flags *pflag.FlagSet) action {
 			passwordFile := flags.String("password-file", "-", "`PATH` of the password, - for standard input")
-			return func(ctx context.Context, s streams, args []string) error {
+			return func(ctx context.Context, s streams, c *client, args []string) error {
 				password, err := readPassword(*passwordFile, s.in)
 				if err != nil {
 					return err
@@ -121,7 +120,7 @@ func parseAccess(list string) (map[string]string, error) {
 	return access, nil
 }
 
-// user makes a call that answers a user's state, and prints it.
+// user sends a request and prints the user's state from the response.
 func (c *client) user(ctx context.Context, s streams, method, path string, body any) error {
 	var state oraclesim.State
 	if err := c.call(ctx, method, path, body, &state); err != nil {
