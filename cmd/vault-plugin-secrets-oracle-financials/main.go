@@ -14,8 +14,8 @@ func main() {
 		return
 	}
 	if err := plugin.Serve(os.Args[1:]); err != nil {
-		// Vault quotes the first line of standard output to whoever enables the engine, and in its log. Of standard error it
-		// logs plain text on level debug only.
+		// Print to standard output: Vault logs its first line and shows it to the operator who enables the engine. Plain text on
+		// standard error is logged only at debug level.
 		fmt.Println(plugin.Name + ": " + err.Error())
 		os.Exit(1)
 	}

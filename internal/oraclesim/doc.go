@@ -1,14 +1,14 @@
-// Package oraclesim is a stateful simulator of one Oracle Fusion Cloud pod, as far as an integration user of the
-// Financials REST API meets it: users, passwords and privileges, lockout, expiry, the expiry report, real resource names,
-// the users of Fusion's SCIM, an identity domain, and the ways in which a pod or what stands before it fails.
+// Package oraclesim simulates the parts of an Oracle Fusion Cloud pod that an integration with the Financials REST API uses: users,
+// passwords, privileges, lockout, expiry, the expiry report, real resource names, SCIM and an identity domain. It also simulates
+// failures of the pod and of proxies in front of it.
 //
-// It is not a mock: a refused login counts towards a lock, as it would in Oracle, and a test can ask afterwards
-// how many logins a user really spent. It holds no business data, and only what is documented or has been seen of
-// a pod is a fact here; each open question is a field of [Switches]. It imports nothing of this module that
-// knows Oracle, so that one misreading of it cannot be made twice.
+// Unlike a mock, the simulator has state: a refused login counts towards a lock, as in Oracle, and a test can list a user's logins
+// afterwards. It holds no business data. Only documented or observed behaviour is fixed; each open question is a field of [Switches].
+// The simulator shares no Oracle-specific code with the rest of this module, so that one mistake cannot affect both client and
+// server.
 //
-// Its invariant: no password, client secret, assertion or access token is ever stored in clear, logged, printed, or answered
-// by the control port.
+// Passwords, client secrets, assertions and access tokens are never stored in clear text, logged, printed, or returned by the control
+// port.
 //
 //	sim, err := oraclesim.Start(oraclesim.Config{
 //		Users: []oraclesim.User{{Name: "INT_GL", Password: "Welcome1#"}},
@@ -16,22 +16,21 @@
 //	defer sim.Close()
 //	sim.Pod().AdvanceClock(91 * 24 * time.Hour) // the password has expired
 //	// … use sim.URL() with sim.CACertPEM() …
-//	logins := sim.Pod().Logins("INT_GL") // one, refused, expired
+//	logins := sim.Pod().Logins("INT_GL") // one refused login, with ReasonExpired
 //
-// Each part is a package below this one; names.go repeats the names that tests use. Package users has the accounts, policy the
-// rules for passwords, fusion the API of the pod, domain the identity domain, fault the failures, and control the control port.
-// Package pod puts them together.
+// The implementation is in subpackages, and names.go re-exports the names that tests use. Package users has the accounts, policy the
+// password rules, fusion the pod's API, domain the identity domain, fault the failures, and control the control port. Package pod
+// combines them.
 //
-// # A request's way
+// # Request handling
 //
-// A request is logged on arrival, then meets the faults in the order of their injection, then maintenance, the rate limit
-// and location-based access where a switch has them, then authentication, then the resource: an unknown one is 404, one
-// whose privilege is missing 403, one without data access 200 with no items. Every refusal of a login is the same 401,
-// with the header WWW-Authenticate: Basic realm="owsm" and no body. Faults come before authentication and spend no login,
-// unless Fault.AfterLogin says so.
+// A request is logged on arrival and matched against the faults, oldest first. It then passes maintenance, the rate limit and
+// location-based access (if their switches are set) and authentication. An unknown resource returns 404, a missing privilege 403, and
+// missing data access 200 with no items. Every refused login gets the same 401, with the header WWW-Authenticate: Basic realm="owsm"
+// and no body. Faults occur before authentication and do not count as a login, unless Fault.AfterLogin is set.
 //
-// A request with an access token in place of a password is no login: Pod.BearerRequests logs it, and Pod.Logins does not. Its
-// user must be there and not disabled; his password may have expired.
+// A request with an access token does not count as a login: it appears in Pod.BearerRequests and not in Pod.Logins. The user must
+// exist and be enabled, but may have an expired password.
 //
 // # Rows and attachments
 //
@@ -58,7 +57,7 @@
 // # Administration over SCIM
 //
 // A user with User.IdentityAdmin can look users up and set passwords (Oracle Applications REST guide, Get all users,
-// Reset User Password, Disable a User); each of his requests is a login as well:
+// Reset User Password, Disable a User); each such request also counts as a login:
 //
 //	GET    /hcmRestApi/scim/Users?filter=username eq "X"   also attributes, count, startIndex; no totalResults
 //	GET    /hcmRestApi/scim/Users/{id}
@@ -69,38 +68,38 @@
 //
 // # The identity domain
 //
-// With Config.Domain an OCI IAM identity domain listens on a port of its own, with a certificate of the same authority. It
-// shows the pod's accounts, or under Switches.DomainNotLoginStore copies of them. A [Client] gets an access token for its
-// id and secret, and with it:
+// If Config.Domain is set, an OCI IAM identity domain listens on a separate port, with a certificate from the same authority. It
+// serves the pod's accounts, or copies of them if Switches.DomainNotLoginStore is set. A [Client] exchanges its ID and secret for an
+// access token, which the other endpoints require:
 //
 //	POST   /oauth2/v1/token                          grant_type=client_credentials, scope=urn:opc:idm:__myscopes__
-//	GET    /admin/v1/Users, /admin/v1/Users/{id}     what is returned on request has to be named in attributes
-//	GET    /admin/v1/PasswordPolicies, /{id}         figures of the switches
-//	PUT    /admin/v1/UserPasswordChanger/{id}        a password of the client's choice
-//	PUT    /admin/v1/UserPasswordResetter/{id}       a random one
+//	GET    /admin/v1/Users, /admin/v1/Users/{id}     some attributes are returned only if requested
+//	GET    /admin/v1/PasswordPolicies, /{id}         the values come from the switches
+//	PUT    /admin/v1/UserPasswordChanger/{id}        sets the given password
+//	PUT    /admin/v1/UserPasswordResetter/{id}       sets a random password
 //	POST   /admin/v1/UserLockedStateChanger          {"userId": "…", "locked": false}
 //	PUT    /admin/v1/UserStatusChanger/{id}          {"active": true}
-//	GET    /admin/v1/OAuthPartnerCertificates        also /{id}, POST, and DELETE /{id}: whose assertions the domain believes
-//	GET    /admin/v1/OAuthClientCertificates         the same: what applications may name
-//	GET    /admin/v1/Apps                            also /{id}, and PATCH /{id}: the certificates that an application names
+//	GET    /admin/v1/OAuthPartnerCertificates        also /{id}, POST, and DELETE /{id}: certificates trusted to sign assertions
+//	GET    /admin/v1/OAuthClientCertificates         likewise: certificates that can be assigned to applications
+//	GET    /admin/v1/Apps                            also /{id}, and PATCH /{id}: an application's certificates
 //	POST   /sso/v1/sdk/authenticate                  a login of a user, answered with AUTH codes
 //
 // # Tokens for the pod
 //
-// An [Application] of the domain gets access tokens of the users whom it names in signed assertions (RFC 7523):
+// An [Application] gets an access token for a user by naming the user in a signed assertion (RFC 7523):
 //
 //	POST   /oauth2/v1/token   grant_type=urn:ietf:params:oauth:grant-type:jwt-bearer, assertion, scope=FusionScope
 //
-// It proves itself by its secret in a Basic header, or by a second assertion, about itself (client_assertion). Both are JWTs
-// signed by RS256, whose header names a certificate by its alias (kid) or its thumbprint (x5t). The certificate has to be at
-// two places: Pod.ImportCertificate and Pod.AssignCertificate. Each assertion is taken once. Pod.UserTokens lists the tokens.
+// The application authenticates with its secret in a Basic header, or with a second assertion about itself (client_assertion). Both
+// assertions are JWTs signed with RS256, whose header identifies a certificate by alias (kid) or thumbprint (x5t). The certificate
+// must be registered with both Pod.ImportCertificate and Pod.AssignCertificate. Each assertion is accepted only once. Pod.UserTokens
+// lists the tokens.
 //
 // # The control port
 //
-// It speaks plain HTTP and JSON on the loopback interface, without authentication. GET / lists the paths. A body
-// is one JSON object; unknown fields are refused. Mistakes are answered {"error": "one sentence"} with 400, or
-// 404 for a user, a client, an application, a certificate or a path that does not exist. Durations are texts such as
-// "90m" or "80d".
+// The control port serves JSON over plain HTTP on the loopback interface, without authentication. GET / lists the paths. A request
+// body is one JSON object without unknown fields. Errors have the body {"error": "one sentence"} and status 400, or 404 if the user,
+// client, application, certificate or path does not exist. Durations are strings such as "90m" or "80d".
 //
 //	GET    /pod                      url, ca_cert, down, now; with a domain domain_url, domain_down, fusion_scope
 //	POST   /down, /up                Pod.SetDown
@@ -108,7 +107,7 @@
 //	GET    /clock                    now
 //	POST   /clock                    {"advance": "80d"}
 //	GET    /switches                 every field of Switches, in snake_case
-//	PATCH  /switches                 {"lock_threshold": 3}; what is left out stays, a zero value is the default
+//	PATCH  /switches                 {"lock_threshold": 3}; omitted fields are kept, zero restores the default
 //	GET    /users                    all states
 //	POST   /users                    {"name": "INT_GL", "password": "…", "access": {"GL": "granted"}}
 //	                                 and password_age, password_max_age (or "never"), disabled, identity_admin,
@@ -125,7 +124,7 @@
 //	GET    /users/{name}/logins      every Login
 //	GET    /users/{name}/bearer-requests    every BearerRequest
 //	GET    /clients                  every ClientState
-//	POST   /clients                  {"id": "…", "secret": "…", "rights": ["read_users"]}; without rights all of them
+//	POST   /clients                  {"id": "…", "secret": "…", "rights": ["read_users"]}; the default is all rights
 //	POST   /clients/{id}/secret      {"secret": "…"}
 //	DELETE /clients/{id}
 //	DELETE /tokens                   Pod.RevokeTokens
@@ -142,15 +141,15 @@
 //	DELETE /user-tokens              Pod.RevokeUserTokens
 //	GET    /requests                 every Request, those to the domain too
 //	DELETE /logs                     Pod.ResetLogs
-//	POST   /report                   RunExpiryReport; answers the users it hit
-//	GET    /resources                what the pod serves
+//	POST   /report                   RunExpiryReport; returns the affected users
+//	GET    /resources                every Resource
 //	POST   /resources                {"name": "chartOfAccounts", "module": "GL"}
 //	DELETE /resources/{name}         404 from now on
 //	DELETE /modules/{module}         404 for all resources of the module
-//	GET    /faults                   what is armed, with what is left of skip and count
+//	GET    /faults                   the active faults, with their remaining skip and count
 //	POST   /faults                   {"kind": "status", "status": 503, "retry_after": "30", "count": 2}
 //	DELETE /faults                   Pod.ClearFaults
 //	POST   /faults/late              Pod.ReleaseLate
 //
-// The program oracle-financials-sim serves a pod and speaks to this port.
+// The command oracle-financials-sim serves a pod, and is also a client of this port.
 package oraclesim

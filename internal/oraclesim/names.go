@@ -11,46 +11,46 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// The names of the packages below that tests use, so that a test needs to import this package only.
+// Aliases for the types of the subpackages, so that tests need to import only this package.
 
 type (
 	// Pod is one Fusion pod with its identity domain.
 	Pod = pod.Pod
-	// Switches hold what is not known about a real pod.
+	// Switches selects the behaviour in cases where a real pod's is unknown.
 	Switches = switches.Switches
 	// Fault is a failure to inject.
 	Fault = fault.Fault
-	// Request is one that reached the pod or its domain.
+	// Request is a logged request to the pod or its domain.
 	Request = journal.Request
 	// Resource is one REST resource of the pod.
 	Resource = fusion.Resource
 
 	// User is an account to create.
 	User = users.User
-	// State is what is known of a user.
+	// State describes a user.
 	State = users.State
-	// Login is one of a user with his password.
+	// Login is a logged login with a password.
 	Login = users.Login
 	// BearerRequest is a request with an access token for the pod.
 	BearerRequest = users.BearerRequest
-	// PasswordChange is one of a user's password.
+	// PasswordChange is a logged change of a user's password.
 	PasswordChange = users.PasswordChange
-	// Role is one that SCIM shows in a user.
+	// Role is a user's role as shown by SCIM.
 	Role = users.Role
 
 	// Client is an application that administers the domain.
 	Client = domain.Client
-	// ClientState is what is shown of a client.
+	// ClientState describes a client.
 	ClientState = domain.ClientState
-	// Application is one that may name users in signed assertions.
+	// Application is an application that gets tokens for users with signed assertions.
 	Application = domain.Application
-	// ApplicationState is what is shown of an application.
+	// ApplicationState describes an application.
 	ApplicationState = domain.ApplicationState
-	// CertificateState is what is shown of a certificate.
+	// CertificateState describes a certificate.
 	CertificateState = domain.CertificateState
 	// UserToken is an access token for the pod.
 	UserToken = domain.UserToken
-	// DomainRules are what the domain asks of passwords besides the switches.
+	// DomainRules holds the domain's additional password rules.
 	DomainRules = policy.DomainRules
 )
 
@@ -61,23 +61,23 @@ type (
 	FaultKind = fault.Kind
 	// Module is a Fusion product whose resources share a privilege.
 	Module = users.Module
-	// Access is what a user may do in a module.
+	// Access is a user's level of access to a module.
 	Access = users.Access
-	// Reason says how a login ended.
+	// Reason is the outcome of a login.
 	Reason = users.Reason
-	// BearerReason says how a request with an access token ended.
+	// BearerReason is the outcome of authentication with an access token.
 	BearerReason = users.BearerReason
-	// Right is what a client may do.
+	// Right is a permission of a client.
 	Right = domain.Right
-	// PasswordPolicy is a complexity of passwords.
+	// PasswordPolicy is a level of password complexity.
 	PasswordPolicy = switches.PasswordPolicy
-	// BodyForm is what stands in the body of a refusal.
+	// BodyForm is the body format of an error response.
 	BodyForm = switches.BodyForm
 	// Maintenance is how a pod in maintenance answers.
 	Maintenance = switches.Maintenance
-	// LocationAccess is what becomes of a caller from an address that is not listed.
+	// LocationAccess selects the response to a caller whose address is not allowed.
 	LocationAccess = switches.LocationAccess
-	// Audience is whom an assertion has to be meant for.
+	// Audience selects the audience that assertions must have.
 	Audience = switches.Audience
 	// ErrorForm is how the domain refuses an assertion.
 	ErrorForm = switches.ErrorForm
@@ -99,7 +99,7 @@ const (
 	FaultDrop            = fault.Drop
 )
 
-// What a [User] may do, and where.
+// Modules, access levels and roles of a [User].
 const (
 	GeneralLedger     = users.GeneralLedger
 	Payables          = users.Payables
@@ -118,7 +118,7 @@ const (
 	RoleITSecurityManager              = users.RoleITSecurityManager
 )
 
-// How a [Login] and a [BearerRequest] ended.
+// Outcomes of a [Login] and a [BearerRequest].
 const (
 	ReasonAccepted            = users.ReasonAccepted
 	ReasonWrongPassword       = users.ReasonWrongPassword
@@ -141,7 +141,7 @@ const (
 	BearerLocked            = users.BearerLocked
 )
 
-// What a [Client] may do.
+// Rights of a [Client].
 const (
 	RightReadUsers          = domain.RightReadUsers
 	RightChangePasswords    = domain.RightChangePasswords
@@ -149,7 +149,7 @@ const (
 	RightManageCertificates = domain.RightManageCertificates
 )
 
-// Choices of the [Switches].
+// Values for the fields of [Switches].
 const (
 	NeverExpires         = switches.NeverExpires
 	DefaultLockThreshold = switches.DefaultLockThreshold
@@ -179,7 +179,7 @@ const (
 	ErrorFormBare = switches.ErrorFormBare
 )
 
-// ErrUnknownUser is returned, wrapped, by every method that names a user the pod does not have.
+// ErrUnknownUser is returned, wrapped, if a user does not exist.
 var ErrUnknownUser = users.ErrUnknownUser
 
 // Rights lists every right.

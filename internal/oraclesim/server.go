@@ -14,26 +14,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// Config is what a simulator starts with. The zero value is a default pod without users on free ports.
+// Config configures a simulator. The zero value starts a default pod on free ports, without users.
 type Config struct {
-	// Listen is the pod's address; empty = a free port on 127.0.0.1.
+	// Listen is the pod's address. The default is a free port on 127.0.0.1.
 	Listen string
-	// Control is the control port's address, which must be on the loopback interface: the port sets passwords
-	// and asks for none. Empty = a free port on 127.0.0.1.
+	// Control is the control port's address. It must be a loopback address, because the port sets passwords without authentication.
+	// The default is a free port on 127.0.0.1.
 	Control string
-	// Now is the clock under the pod's own; nil = time.Now. AdvanceClock adds to it.
+	// Now is the base of the pod's clock, to which AdvanceClock adds an offset. The default is time.Now.
 	Now func() time.Time
-	// Switches decide what is not known about a real pod.
+	// Switches selects the behaviour in cases where a real pod's is unknown.
 	Switches switches.Switches
-	// Users exist from the start.
+	// Users lists the initial users.
 	Users []users.User
-	// Domain serves an identity domain beside the pod.
+	// Domain enables the identity domain.
 	Domain bool
-	// DomainListen is the domain's address; empty = a free port on 127.0.0.1.
+	// DomainListen is the domain's address. The default is a free port on 127.0.0.1.
 	DomainListen string
-	// Clients of the domain exist from the start.
+	// Clients lists the domain's initial clients.
 	Clients []domain.Client
-	// Applications of the domain exist from the start.
+	// Applications lists the domain's initial applications.
 	Applications []domain.Application
 }
 
@@ -43,7 +43,7 @@ type Server struct {
 	control *listen.Service
 }
 
-// Start makes a pod and serves it until Close.
+// Start creates a pod and serves it until Close is called.
 func Start(c Config) (*Server, error) {
 	pod, err := pod.New(c.Now, c.Switches)
 	if err != nil {
@@ -72,7 +72,6 @@ func Start(c Config) (*Server, error) {
 	return s, nil
 }
 
-// open opens the ports that the configuration asks for.
 func (s *Server) open(c Config) error {
 	if err := s.pod.Open(c.Listen); err != nil {
 		return err
@@ -85,25 +84,25 @@ func (s *Server) open(c Config) error {
 	return s.startControl(c.Control)
 }
 
-// Pod is what is served.
+// Pod returns the simulated pod.
 func (s *Server) Pod() *pod.Pod { return s.pod }
 
-// HostPort is "localhost:PORT".
+// HostPort returns "localhost:PORT".
 func (s *Server) HostPort() string { return s.pod.HostPort() }
 
-// URL is "https://localhost:PORT", without a trailing slash.
+// URL returns "https://localhost:PORT", without a trailing slash.
 func (s *Server) URL() string { return s.pod.URL() }
 
-// DomainURL is the identity domain's address in the same form; empty without a domain.
+// DomainURL returns the URL of the identity domain, or "" if there is none.
 func (s *Server) DomainURL() string { return s.pod.DomainURL() }
 
-// ControlURL is the control port's address, without a trailing slash.
+// ControlURL returns the URL of the control port, without a trailing slash.
 func (s *Server) ControlURL() string { return "http://" + s.control.Address() }
 
-// CACertPEM is the certificate of the authority that signed the pod's and the domain's, made anew by each Start.
+// CACertPEM returns the CA certificate that clients of the pod and the domain must trust. Each Start creates a new one.
 func (s *Server) CACertPEM() []byte { return s.pod.CACertPEM() }
 
-// Close ends all ports, breaks open connections, and waits until no request is being served.
+// Close closes all ports, breaks open connections, and waits until no request is being served.
 func (s *Server) Close() {
 	s.pod.Close()
 	if s.control != nil {

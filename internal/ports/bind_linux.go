@@ -8,8 +8,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// bind binds a socket to a free port and never listens on it. With SO_REUSEADDR, a server that sets it too, as those in Go
-// and most others do, can have the same address beside it.
+// bind binds a socket to a free port without listening on it. The socket sets SO_REUSEADDR, so a server that also sets it can listen
+// on the same address. Go servers and most others do.
 func bind() (address string, socket io.Closer, err error) {
 	descriptor, err := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

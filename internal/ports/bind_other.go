@@ -7,8 +7,8 @@ import (
 	"net"
 )
 
-// bind finds a free port and lets go of it at once: outside of Linux no server could listen beside the socket that reserves.
-// So until the server listens, and between its restarts, somebody else may be given the port.
+// bind finds a free port and releases it immediately, because only Linux lets a server listen on a port that another socket reserves.
+// Another process may therefore get the port whenever the server is not listening.
 func bind() (string, io.Closer, error) {
 	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	if err != nil {

@@ -1,4 +1,4 @@
-// Package ports reserves ports for programs that have to be told theirs before they start, or that come back to it.
+// Package ports reserves ports for programs that must know their port before they start, or that restart on the same port.
 package ports
 
 import (
@@ -6,8 +6,8 @@ import (
 	"io"
 )
 
-// Reservation is a port of 127.0.0.1 for whoever is told of it. Until Close the system gives it to nobody who asks for any
-// free port, a server may listen on it as often as it likes, and connections are refused while none does.
+// A Reservation holds a port on 127.0.0.1. Until Close, the system does not hand it out as a free port. A server can listen on it any
+// number of times, and connections are refused while none is listening.
 type Reservation struct {
 	address string
 	socket  io.Closer
@@ -22,8 +22,8 @@ func Reserve() (*Reservation, error) {
 	return &Reservation{address, socket}, nil
 }
 
-// Address is the port with its host, 127.0.0.1:PORT.
+// Address returns "127.0.0.1:PORT".
 func (r *Reservation) Address() string { return r.address }
 
-// Close ends the reservation. Whoever listens on the port goes on.
-func (r *Reservation) Close() { _ = r.socket.Close() } // nothing was ever sent through it
+// Close ends the reservation. A server that is listening on the port is not affected.
+func (r *Reservation) Close() { _ = r.socket.Close() } // the socket has no data to lose

@@ -7,14 +7,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/domain"
 )
 
-// applicationBody is an Application on the control port.
+// applicationBody is the JSON form of a domain.Application.
 type applicationBody struct {
 	ID       string `json:"id"`
 	Secret   string `json:"secret"`
 	Inactive bool   `json:"inactive"`
 }
 
-// certificateBody is a certificate on the control port: PEM, or the Base64 of its DER.
+// certificateBody is the JSON form of a certificate, which is PEM or Base64-encoded DER.
 type certificateBody struct {
 	Alias       string `json:"alias"`
 	Certificate string `json:"certificate"`

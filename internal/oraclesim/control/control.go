@@ -18,13 +18,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// control is the control port. Its routes are listed, and documented for GET /, in routes.
+// control holds the handlers of the control port.
 type control struct{ pod *pod.Pod }
 
-// route is one method and path of the control port. What handle returns is answered as JSON.
+// A route is one method and path of the control port. The result of handle is sent as JSON.
 type route struct {
 	pattern string
-	body    string // fields of the request's body, for people
+	body    string // the request's fields, as listed by GET /
 	handle  func(*http.Request) (any, error)
 }
 
@@ -52,39 +52,39 @@ func (c *control) routes() []route {
 	return slices.Concat(list, c.userRoutes(), c.domainRoutes(), c.trustRoutes())
 }
 
-// New serves what steers a pod.
+// New returns the handler of the control port for p.
 func New(p *pod.Pod) http.Handler {
 	c := &control{pod: p}
 	mux := http.NewServeMux()
 	var listing strings.Builder
 	for _, r := range c.routes() {
 		fmt.Fprintf(&listing, "%-46s %s\n", r.pattern, r.body)
-		mux.HandleFunc(r.pattern, answerControl(r.handle))
+		mux.HandleFunc(r.pattern, jsonHandler(r.handle))
 	}
 	mux.HandleFunc("GET /{$}", func(w http.ResponseWriter, _ *http.Request) {
 		wire.WriteBody(w, http.StatusOK, wire.TypePlain, listing.String())
 	})
-	mux.HandleFunc("/", answerControl(func(r *http.Request) (any, error) {
-		return nil, refusal{http.StatusNotFound, fmt.Errorf("there is no %s %s here: GET / lists what there is", r.Method, r.URL.Path)}
+	mux.HandleFunc("/", jsonHandler(func(r *http.Request) (any, error) {
+		return nil, statusError{http.StatusNotFound, fmt.Errorf("there is no %s %s here: GET / lists what there is", r.Method, r.URL.Path)}
 	}))
 	return mux
 }
 
-// refusal is an error with a status of its own.
-type refusal struct {
+// A statusError is an error with an HTTP status.
+type statusError struct {
 	status int
 	cause  error
 }
 
-func (r refusal) Error() string { return r.cause.Error() }
-func (r refusal) Unwrap() error { return r.cause }
+func (e statusError) Error() string { return e.cause.Error() }
+func (e statusError) Unwrap() error { return e.cause }
 
-// answerControl turns a handler's value or error into JSON. An error without a status is the caller's mistake.
-func answerControl(handle func(*http.Request) (any, error)) http.HandlerFunc {
+// jsonHandler returns a handler that sends the result or error of handle as JSON. Errors have status 400 by default.
+func jsonHandler(handle func(*http.Request) (any, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		r.Body = http.MaxBytesReader(w, r.Body, wire.MaxRequestBody)
 		value, err := handle(r)
-		var refused refusal
+		var refused statusError
 		switch {
 		case err == nil:
 			wire.WriteJSON(w, http.StatusOK, wire.TypeJSON, value)
@@ -92,16 +92,16 @@ func answerControl(handle func(*http.Request) (any, error)) http.HandlerFunc {
 		case errors.As(err, &refused):
 		case errors.Is(err, users.ErrUnknownUser), errors.Is(err, domain.ErrUnknownClient), errors.Is(err, domain.ErrUnknownApplication),
 			errors.Is(err, domain.ErrUnknownCertificate):
-			refused = refusal{http.StatusNotFound, err}
+			refused = statusError{http.StatusNotFound, err}
 		default:
-			refused = refusal{http.StatusBadRequest, err}
+			refused = statusError{http.StatusBadRequest, err}
 		}
 		wire.WriteJSON(w, refused.status, wire.TypeJSON, map[string]string{"error": refused.Error()})
 	}
 }
 
-// decode reads a strict JSON object into v; no body at all is an empty object. Its errors never repeat a value,
-// since that may be a password.
+// decode parses the request body into v and rejects unknown fields. An empty body counts as an empty object. Errors never quote a
+// value, because it may be a password.
 func decode(r *http.Request, v any) error {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
@@ -120,10 +120,10 @@ func decode(r *http.Request, v any) error {
 		}
 		return errors.New("the body has more than one JSON value")
 	}
-	return explain(err)
+	return decodeError(err)
 }
 
-func explain(err error) error {
+func decodeError(err error) error {
 	var wrongType *json.UnmarshalTypeError
 	var syntax *json.SyntaxError
 	switch {
@@ -134,7 +134,7 @@ func explain(err error) error {
 	case errors.As(err, &syntax), errors.Is(err, io.ErrUnexpectedEOF):
 		return errors.New("the body is not valid JSON")
 	}
-	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field, or a duration of our own
+	return errors.New(strings.TrimPrefix(err.Error(), "json: ")) // an unknown field or an invalid duration
 }
 
 func (c *control) showPod(*http.Request) (any, error) {
@@ -148,11 +148,11 @@ func (c *control) showPod(*http.Request) (any, error) {
 	return answer, nil
 }
 
-// portCall makes a handler that opens or closes a port.
+// portCall returns a handler that opens or closes a port.
 func (c *control) portCall(set func(down bool) error, url func() string, down bool) func(*http.Request) (any, error) {
 	return func(*http.Request) (any, error) {
 		if err := set(down); err != nil {
-			return nil, refusal{http.StatusInternalServerError, err}
+			return nil, statusError{http.StatusInternalServerError, err}
 		}
 		return map[string]any{"url": url(), "down": down}, nil
 	}
@@ -164,7 +164,7 @@ func (c *control) showClock(*http.Request) (any, error) {
 
 func (c *control) advanceClock(r *http.Request) (any, error) {
 	var body struct {
-		Advance span `json:"advance"`
+		Advance textDuration `json:"advance"`
 	}
 	if err := decode(r, &body); err != nil {
 		return nil, err
@@ -189,7 +189,7 @@ func (c *control) runReport(*http.Request) (any, error) {
 	return map[string]any{"replaced": neverNull(c.pod.RunExpiryReport())}, nil
 }
 
-// neverNull makes an empty list of no list, for readers of JSON.
+// neverNull replaces a nil slice with an empty one, so that it is encoded as [] and not as null.
 func neverNull[T any](list []T) []T {
 	if list == nil {
 		return []T{}

@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/domain"
 )
 
-// clientBody is a Client on the control port.
+// clientBody is the JSON form of a domain.Client.
 type clientBody struct {
 	ID     string         `json:"id"`
 	Secret string         `json:"secret"`

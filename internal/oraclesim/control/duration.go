@@ -14,7 +14,7 @@ const day = 24 * time.Hour
 // maxDays is the longest whole number of days that a time.Duration holds.
 const maxDays = int64(1<<63-1) / int64(day)
 
-// ParseDuration reads a Go duration such as 90m, or whole days such as 80d.
+// ParseDuration parses a Go duration such as 90m, or whole days such as 80d.
 func ParseDuration(text string) (time.Duration, error) {
 	if days, ok := strings.CutSuffix(text, "d"); ok {
 		n, err := strconv.ParseInt(days, 10, 64)
@@ -29,16 +29,16 @@ func ParseDuration(text string) (time.Duration, error) {
 	return d, nil
 }
 
-// span is a duration on the control port: written and read as text.
-type span time.Duration
+// textDuration is a duration that is encoded as text, such as "90m" or "80d".
+type textDuration time.Duration
 
-func (s *span) UnmarshalText(text []byte) error {
+func (s *textDuration) UnmarshalText(text []byte) error {
 	d, err := ParseDuration(string(text))
-	*s = span(d)
+	*s = textDuration(d)
 	return err
 }
 
-func (s span) MarshalText() ([]byte, error) {
+func (s textDuration) MarshalText() ([]byte, error) {
 	d := time.Duration(s)
 	if d != 0 && d%day == 0 {
 		return []byte(strconv.FormatInt(int64(d/day), 10) + "d"), nil
@@ -46,26 +46,26 @@ func (s span) MarshalText() ([]byte, error) {
 	return []byte(d.String()), nil
 }
 
-// life is the life of a password on the control port: a span, or "never".
-type life time.Duration
+// maxAge is the maximum age of a password. It is encoded like a textDuration, or as "never".
+type maxAge time.Duration
 
 // never is NeverExpires as text.
 const never = "never"
 
-func (l *life) UnmarshalText(text []byte) error {
+func (l *maxAge) UnmarshalText(text []byte) error {
 	if string(text) == never {
-		*l = life(switches.NeverExpires)
+		*l = maxAge(switches.NeverExpires)
 		return nil
 	}
-	var s span
+	var s textDuration
 	err := s.UnmarshalText(text)
-	*l = life(s)
+	*l = maxAge(s)
 	return err
 }
 
-func (l life) MarshalText() ([]byte, error) {
+func (l maxAge) MarshalText() ([]byte, error) {
 	if time.Duration(l) == switches.NeverExpires {
 		return []byte(never), nil
 	}
-	return span(l).MarshalText()
+	return textDuration(l).MarshalText()
 }

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// faultBody is a Fault on the control port.
+// faultBody is the JSON form of a fault.Fault.
 type faultBody struct {
 	Kind       fault.Kind        `json:"kind"`
 	Domain     bool              `json:"domain,omitempty"`
@@ -22,7 +22,7 @@ type faultBody struct {
 	Body       switches.BodyForm `json:"body,omitempty"`
 	RetryAfter string            `json:"retry_after,omitempty"`
 	Location   string            `json:"location,omitempty"`
-	Delay      span              `json:"delay,omitzero"`
+	Delay      textDuration      `json:"delay,omitzero"`
 	MiB        int               `json:"mib,omitempty"`
 }
 
@@ -32,7 +32,7 @@ func (c *control) listFaults(*http.Request) (any, error) {
 		faults = append(faults, faultBody{
 			Kind: f.Kind, Domain: f.Domain, Method: f.Method, Path: f.Path, User: f.User, Skip: f.Skip, Count: f.Count, AfterLogin: f.AfterLogin,
 			Status: f.Status, Body: f.Body, RetryAfter: f.RetryAfter, Location: f.Location,
-			Delay: span(f.Delay), MiB: f.MiB,
+			Delay: textDuration(f.Delay), MiB: f.MiB,
 		})
 	}
 	return map[string]any{"faults": neverNull(faults)}, nil
@@ -59,7 +59,6 @@ func (c *control) clearFaults(r *http.Request) (any, error) {
 	return c.listFaults(r)
 }
 
-// releaseLate carries out what faults of the kind Late have held back.
 func (c *control) releaseLate(*http.Request) (any, error) {
 	return map[string]int{"carried_out": c.pod.ReleaseLate()}, nil
 }

@@ -9,31 +9,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// switchesBody is Switches on the control port, with its durations as text: the outer fields hide the embedded ones of
-// the same name.
+// switchesBody is the JSON form of Switches. Its fields shadow the embedded durations, so that they are encoded as text.
 type switchesBody struct {
 	switches.Switches
-	LockDuration          span `json:"lock_duration"`
-	APILockLag            span `json:"api_lock_lag"`
-	PasswordMaxAge        life `json:"password_max_age"`
-	PasswordExpireWarning span `json:"password_expire_warning"`
-	PasswordMinAge        span `json:"password_min_age"`
-	PasswordDelay         span `json:"password_delay"`
-	TokenLifetime         span `json:"token_lifetime"`
-	DomainTokenLife       span `json:"domain_token_life"`
+	LockDuration          textDuration `json:"lock_duration"`
+	APILockLag            textDuration `json:"api_lock_lag"`
+	PasswordMaxAge        maxAge       `json:"password_max_age"`
+	PasswordExpireWarning textDuration `json:"password_expire_warning"`
+	PasswordMinAge        textDuration `json:"password_min_age"`
+	PasswordDelay         textDuration `json:"password_delay"`
+	TokenLifetime         textDuration `json:"token_lifetime"`
+	DomainTokenLife       textDuration `json:"domain_token_life"`
 }
 
 func newSwitchesBody(s switches.Switches) switchesBody {
 	return switchesBody{
 		Switches:              s,
-		LockDuration:          span(s.LockDuration),
-		APILockLag:            span(s.APILockLag),
-		PasswordMaxAge:        life(s.PasswordMaxAge),
-		PasswordExpireWarning: span(s.PasswordExpireWarning),
-		PasswordMinAge:        span(s.PasswordMinAge),
-		PasswordDelay:         span(s.PasswordDelay),
-		TokenLifetime:         span(s.TokenLifetime),
-		DomainTokenLife:       span(s.DomainTokenLife),
+		LockDuration:          textDuration(s.LockDuration),
+		APILockLag:            textDuration(s.APILockLag),
+		PasswordMaxAge:        maxAge(s.PasswordMaxAge),
+		PasswordExpireWarning: textDuration(s.PasswordExpireWarning),
+		PasswordMinAge:        textDuration(s.PasswordMinAge),
+		PasswordDelay:         textDuration(s.PasswordDelay),
+		TokenLifetime:         textDuration(s.TokenLifetime),
+		DomainTokenLife:       textDuration(s.DomainTokenLife),
 	}
 }
 
@@ -54,7 +53,7 @@ func (c *control) showSwitches(*http.Request) (any, error) {
 	return newSwitchesBody(c.pod.Switches()), nil
 }
 
-// patchSwitches keeps what the body leaves out; a zero value restores the default.
+// patchSwitches changes only the switches in the request body. A zero value restores the default.
 func (c *control) patchSwitches(r *http.Request) (any, error) {
 	body := newSwitchesBody(c.pod.Switches())
 	if err := decode(r, &body); err != nil {
@@ -66,7 +65,7 @@ func (c *control) patchSwitches(r *http.Request) (any, error) {
 	return c.showSwitches(r)
 }
 
-// resourceBody is a Resource on the control port.
+// resourceBody is the JSON form of a fusion.Resource.
 type resourceBody struct {
 	Name        string       `json:"name"`
 	Module      users.Module `json:"module"`

@@ -10,12 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// userBody is a User on the control port.
+// userBody is the JSON form of a users.User.
 type userBody struct {
 	Name     string `json:"name"`
 	Password string `json:"password"`
 	// PasswordAge is how long ago the password was set.
-	PasswordAge span `json:"password_age"`
+	PasswordAge textDuration `json:"password_age"`
 	// PasswordMaxAge is a duration, or "never".
 	PasswordMaxAge string                        `json:"password_max_age"`
 	Disabled       bool                          `json:"disabled"`
@@ -123,7 +123,7 @@ func (c *control) setPrivilege(r *http.Request) (any, error) {
 	return c.pod.State(r.PathValue("name"))
 }
 
-// userCall makes a handler of a method that takes nothing but the user's name.
+// userCall returns a handler that applies call to the user in the path and responds with the user's state.
 func (c *control) userCall(call func(user string) error) func(*http.Request) (any, error) {
 	return func(r *http.Request) (any, error) {
 		if err := decode(r, &struct{}{}); err != nil {
@@ -151,7 +151,7 @@ func (c *control) removeUser(r *http.Request) (any, error) {
 	return c.listUsers(r)
 }
 
-// userFlag makes a handler of a method that takes the user's name and a boolean.
+// userFlag is like userCall, but also passes the field "on" of the request body to set.
 func (c *control) userFlag(set func(user string, on bool) error) func(*http.Request) (any, error) {
 	return func(r *http.Request) (any, error) {
 		on, err := decodeOn(r)
@@ -162,7 +162,7 @@ func (c *control) userFlag(set func(user string, on bool) error) func(*http.Requ
 	}
 }
 
-// decodeOn reads the body of what is on or off. The boolean is needed: left out it would take something away.
+// decodeOn returns the field "on" of the request body. The field is required, so that omitting it cannot turn a setting off.
 func decodeOn(r *http.Request) (bool, error) {
 	var body struct {
 		On *bool `json:"on"`

@@ -19,24 +19,24 @@ const (
 	adminRoot        = "/admin/v1/"
 )
 
-// ownScopes is the scope that grants a client what its application roles hold.
+// ownScopes is the scope that grants a client all rights of its application roles.
 const ownScopes = "urn:opc:idm:__myscopes__"
 
 // typeSCIM is the media type of the domain's answers (RFC 7644).
 const typeSCIM = "application/scim+json"
 
-// unauthorizedPage is what a domain answers to an access token that is not good, where everything else is JSON.
+// unauthorizedPage is the response to an invalid access token. All other responses of a domain are JSON.
 const unauthorizedPage = "<!DOCTYPE html><html><head><title>401 Unauthorized</title></head><body>Unauthorized</body></html>\n"
 
-// API is the identity domain: tokens for clients, and the administration of users for those who hold one.
+// API is the HTTP API of the identity domain. It issues tokens and lets clients administer users.
 type API struct{ domain *Domain }
 
-// NewAPI serves a domain.
+// NewAPI returns the API of d.
 func NewAPI(d *Domain) *API { return &API{domain: d} }
 
-// Serve carries out a request that no fault concerns.
+// Serve handles a request that no fault matches.
 func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
-	a.identify(w)
+	a.setECID(w)
 	w.Header().Set("Date", a.domain.users.Now().UTC().Format(http.TimeFormat))
 	if a.domain.throttles() || r.URL.Path == OAuthPath && a.domain.throttlesToken() {
 		wire.RetryAfter(w, a.domain.users.Switches())
@@ -50,14 +50,14 @@ func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	a.WithLogin(w, r, a.Dispatch)
 }
 
-// identify gives an answer the header by which Oracle's support finds a request.
-func (a *API) identify(w http.ResponseWriter) { w.Header().Set("X-ORACLE-DMS-ECID", ecid()) }
+// setECID sets the response header that Oracle Support uses to find a request.
+func (a *API) setECID(w http.ResponseWriter) { w.Header().Set("X-ORACLE-DMS-ECID", ecid()) }
 
 func ecid() string { return strings.ToLower(rand.Text()) }
 
-// throttles counts a request and says whether it gets 429.
+// throttles counts a request and reports whether it exceeds the rate limit.
 func (d *Domain) throttles() bool {
-	_, inSecond := d.counted.Add(d.users.Now)
+	_, inSecond := d.counter.Add(d.users.Now)
 	limit := d.users.Switches().DomainRateLimit
 	return limit > 0 && inSecond > limit
 }
@@ -78,20 +78,20 @@ func (d *Domain) throttlesToken() bool {
 	return false
 }
 
-// WithLogin lets a request pass whose access token is good.
+// WithLogin calls next if the request has a valid access token or is for the token endpoint.
 func (a *API) WithLogin(w http.ResponseWriter, r *http.Request, next func(http.ResponseWriter, *http.Request, string)) {
 	id := a.domain.ClientOf(r)
 	if id == "" && r.URL.Path != OAuthPath {
-		a.identify(w)
+		a.setECID(w)
 		wire.WriteBody(w, http.StatusUnauthorized, wire.TypeHTML, unauthorizedPage)
 		return
 	}
 	next(w, r, id)
 }
 
-// Dispatch hands the request of a client to its resource.
+// Dispatch routes a request from the authenticated client with the given ID.
 func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
-	a.identify(w)
+	a.setECID(w)
 	switch r.URL.Path {
 	case OAuthPath:
 		a.serveToken(w, r)
@@ -112,7 +112,7 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
 		call.id = parts[1]
 	}
 	serve, served := resource.operations[r.Method]
-	if !served || !addressed(r.Method, call.id) {
+	if !served || !methodFitsID(r.Method, call.id) {
 		failDomain(w, http.StatusMethodNotAllowed, "The simulator does not serve "+r.Method+" here.", "")
 		return
 	}
@@ -123,8 +123,8 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
 	serve(&call)
 }
 
-// addressed says whether a method is meant for a whole resource type, which has no id, or for the one resource of an id.
-func addressed(method, id string) bool {
+// methodFitsID reports whether method can be used with the resource ID: POST takes no ID, GET may have one, and the others need one.
+func methodFitsID(method, id string) bool {
 	switch method {
 	case http.MethodGet:
 		return true
@@ -134,13 +134,13 @@ func addressed(method, id string) bool {
 	return id != ""
 }
 
-// domainResource is one resource type of the domain, with the right that it takes.
+// A domainResource is a resource type of the domain, with the right needed to use it.
 type domainResource struct {
 	right      Right
 	operations operations
 }
 
-// operations are what a resource type serves, by method.
+// operations maps HTTP methods to the handlers of a resource type.
 type operations map[string]func(*call)
 
 func domainResources() map[string]domainResource {
@@ -151,19 +151,19 @@ func domainResources() map[string]domainResource {
 		"UserPasswordResetter":     {RightChangePasswords, operations{http.MethodPut: (*call).resetPassword}},
 		"UserLockedStateChanger":   {RightChangeState, operations{http.MethodPost: (*call).changeLock}},
 		"UserStatusChanger":        {RightChangeState, operations{http.MethodPut: (*call).changeStatus}},
-		"OAuthPartnerCertificates": {RightManageCertificates, partnerPlace().operations()},
-		"OAuthClientCertificates":  {RightManageCertificates, clientPlace().operations()},
+		"OAuthPartnerCertificates": {RightManageCertificates, partnerStore().operations()},
+		"OAuthClientCertificates":  {RightManageCertificates, clientStore().operations()},
 		"Apps":                     {RightManageCertificates, operations{http.MethodGet: (*call).apps, http.MethodPatch: (*call).patchApp}},
 	}
 }
 
-// call is one request of a client, which has the right to it.
+// A call is one request from an authorized client.
 type call struct {
 	domain   *Domain
 	w        http.ResponseWriter
 	r        *http.Request
 	client   string
-	id       string // of the resource, may be empty
+	id       string // resource ID from the path, if any
 	switches switches.Switches
 }
 
@@ -175,7 +175,7 @@ const (
 	domainErrorSchema = "urn:ietf:params:scim:api:oracle:idcs:extension:messages:Error"
 )
 
-// failDomain answers in SCIM's form; status is a string in it. Functional failures carry no message id.
+// failDomain writes a SCIM error, in which the status is a string. Functional errors have no message ID.
 func failDomain(w http.ResponseWriter, status int, detail, messageID string) {
 	body := map[string]any{
 		"schemas": []string{scimErrorSchema, domainErrorSchema}, "detail": detail, "status": strconv.Itoa(status),

@@ -10,36 +10,36 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// Application is a confidential application of the identity domain that may name users in signed assertions. One that has
-// the id of a [Client] is the same application, which may administer the domain as well.
+// An Application is a confidential application that can get tokens for users with signed assertions. If a [Client] has the same ID,
+// the two are one application, which can also administer the domain.
 type Application struct {
-	// ID is its client id; it must not be empty, and holds no colon (RFC 7617).
+	// ID is the client ID. It must not be empty or contain a colon (RFC 7617).
 	ID string
-	// Secret proves it in a Basic header; empty = only a signed assertion does.
+	// Secret authenticates the application in a Basic header. If it is empty, the application must use a signed assertion.
 	Secret string
-	// Inactive creates it deactivated, so that it gets no token.
+	// Inactive creates a deactivated application, which cannot get tokens.
 	Inactive bool
 }
 
-// ApplicationState is what is shown of an application; never its secret.
+// ApplicationState describes an application, without its secret.
 type ApplicationState struct {
 	ID        string `json:"id"`
 	Active    bool   `json:"active"`
 	HasSecret bool   `json:"has_secret"`
-	// Certificates are the aliases it names, in the order of their assignment.
+	// Certificates lists the aliases of the assigned certificates, oldest assignment first.
 	Certificates []string `json:"certificates"`
 }
 
 type application struct {
-	secret  users.Digest // the zero value is that of no secret
+	secret  users.Digest // zero if there is no secret
 	active  bool
-	aliases []string // of clientCertificates
+	aliases []string // aliases in Domain.clientCertificates
 }
 
-// ErrUnknownApplication is wrapped by what names an application the domain does not have.
+// ErrUnknownApplication is returned, wrapped, if an application does not exist.
 var ErrUnknownApplication = errors.New("the domain has no such application")
 
-// AddApplication makes an application of the identity domain.
+// AddApplication adds an application to the domain.
 func (d *Domain) AddApplication(a Application) error {
 	if a.ID == "" || strings.Contains(a.ID, ":") {
 		return fmt.Errorf("application id %q must be non-empty and hold no colon", a.ID)
@@ -57,19 +57,18 @@ func (d *Domain) AddApplication(a Application) error {
 	return nil
 }
 
-// RemoveApplication takes an application off the domain, with the certificates that it alone has. The tokens that it got live
-// on, as those of a domain do.
+// RemoveApplication deletes an application and the certificates that only it uses. Its tokens stay valid, as in a real domain.
 func (d *Domain) RemoveApplication(id string) error {
 	return d.changeApplication(id, func(a *application) error {
 		delete(d.applications, id)
 		for _, alias := range a.aliases {
-			d.forgetUnassigned(alias)
+			d.deleteIfUnassigned(alias)
 		}
 		return nil
 	})
 }
 
-// SetApplicationActive activates or deactivates an application. The tokens that it got live on.
+// SetApplicationActive activates or deactivates an application. Its tokens stay valid.
 func (d *Domain) SetApplicationActive(id string, on bool) error {
 	return d.changeApplication(id, func(a *application) error {
 		a.active = on
@@ -77,7 +76,7 @@ func (d *Domain) SetApplicationActive(id string, on bool) error {
 	})
 }
 
-// Applications lists the applications in the order of their ids.
+// Applications returns the applications, sorted by ID.
 func (d *Domain) Applications() []ApplicationState {
 	d.mu.Lock()
 	defer d.mu.Unlock()

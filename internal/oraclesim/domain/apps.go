@@ -32,7 +32,7 @@ func (c *call) apps() {
 
 func appID(name string) string { return scim.Identifier("app", name) }
 
-// app is an application as the domain tells it. It needs the lock.
+// app returns the JSON form of an application. The domain's lock must be held.
 func (c *call) app(name string) map[string]any {
 	a := c.domain.applications[name]
 	certificates := make([]map[string]any, 0, len(a.aliases))
@@ -61,7 +61,7 @@ type patchOperation struct {
 	} `json:"value"`
 }
 
-// patchApp changes what certificates an application names: in full, or not at all.
+// patchApp changes the certificates of an application atomically.
 func (c *call) patchApp() {
 	var body struct {
 		Operations []patchOperation
@@ -70,7 +70,7 @@ func (c *call) patchApp() {
 		return
 	}
 	c.domain.mu.Lock()
-	changed, err := c.patched(body.Operations)
+	changed, err := c.applyPatch(body.Operations)
 	c.domain.mu.Unlock()
 	switch {
 	case err != nil:
@@ -82,8 +82,9 @@ func (c *call) patchApp() {
 	}
 }
 
-// patched changes the application of the request's id; nil when there is none. It needs the lock.
-func (c *call) patched(changes []patchOperation) (map[string]any, error) {
+// applyPatch changes the requested application and returns its JSON form, or nil if it does not exist. The domain's lock must be
+// held.
+func (c *call) applyPatch(changes []patchOperation) (map[string]any, error) {
 	for name, a := range c.domain.applications {
 		if appID(name) != c.id {
 			continue
@@ -100,7 +101,7 @@ func (c *call) patched(changes []patchOperation) (map[string]any, error) {
 	return nil, nil
 }
 
-// apply adds certificates that are known, or removes the one that the path names. What is so already stays so.
+// apply assigns known certificates to a, or unassigns the certificate in o.Path. Repeating an operation has no effect.
 func (o patchOperation) apply(a *application, known certificates) error {
 	rest, one := strings.CutPrefix(o.Path, "certificates")
 	switch {
@@ -110,7 +111,7 @@ func (o patchOperation) apply(a *application, known certificates) error {
 			if c == nil {
 				return errors.New("no client certificate has the alias")
 			}
-			if !a.names(c.alias) {
+			if !a.hasAlias(c.alias) {
 				a.aliases = append(a.aliases, c.alias)
 			}
 		}
@@ -120,7 +121,7 @@ func (o patchOperation) apply(a *application, known certificates) error {
 		if err != nil || wanted.Attribute != "certalias" {
 			return errors.New(`the path is not of the form certificates[certAlias eq "value"]`)
 		}
-		a.forget(wanted.Value)
+		a.removeAlias(wanted.Value)
 		return nil
 	}
 	return errors.New(`the simulator adds to certificates, and removes certificates[certAlias eq "value"], only`)

@@ -12,11 +12,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// genericAudience also issues every domain's access tokens.
+// genericAudience is the audience that all domains share. It is also the issuer of their access tokens.
 const genericAudience = "https://identity.oraclecloud.com/"
 
-// takes says whether an assertion for these audiences is meant for the domain at an address.
-func takes(a switches.Audience, named jwt.Audience, domain string) bool {
+// audienceMatches reports whether an assertion's audience is acceptable to the domain with the given URL.
+func audienceMatches(a switches.Audience, named jwt.Audience, domain string) bool {
 	own := named.Contains(domain) || named.Contains(domain+"/")
 	generic := named.Contains(genericAudience)
 	switch a {
@@ -28,14 +28,14 @@ func takes(a switches.Audience, named jwt.Audience, domain string) bool {
 	return own || generic
 }
 
-// clockTolerance is how far ahead of the domain's clock an application's may be.
+// clockTolerance is how far an application's clock may be ahead of the domain's clock.
 const clockTolerance = time.Minute
 
-// lastSecond is the end of the year 9999. A time beyond it was written in milliseconds.
+// lastSecond is the end of the year 9999 in Unix seconds. A larger timestamp was written in milliseconds by mistake.
 const lastSecond = 253_402_300_799
 
-// checkAssertion reads what an application has signed (RFC 7523, 3) for the domain at an address. Its errors complete "The
-// assertion …", and repeat nothing of it. It needs the lock.
+// checkAssertion verifies an assertion (RFC 7523, 3) for the domain with the given URL and returns its claims. Errors complete the
+// sentence "The assertion …" and never quote the assertion. d.mu must be held.
 func (d *Domain) checkAssertion(text, domain string) (jwt.Claims, error) {
 	var claims jwt.Claims
 	token, err := jwt.ParseSigned(text, []jose.SignatureAlgorithm{jose.RS256})
@@ -62,8 +62,8 @@ func (d *Domain) checkAssertion(text, domain string) (jwt.Claims, error) {
 	return claims, d.accept(claims, domain)
 }
 
-// signerOf finds the certificate that the header of an assertion names by its alias or its thumbprint. It has to be known at
-// both places, and the same at both.
+// signerOf returns the certificate that an assertion's header identifies by alias or thumbprint. By default it must be both a trusted
+// partner certificate and assigned to the issuer.
 func (d *Domain) signerOf(header jose.Header, issuer *application) (*certificate, error) {
 	thumbprint, _ := header.ExtraHeaders["x5t"].(string)
 	if kind, _ := header.ExtraHeaders[jose.HeaderType].(string); !strings.EqualFold(kind, "JWT") {
@@ -80,7 +80,7 @@ func (d *Domain) signerOf(header jose.Header, issuer *application) (*certificate
 		case !isNamed(partner):
 		case !d.users.Now().Before(partner.NotAfter):
 			return nil, errors.New("names a certificate that has ended")
-		case d.users.Switches().PartnerCertificateEnough || d.serves(issuer, partner, isNamed):
+		case d.users.Switches().PartnerCertificateEnough || d.isAssigned(issuer, partner, isNamed):
 			return partner, nil
 		default:
 			return nil, errors.New("names a certificate that its application does not have")
@@ -89,8 +89,8 @@ func (d *Domain) signerOf(header jose.Header, issuer *application) (*certificate
 	return nil, errors.New("names none of the domain's trusted partner certificates")
 }
 
-// serves says whether an application has a certificate, under a name that an assertion may give it.
-func (d *Domain) serves(a *application, wanted *certificate, isNamed func(*certificate) bool) bool {
+// isAssigned reports whether the application has the wanted certificate in an entry that satisfies isNamed.
+func (d *Domain) isAssigned(a *application, wanted *certificate, isNamed func(*certificate) bool) bool {
 	for _, alias := range a.aliases {
 		if c := d.clientCertificates.find(alias); c != nil && isNamed(c) && c.Equal(wanted.Certificate) {
 			return true
@@ -99,12 +99,12 @@ func (d *Domain) serves(a *application, wanted *certificate, isNamed func(*certi
 	return false
 }
 
-// accept takes a signed assertion once, for the domain and the time that it names.
+// accept checks the audience and times of an assertion, and records its ID so that it cannot be used again.
 func (d *Domain) accept(claims jwt.Claims, domain string) error {
 	now := d.users.Now()
 	used := users.DigestOf(claims.Issuer + "\n" + claims.ID)
 	switch {
-	case !takes(d.users.Switches().DomainAudience, claims.Audience, domain):
+	case !audienceMatches(d.users.Switches().DomainAudience, claims.Audience, domain):
 		return errors.New("is for another audience")
 	case claims.ID == "" || claims.IssuedAt == nil || claims.Expiry == nil:
 		return errors.New("lacks one of jti, iat and exp")

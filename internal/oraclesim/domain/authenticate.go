@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// authCode tells a login's end in the domain's words, which are as precise as the pod's 401 is not (OCI IAM,
-// Authentication API error codes).
+// authCode returns the domain's error for a refused login. Unlike the pod's 401, it reveals the cause (OCI IAM, Authentication API
+// error codes).
 func authCode(reason users.Reason) (code, message string) {
 	switch reason {
 	case users.ReasonLocked, users.ReasonLockLag:
@@ -26,8 +26,8 @@ func authCode(reason users.Reason) (code, message string) {
 	return "AUTH-3001", "You entered an incorrect username or password."
 }
 
-// authenticate is the last step of the domain's Authentication API: a login with a password, which counts as any other.
-// The step before it, which hands out requestState, is not served: any state is taken.
+// authenticate serves the last step of the Authentication API, a password login that counts like any other. The previous step, which
+// issues requestState, is not simulated, so any state is accepted.
 func (a *API) authenticate(w http.ResponseWriter, r *http.Request) {
 	var body struct {
 		Op          string `json:"op"`

@@ -19,8 +19,8 @@ import (
 // maxAlias is the longest alias of a certificate (Identity Cloud Service REST API, Trusted Partner Certificate).
 const maxAlias = 255
 
-// CertificateState is a certificate that the domain knows by an alias. Two certificates that have one alias at different
-// places are two of them.
+// CertificateState describes a certificate in the domain. If a partner certificate and a different client certificate share an alias,
+// each has its own CertificateState.
 type CertificateState struct {
 	Alias string `json:"alias"`
 	// SHA1 is the thumbprint as in the header of a JWT (x5t): URL Base64 without padding.
@@ -28,19 +28,19 @@ type CertificateState struct {
 	// SHA256 is the fingerprint in hexadecimal digits.
 	SHA256   string    `json:"sha256"`
 	NotAfter time.Time `json:"not_after"`
-	// Partner is true for one of the domain's trusted partner certificates.
+	// Partner reports whether this is one of the domain's trusted partner certificates.
 	Partner bool `json:"partner"`
-	// Applications that name it, in the order of their ids.
+	// Applications lists the sorted IDs of the applications to which the certificate is assigned.
 	Applications []string `json:"applications"`
 }
 
-// certificate is that of a signing key, under the alias by which an assertion may name it.
+// A certificate is a signing certificate with the alias by which assertions refer to it.
 type certificate struct {
 	alias string
 	*x509.Certificate
 }
 
-// newCertificate reads one certificate, as DER. Its errors repeat nothing of the content, which may be a key by mistake.
+// newCertificate parses a DER certificate. Errors never quote the content, which may be a private key sent by mistake.
 func newCertificate(alias string, der []byte, now time.Time) (*certificate, error) {
 	if alias == "" || len(alias) > maxAlias {
 		return nil, fmt.Errorf("certificate alias %q must have 1 to %d characters", alias, maxAlias)
@@ -55,7 +55,7 @@ func newCertificate(alias string, der []byte, now time.Time) (*certificate, erro
 	return &certificate{alias: alias, Certificate: parsed}, nil
 }
 
-// derOf takes the PEM off a certificate that stands alone in it; any other content stays as it is.
+// derOf decodes content if it is a single PEM block, and returns it unchanged otherwise.
 func derOf(content []byte) []byte {
 	if block, rest := pem.Decode(content); block != nil && len(bytes.TrimSpace(rest)) == 0 {
 		return block.Bytes
@@ -64,7 +64,7 @@ func derOf(content []byte) []byte {
 }
 
 func (c *certificate) sha1() string {
-	sum := sha1.Sum(c.Raw) //nolint:gosec // G401: as above.
+	sum := sha1.Sum(c.Raw) //nolint:gosec // G401: a JWT thumbprint is a SHA-1.
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
@@ -74,13 +74,13 @@ func (c *certificate) sha256() string {
 }
 
 var (
-	// ErrUnknownCertificate is wrapped by what names an alias that is not there.
+	// ErrUnknownCertificate is returned, wrapped, if no certificate has the given alias.
 	ErrUnknownCertificate = errors.New("there is no such certificate")
-	// errAliasTaken is wrapped by what would give one alias to two certificates.
+	// errAliasTaken is returned, wrapped, if another certificate already has the alias.
 	errAliasTaken = errors.New("the alias is taken")
 )
 
-// certificates is one place for them. A domain compares aliases without regard to case, so the keys are in lower case.
+// certificates maps aliases to certificates. The keys are in lower case, because a domain ignores the case of aliases.
 type certificates map[string]*certificate
 
 func (c certificates) find(alias string) *certificate { return c[strings.ToLower(alias)] }
@@ -101,7 +101,7 @@ func (c certificates) remove(alias string) error {
 	return nil
 }
 
-// sorted lists them in the order of their aliases.
+// sorted returns the certificates, sorted by alias.
 func (c certificates) sorted() []*certificate {
 	list := make([]*certificate, 0, len(c))
 	for _, key := range slices.Sorted(maps.Keys(c)) {
@@ -121,7 +121,7 @@ func (d *Domain) ImportCertificate(alias string, certificate []byte) error {
 	return d.addPartner(imported)
 }
 
-// addPartner adds a trusted partner certificate if the domain has room. It needs the lock.
+// addPartner adds a trusted partner certificate, unless the limit is reached. d.mu must be held.
 func (d *Domain) addPartner(c *certificate) error {
 	limit := d.users.Switches().PartnerCertificateLimit
 	if limit > 0 && len(d.partnerCertificates) >= limit && d.partnerCertificates.find(c.alias) == nil {
@@ -130,14 +130,14 @@ func (d *Domain) addPartner(c *certificate) error {
 	return d.partnerCertificates.add(c)
 }
 
-// RemoveCertificate takes a certificate off the domain's trusted partner certificates.
+// RemoveCertificate deletes a trusted partner certificate.
 func (d *Domain) RemoveCertificate(alias string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.partnerCertificates.remove(alias)
 }
 
-// AssignCertificate gives an application a certificate, as PEM or DER. Several applications may have the same one.
+// AssignCertificate assigns a PEM or DER certificate to an application. Applications may share a certificate.
 func (d *Domain) AssignCertificate(id, alias string, certificate []byte) error {
 	return d.changeApplication(id, func(a *application) error {
 		assigned, err := newCertificate(alias, derOf(certificate), d.users.Now())
@@ -145,15 +145,15 @@ func (d *Domain) AssignCertificate(id, alias string, certificate []byte) error {
 			return err
 		}
 		known := d.clientCertificates.find(alias)
-		if known == nil || a.names(alias) || !known.Equal(assigned.Certificate) {
+		if known == nil || a.hasAlias(alias) || !known.Equal(assigned.Certificate) {
 			if err := d.clientCertificates.add(assigned); err != nil {
 				return err
 			}
 		}
 		if d.users.Switches().ConsoleReplacesCertificate {
 			for _, old := range slices.Clone(a.aliases) {
-				a.forget(old)
-				d.forgetUnassigned(old)
+				a.removeAlias(old)
+				d.deleteIfUnassigned(old)
 			}
 		}
 		a.aliases = append(a.aliases, alias)
@@ -161,45 +161,45 @@ func (d *Domain) AssignCertificate(id, alias string, certificate []byte) error {
 	})
 }
 
-// UnassignCertificate takes a certificate from an application, and forgets it when no other application has it.
+// UnassignCertificate removes a certificate from an application, and deletes the certificate if no other application uses it.
 func (d *Domain) UnassignCertificate(id, alias string) error {
 	return d.changeApplication(id, func(a *application) error {
-		if !a.names(alias) {
+		if !a.hasAlias(alias) {
 			return fmt.Errorf("application %q: certificate %q: %w", id, alias, ErrUnknownCertificate)
 		}
-		a.forget(alias)
-		d.forgetUnassigned(alias)
+		a.removeAlias(alias)
+		d.deleteIfUnassigned(alias)
 		return nil
 	})
 }
 
-// forgetUnassigned forgets a certificate that no application has any more. It needs the lock.
-func (d *Domain) forgetUnassigned(alias string) {
-	if len(d.applicationsNaming(alias)) == 0 {
+// deleteIfUnassigned deletes a client certificate if no application uses it. d.mu must be held.
+func (d *Domain) deleteIfUnassigned(alias string) {
+	if len(d.applicationsUsing(alias)) == 0 {
 		delete(d.clientCertificates, strings.ToLower(alias))
 	}
 }
 
-func (a *application) names(alias string) bool {
+func (a *application) hasAlias(alias string) bool {
 	return slices.ContainsFunc(a.aliases, func(named string) bool { return strings.EqualFold(named, alias) })
 }
 
-func (a *application) forget(alias string) {
+func (a *application) removeAlias(alias string) {
 	a.aliases = slices.DeleteFunc(a.aliases, func(named string) bool { return strings.EqualFold(named, alias) })
 }
 
-// applicationsNaming lists the ids of the applications that have a certificate, sorted. It needs the lock.
-func (d *Domain) applicationsNaming(alias string) []string {
+// applicationsUsing returns the sorted IDs of the applications that use a certificate. d.mu must be held.
+func (d *Domain) applicationsUsing(alias string) []string {
 	ids := []string{}
 	for _, id := range slices.Sorted(maps.Keys(d.applications)) {
-		if d.applications[id].names(alias) {
+		if d.applications[id].hasAlias(alias) {
 			ids = append(ids, id)
 		}
 	}
 	return ids
 }
 
-// Certificates lists the certificates of both places, in the order of their aliases.
+// Certificates returns the partner and client certificates, sorted by alias.
 func (d *Domain) Certificates() []CertificateState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -208,7 +208,7 @@ func (d *Domain) Certificates() []CertificateState {
 		state := c.state()
 		state.Partner = true
 		if served := d.clientCertificates.find(c.alias); served != nil && served.Equal(c.Certificate) {
-			state.Applications = d.applicationsNaming(c.alias)
+			state.Applications = d.applicationsUsing(c.alias)
 		}
 		states = append(states, state)
 	}
@@ -217,7 +217,7 @@ func (d *Domain) Certificates() []CertificateState {
 			continue // listed above
 		}
 		state := c.state()
-		state.Applications = d.applicationsNaming(c.alias)
+		state.Applications = d.applicationsUsing(c.alias)
 		states = append(states, state)
 	}
 	slices.SortStableFunc(states, func(a, b CertificateState) int {

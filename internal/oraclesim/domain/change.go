@@ -11,30 +11,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// domainSchema is the URN of one of the domain's own resource types.
+// domainSchema returns the URN of an Oracle-specific resource type.
 func domainSchema(name string) string { return "urn:ietf:params:scim:schemas:oracle:idcs:" + name }
 
-// missingAttributes is the one message id that was seen for a body that is not complete.
+// missingAttributes is the only message ID that has been observed for an incomplete body.
 const missingAttributes = "error.common.validation.missingReqAttributes"
 
-// changeBody is the body of the four changing resources; each needs fields of its own.
+// changeBody is the request body of the four resources that change a user. Each uses only some of the fields.
 type changeBody struct {
 	Password string `json:"password"`
 	UserID   string `json:"userId"`
 	Locked   *bool  `json:"locked"`
 	Active   *bool  `json:"active"`
-	// BypassNotification keeps the domain from writing an e-mail, which it never does here.
+	// BypassNotification suppresses the e-mail of a real domain. The simulator never sends one.
 	BypassNotification bool `json:"bypassNotification"`
 }
 
-// read reads the body of a changing resource; false when the answer has been given.
+// read decodes the request body for the named resource. On failure it writes an error response and returns false.
 func (c *call) read(name string) (changeBody, bool) {
 	var body changeBody
 	ok := c.decode(domainSchema(name), &body)
 	return body, ok
 }
 
-// decode reads a body that has to name a schema; false when the answer has been given. Its answers repeat no value.
+// decode parses a request body that must list the given schema. On failure it writes an error response, which quotes no value, and
+// returns false.
 func (c *call) decode(schema string, body any) bool {
 	var named struct {
 		Schemas []string `json:"schemas"`
@@ -44,18 +45,17 @@ func (c *call) decode(schema string, body any) bool {
 		return false
 	}
 	if !slices.Contains(named.Schemas, schema) {
-		c.lacks("schemas")
+		c.failMissing("schemas")
 		return false
 	}
 	return true
 }
 
-func (c *call) lacks(attribute string) {
+func (c *call) failMissing(attribute string) {
 	failDomain(c.w, http.StatusBadRequest, "Missing required attribute(s): "+attribute+".", missingAttributes)
 }
 
-// change runs f on the user of an id, as the domain sees him, and answers with what f says to show; f's error is a
-// refusal.
+// change calls f with the domain's account for id and responds with the result. An error from f is reported as a policy violation.
 func (c *call) change(id, schema string, status int, f func(*users.Account, time.Time) (map[string]any, error)) {
 	var shown map[string]any
 	var err error
@@ -75,7 +75,7 @@ func (c *call) change(id, schema string, status int, f func(*users.Account, time
 	c.answer(status, shown)
 }
 
-// changePassword sets a known value (OCI SDK, UserPasswordChanger).
+// changePassword sets the password in the request (OCI SDK, UserPasswordChanger).
 func (c *call) changePassword() {
 	const name = "UserPasswordChanger"
 	body, ok := c.read(name)
@@ -83,7 +83,7 @@ func (c *call) changePassword() {
 		return
 	}
 	if body.Password == "" {
-		c.lacks("password")
+		c.failMissing("password")
 		return
 	}
 	rules := c.domain.policyRules()
@@ -96,7 +96,7 @@ func (c *call) changePassword() {
 	})
 }
 
-// resetPassword sets a random value that nobody is told (OCI command line, user-password-resetter put).
+// resetPassword sets a random password and does not reveal it (OCI command line, user-password-resetter put).
 func (c *call) resetPassword() {
 	const name = "UserPasswordResetter"
 	if _, ok := c.read(name); !ok {
@@ -108,7 +108,7 @@ func (c *call) resetPassword() {
 	})
 }
 
-// changeLock lifts a lock, with the API's lag, or sets one (Identity Cloud Service, UserLockedStateChanger).
+// changeLock locks or unlocks a user (Identity Cloud Service, UserLockedStateChanger). Switches.APILockLag applies to an unlock.
 func (c *call) changeLock() {
 	const name = "UserLockedStateChanger"
 	body, ok := c.read(name)
@@ -116,7 +116,7 @@ func (c *call) changeLock() {
 		return
 	}
 	if body.UserID == "" || body.Locked == nil {
-		c.lacks("userId,locked")
+		c.failMissing("userId,locked")
 		return
 	}
 	c.change(body.UserID, name, http.StatusCreated, func(a *users.Account, now time.Time) (map[string]any, error) {
@@ -129,7 +129,7 @@ func (c *call) changeLock() {
 	})
 }
 
-// changeStatus activates or deactivates (UserStatusChanger).
+// changeStatus activates or deactivates a user (UserStatusChanger).
 func (c *call) changeStatus() {
 	const name = "UserStatusChanger"
 	body, ok := c.read(name)
@@ -137,7 +137,7 @@ func (c *call) changeStatus() {
 		return
 	}
 	if body.Active == nil {
-		c.lacks("active")
+		c.failMissing("active")
 		return
 	}
 	c.change(c.id, name, http.StatusOK, func(a *users.Account, now time.Time) (map[string]any, error) {

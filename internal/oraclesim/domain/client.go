@@ -14,18 +14,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// Right is what a client of the identity domain may do, as the application roles granted to it say.
+// A Right is a permission that a client of the identity domain gets from its application roles.
 type Right string
 
-// The closed list of rights. An application role such as User Administrator holds all of them.
+// The rights of a client. An application role such as User Administrator has all of them.
 const (
-	// RightReadUsers opens Users and PasswordPolicies.
+	// RightReadUsers grants access to Users and PasswordPolicies.
 	RightReadUsers Right = "read_users"
-	// RightChangePasswords opens UserPasswordChanger and UserPasswordResetter.
+	// RightChangePasswords grants access to UserPasswordChanger and UserPasswordResetter.
 	RightChangePasswords Right = "change_passwords"
-	// RightChangeState opens UserLockedStateChanger and UserStatusChanger.
+	// RightChangeState grants access to UserLockedStateChanger and UserStatusChanger.
 	RightChangeState Right = "change_state"
-	// RightManageCertificates opens OAuthPartnerCertificates, OAuthClientCertificates and Apps.
+	// RightManageCertificates grants access to OAuthPartnerCertificates, OAuthClientCertificates and Apps.
 	RightManageCertificates Right = "manage_certificates"
 )
 
@@ -41,20 +41,20 @@ func (r Right) validate() error {
 	return fmt.Errorf("right %q is unknown: use read_users, change_passwords, change_state or manage_certificates", r)
 }
 
-// Client is a confidential application of the identity domain that administers it.
+// A Client is a confidential application that administers the identity domain.
 type Client struct {
-	// ID and Secret are what it asks for tokens with; neither may be empty, and the ID holds no colon (RFC 7617).
+	// ID and Secret authenticate token requests. Neither may be empty, and ID must not contain a colon (RFC 7617).
 	ID     string
 	Secret string
-	// Rights; nil = all of them.
+	// Rights lists the client's rights. If it is nil, the client has all rights.
 	Rights []Right
 }
 
-// ClientState is what is shown of a client; never its secret.
+// ClientState describes a client, without its secret.
 type ClientState struct {
 	ID     string  `json:"id"`
 	Rights []Right `json:"rights"`
-	// Tokens is how many of its access tokens are good.
+	// Tokens is the number of the client's valid access tokens.
 	Tokens int `json:"tokens"`
 }
 
@@ -63,13 +63,13 @@ type client struct {
 	rights []Right
 }
 
-// token is an access token; the map's key is its digest.
+// A token is an access token for administering the domain. Domain.tokens stores it under the digest of its value.
 type token struct {
 	client string
 	expiry time.Time
 }
 
-// AddClient makes a client of the identity domain.
+// AddClient adds a client to the domain.
 func (d *Domain) AddClient(c Client) error {
 	switch {
 	case c.ID == "" || strings.Contains(c.ID, ":"):
@@ -94,10 +94,10 @@ func (d *Domain) AddClient(c Client) error {
 	return nil
 }
 
-// ErrUnknownClient is wrapped by what names a client the domain does not have.
+// ErrUnknownClient is returned, wrapped, if a client does not exist.
 var ErrUnknownClient = errors.New("the domain has no such client")
 
-// SetClientSecret replaces a client's secret. Its tokens stay good until they expire or are revoked.
+// SetClientSecret replaces a client's secret. Its tokens stay valid until they expire or are revoked.
 func (d *Domain) SetClientSecret(id, secret string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -112,7 +112,7 @@ func (d *Domain) SetClientSecret(id, secret string) error {
 	return nil
 }
 
-// RemoveClient takes a client off the domain, with its tokens.
+// RemoveClient deletes a client and its tokens.
 func (d *Domain) RemoveClient(id string) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -128,11 +128,11 @@ func (d *Domain) RemoveClient(id string) error {
 	return nil
 }
 
-// Clients lists the clients in the order of their ids.
+// Clients returns the clients, sorted by ID.
 func (d *Domain) Clients() []ClientState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.forgetExpiredTokens()
+	d.deleteExpiredTokens()
 	tokens := make(map[string]int)
 	for _, t := range d.tokens {
 		tokens[t.client]++
@@ -145,18 +145,18 @@ func (d *Domain) Clients() []ClientState {
 	return states
 }
 
-// RevokeTokens makes every access token invalid that a client administers the domain with, and returns how many were good.
+// RevokeTokens revokes all tokens for administering the domain, and returns how many were valid.
 func (d *Domain) RevokeTokens() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.forgetExpiredTokens()
+	d.deleteExpiredTokens()
 	revoked := len(d.tokens)
 	clear(d.tokens)
 	return revoked
 }
 
-// forgetExpiredTokens needs the lock.
-func (d *Domain) forgetExpiredTokens() {
+// deleteExpiredTokens must be called with d.mu held.
+func (d *Domain) deleteExpiredTokens() {
 	now := d.users.Now()
 	for key, t := range d.tokens {
 		if !now.Before(t.expiry) {
@@ -165,7 +165,7 @@ func (d *Domain) forgetExpiredTokens() {
 	}
 }
 
-// authenticates says whether a secret is that of a client, or of the application with that id. It needs the lock.
+// authenticates reports whether secret belongs to the client or application with the given ID. d.mu must be held.
 func (d *Domain) authenticates(id, secret string) bool {
 	given := users.DigestOf(secret)
 	if c, ok := d.clients[id]; ok && subtle.ConstantTimeCompare(given[:], c.secret[:]) == 1 {
@@ -175,16 +175,16 @@ func (d *Domain) authenticates(id, secret string) bool {
 	return ok && subtle.ConstantTimeCompare(given[:], a.secret[:]) == 1
 }
 
-// issueToken makes an access token; only its digest stays. It needs the lock.
+// issueToken returns a new access token for a client, and stores only its digest. d.mu must be held.
 func (d *Domain) issueToken(id string) (value string, lifetime time.Duration) {
-	d.forgetExpiredTokens()
+	d.deleteExpiredTokens()
 	value = rand.Text() + rand.Text()
 	lifetime = d.users.Switches().TokenLifetime
 	d.tokens[users.DigestOf(value)] = token{client: id, expiry: d.users.Now().Add(lifetime)}
 	return value, lifetime
 }
 
-// ClientOf returns the client of a request's access token, or "".
+// ClientOf returns the ID of the client that owns the request's access token, or "" if there is no valid token.
 func (d *Domain) ClientOf(r *http.Request) string {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -19,35 +19,33 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// Domain is the identity domain of a pod: whom it knows besides the users, and the tokens that it issued. All methods are safe
-// for concurrent use.
+// Domain holds the clients, applications, certificates and tokens of an identity domain. It is safe for concurrent use.
 type Domain struct {
-	users   *users.Users // asked under the domain's lock, and never the other way round
-	counted journal.Counter
+	users   *users.Users // lock order: mu first, then the lock of users
+	counter journal.Counter
 
 	mu                  sync.Mutex
 	rules               policy.DomainRules
 	clients             map[string]*client
 	tokens              map[users.Digest]token
 	applications        map[string]*application
-	partnerCertificates certificates               // whose assertions the domain believes
-	clientCertificates  certificates               // those that applications may name
-	usedAssertions      map[users.Digest]time.Time // until when each would be good
-	userTokens          map[string]UserToken       // the good ones, by their ids
-	tokenRequests       []time.Time                // of the last minute, while there is a limit
-	// tokenKey signs the access tokens for the pod, and nothing else. A domain's own is RSA, which takes long to make for a pod
-	// that lives for one test.
+	partnerCertificates certificates               // trusted to sign assertions
+	clientCertificates  certificates               // can be assigned to applications
+	usedAssertions      map[users.Digest]time.Time // expiry of each assertion already used
+	userTokens          map[string]UserToken       // valid tokens for the pod, by ID
+	tokenRequests       []time.Time                // times within the last minute; recorded only if a limit is set
+	// tokenKey signs only the access tokens for the pod. A real domain uses RSA, but generating an RSA key for each test is too slow.
 	tokenKey *ecdsa.PrivateKey
 }
 
-// New makes a domain with the users of a pod, and nothing else yet.
-func New(of *users.Users) (*Domain, error) {
+// New returns a domain for the given users, without clients or applications.
+func New(accounts *users.Users) (*Domain, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("make the key of access tokens: %w", err)
 	}
 	return &Domain{
-		users:               of,
+		users:               accounts,
 		clients:             make(map[string]*client),
 		tokens:              make(map[users.Digest]token),
 		applications:        make(map[string]*application),
@@ -59,7 +57,7 @@ func New(of *users.Users) (*Domain, error) {
 	}, nil
 }
 
-// SetDomainRules replaces the rules of the domain's password policy; the zero value asks nothing again.
+// SetDomainRules replaces the rules of the domain's password policy. The zero value removes all rules.
 func (d *Domain) SetDomainRules(r policy.DomainRules) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -72,7 +70,7 @@ func (d *Domain) policyRules() policy.DomainRules {
 	return d.rules
 }
 
-// JudgePassword says why the domain would refuse a password for a user now, and changes nothing; the error names no part of
+// JudgePassword returns an error if the domain would refuse to set password for user. It changes nothing, and the error never quotes
 // the password.
 func (d *Domain) JudgePassword(user, password string) error {
 	s := d.users.Switches()

@@ -22,17 +22,17 @@ const (
 	clientAssertionProof = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
 )
 
-// The least and the longest life of a token that an assertion asks for (Oracle Primavera Cloud REST API, on the same service).
+// Bounds on the token lifetime that an assertion can request (Oracle Primavera Cloud REST API, which uses the same service).
 const (
 	minTokenLife = time.Minute
 	maxTokenLife = time.Hour
 )
 
-// tokenRequest is what a request for a token holds.
+// tokenRequest holds the parameters of a token request.
 type tokenRequest struct {
-	domain string // the domain's address, as the client knows it
+	domain string // the domain's URL, from the Host header
 
-	id, secret string // of a Basic header
+	id, secret string // from the Basic header
 	basic      bool
 
 	clientAssertion, clientAssertionType, clientID string
@@ -51,21 +51,20 @@ func newTokenRequest(r *http.Request) tokenRequest {
 	return q
 }
 
-// ClientLogin reads a client's id and secret, which are encoded as in a form before they become a name and a password
-// (RFC 6749, 2.3.1).
+// ClientLogin returns the client ID and secret from the Basic header, where they are form-encoded (RFC 6749, 2.3.1).
 func ClientLogin(r *http.Request) (id, secret string, ok bool) {
-	name, word, ok := r.BasicAuth()
+	name, password, ok := r.BasicAuth()
 	id, errID := url.QueryUnescape(name)
-	secret, errSecret := url.QueryUnescape(word)
+	secret, errSecret := url.QueryUnescape(password)
 	return id, secret, ok && errID == nil && errSecret == nil
 }
 
-// grantError refuses a token with a code of RFC 6749.
+// A grantError is an OAuth error with a code from RFC 6749.
 type grantError struct{ code, description string }
 
 func (e grantError) Error() string { return e.description }
 
-// serveToken answers a client by an access token: for itself (RFC 6749, 4.4), or for a user whom it names (RFC 7523).
+// serveToken issues an access token for the client itself (RFC 6749, 4.4) or for the user in an assertion (RFC 7523).
 func (a *API) serveToken(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodPost {
 		failToken(w, http.StatusMethodNotAllowed, grantError{"invalid_request", "The method must be POST."})
@@ -94,11 +93,11 @@ func failToken(w http.ResponseWriter, status int, e grantError) {
 	wire.WriteJSON(w, status, wire.TypeJSON, map[string]string{"error": e.code, "error_description": e.description})
 }
 
-// grant makes the token that is asked for.
+// grant authenticates the client and issues the requested token.
 func (d *Domain) grant(q tokenRequest) (value string, life time.Duration, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	id, err := d.provenClient(q)
+	id, err := d.authenticateClient(q)
 	if err != nil {
 		return "", 0, err
 	}
@@ -111,8 +110,8 @@ func (d *Domain) grant(q tokenRequest) (value string, life time.Duration, err er
 	return "", 0, grantError{"unsupported_grant_type", "The grant type must be client_credentials or " + assertionGrant + "."}
 }
 
-// provenClient returns the id of the client that asks. It needs the lock.
-func (d *Domain) provenClient(q tokenRequest) (string, error) {
+// authenticateClient verifies the client's secret or assertion and returns its ID. d.mu must be held.
+func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 	fail := func(description string) (string, error) { return "", grantError{"invalid_client", description} }
 	id := q.id
 	switch {
@@ -138,8 +137,8 @@ func (d *Domain) provenClient(q tokenRequest) (string, error) {
 	return id, nil
 }
 
-// grantToClient makes a token of a client's own. For the pod any client gets one, which the pod may then refuse. It needs the
-// lock.
+// grantToClient issues a token for the client itself. Any client can get one for the pod, but the pod may refuse it. d.mu must be
+// held.
 func (d *Domain) grantToClient(id, scope string) (value string, life time.Duration, err error) {
 	_, administers := d.clients[id]
 	s := d.users.Switches()
@@ -155,7 +154,7 @@ func (d *Domain) grantToClient(id, scope string) (value string, life time.Durati
 	return value, life, nil
 }
 
-// grantToUser makes a token of the user whom an application names. It needs the lock.
+// grantToUser issues a token for the subject of an assertion. d.mu must be held.
 func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time.Duration, err error) {
 	if _, ok := d.applications[id]; !ok {
 		return "", 0, grantError{"unauthorized_client", "The client may not name users."}
@@ -183,8 +182,8 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	return d.issueUserToken(UserToken{User: claims.Subject, Application: id}, subjectUser, life)
 }
 
-// checkSubject holds the user of an assertion against the domain. His name has to be spelled as there (guides for connectors
-// count another spelling among the common mistakes). No password is looked at.
+// checkSubject returns an error if the assertion's subject may not get a token. The password is irrelevant. The name is
+// case-sensitive, because connector guides list a different spelling as a common mistake.
 func (d *Domain) checkSubject(claims jwt.Claims) error {
 	s := d.users.Switches()
 	refused := errors.New("names no user of the domain")

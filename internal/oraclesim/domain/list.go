@@ -11,7 +11,7 @@ import (
 // listResponseSchema is the URN of a list (RFC 7644).
 const listResponseSchema = "urn:ietf:params:scim:api:messages:2.0:ListResponse"
 
-// domainPage is how many resources are listed without a count.
+// domainPage is the page size if a request has no count parameter.
 const domainPage = 50
 
 // users answers GET Users and GET Users/{id}.
@@ -28,8 +28,8 @@ func (c *call) users() {
 	c.show(found, part)
 }
 
-// query reads which resources are asked for, by their id or the attribute that holds their name, and which part of the list;
-// false when the answer has been given.
+// query returns the request's filter and page. The filter may use the ID or the attribute with the given name. On failure query
+// writes an error response and returns false.
 func (c *call) query(name string) (scim.Filter, scim.Window, bool) {
 	query := c.r.URL.Query()
 	wanted, err := scim.ParseFilter(query.Get("filter"), name)
@@ -48,7 +48,7 @@ func (c *call) query(name string) (scim.Filter, scim.Window, bool) {
 	return wanted, part, true
 }
 
-// show answers one resource where an id was asked for, a list else.
+// show responds with one resource if the path has an ID, and with a list otherwise.
 func (c *call) show(resources []map[string]any, part scim.Window) {
 	switch {
 	case c.id == "":

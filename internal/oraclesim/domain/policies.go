@@ -13,10 +13,10 @@ import (
 // maxDomainPassword is the longest password a domain's policy may allow (OCI IAM, modify a custom password policy).
 const maxDomainPassword = 500
 
-// day is what the domain counts the life of a password in.
+// day is the unit of password ages in the domain's policy.
 const day = 24 * time.Hour
 
-// policyID is the id of the domain's one password policy.
+// policyID returns the ID of the domain's only password policy.
 func policyID() string { return scim.Identifier("password policy") }
 
 // policies answers GET PasswordPolicies and GET PasswordPolicies/{id}.
@@ -32,16 +32,15 @@ func (c *call) policies() {
 	}
 	var policies []map[string]any
 	if c.id == "" || c.id == policyID() {
-		told := domainPolicy(c.switches, "https://"+c.r.Host)
-		maps.Copy(told, c.domain.policyRules().Told())
-		policies = append(policies, told)
+		attributes := domainPolicy(c.switches, "https://"+c.r.Host)
+		maps.Copy(attributes, c.domain.policyRules().Attributes())
+		policies = append(policies, attributes)
 	}
 	c.show(policies, part)
 }
 
-// domainPolicy says in the domain's attributes what the switches hold (Terraform provider for OCI,
-// identity_domains_password_policy: days, minutes and numbers). Users with a maximum age of their own have no policy of
-// their own here.
+// domainPolicy returns the switches as a password policy. The units follow identity_domains_password_policy in the Terraform provider
+// for OCI. All users share this policy, even those with their own maximum password age.
 func domainPolicy(s switches.Switches, host string) map[string]any {
 	need := policy.Required(s)
 	expiresAfter := 0 // never

@@ -12,30 +12,30 @@ import (
 const (
 	coreUserSchema      = "urn:ietf:params:scim:schemas:core:2.0:User"
 	userStateSchema     = "urn:ietf:params:scim:schemas:oracle:idcs:extension:userState:User"
-	passwordStateSchema = "urn:ietf:params:scim:schemas:oracle:idcs:extension:passwordState:User" //nolint:gosec // G101: a name, no credential.
+	passwordStateSchema = "urn:ietf:params:scim:schemas:oracle:idcs:extension:passwordState:User" //nolint:gosec // G101: a schema name, not a credential.
 )
 
-// domainDate is how the domain writes dates.
+// domainDate is the time layout of the domain.
 const domainDate = "2006-01-02T15:04:05.000Z"
 
-// Reasons of a lock, of which a domain has six (OCI SDK, UserExtLocked).
+// Two of the six lock reasons of a real domain (OCI SDK, UserExtLocked).
 const (
 	lockReasonFailedLogins = 0
 	lockReasonAdmin        = 1
 )
 
-// maxConcurrentSessions is what a domain allows by default.
+// maxConcurrentSessions is the default session limit of a real domain.
 const maxConcurrentSessions = 5
 
-// attribute is a value in a user of the domain.
+// An attribute is one SCIM attribute of a user.
 type attribute struct {
 	name  string // path below its schema, such as locked.expired
-	value any    // nil: none
-	// onRequest attributes are absent unless they, or the whole extension, are named (OCI SDK: "returned: request").
+	value any    // nil if absent
+	// onRequest omits the attribute unless the request names it or its extension (OCI SDK: "returned: request").
 	onRequest bool
 }
 
-// attributesOf lists what the domain tells of a user, by schema; the core schema is "".
+// attributesOf returns a user's attributes by schema. The key of the core schema is "".
 func attributesOf(a *users.Account, host string, now time.Time) map[string][]attribute {
 	core := []attribute{
 		{name: "meta", value: map[string]any{
@@ -80,7 +80,7 @@ func attributesOf(a *users.Account, host string, now time.Time) map[string][]att
 	return map[string][]attribute{"": core, userStateSchema: state, passwordStateSchema: password}
 }
 
-// domainTime is nil for no time.
+// domainTime formats t, or returns nil if t is zero.
 func domainTime(t time.Time) any {
 	if t.IsZero() {
 		return nil
@@ -88,21 +88,21 @@ func domainTime(t time.Time) any {
 	return t.UTC().Format(domainDate)
 }
 
-// domainUser shows the attributes that were named; without names, those that are returned by default.
+// domainUser returns the JSON form of a user with the wanted attributes, or with the default attributes if wanted is empty.
 func domainUser(a *users.Account, host string, now time.Time, wanted []string) map[string]any {
 	user := map[string]any{"id": a.DomainID, "schemas": []string{coreUserSchema, userStateSchema, passwordStateSchema}}
 	for schema, attributes := range attributesOf(a, host, now) {
 		for _, attribute := range attributes {
 			if attribute.value != nil && attribute.isReturned(schema, wanted) {
-				place(user, schema, attribute)
+				setAttribute(user, schema, attribute)
 			}
 		}
 	}
 	return user
 }
 
-// isReturned: an attribute is named in full, by its parent or its extension. A parent's name does not bring what is
-// returned on request alone.
+// isReturned reports whether wanted selects the attribute by its full name, its parent or its extension. Naming the parent does not
+// select an onRequest attribute.
 func (a attribute) isReturned(schema string, wanted []string) bool {
 	if len(wanted) == 0 {
 		return !a.onRequest
@@ -116,26 +116,26 @@ func (a attribute) isReturned(schema string, wanted []string) bool {
 	parent = prefix + parent
 	return slices.ContainsFunc(wanted, func(name string) bool {
 		name = strings.TrimPrefix(name, coreUserSchema+":")
-		top, _, _ := strings.Cut(name, ".") // name.familyName brings name
+		top, _, _ := strings.Cut(name, ".") // "name.familyName" selects all of "name"
 		return strings.EqualFold(name, full) || schema != "" && strings.EqualFold(name, schema) ||
 			nested && !a.onRequest && strings.EqualFold(name, parent) || schema == "" && strings.EqualFold(top, full)
 	})
 }
 
-// place puts a value where its schema and its path say.
-func place(user map[string]any, schema string, a attribute) {
+// setAttribute stores the attribute in user, nested under its schema and parent.
+func setAttribute(user map[string]any, schema string, a attribute) {
 	in := user
 	if schema != "" {
-		in = inner(in, schema)
+		in = childObject(in, schema)
 	}
 	name := a.name
 	if parent, child, nested := strings.Cut(name, "."); nested {
-		in, name = inner(in, parent), child
+		in, name = childObject(in, parent), child
 	}
 	in[name] = a.value
 }
 
-func inner(outer map[string]any, name string) map[string]any {
+func childObject(outer map[string]any, name string) map[string]any {
 	if object, ok := outer[name].(map[string]any); ok {
 		return object
 	}

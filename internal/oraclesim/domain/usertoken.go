@@ -17,20 +17,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// fusionScope is that of the pod's REST services: the audience of the pod and the scope of all consumers, joined without a
-// space.
+// The scope of the pod's REST services is the pod's audience followed, without a space, by the scope of all consumers.
 const (
 	fusionAudience = "urn:opc:resource:faaas:fa:SYSTEM"
 	fusionScope    = fusionAudience + "urn:opc:resource:consumer::all"
 )
 
-// FusionScope is the scope that a token for the pod is asked for with.
+// FusionScope returns the scope to request in a token for the pod.
 func (d *Domain) FusionScope() string { return fusionScope }
 
-// UserToken is an access token that the domain issued for the pod; never its value.
+// UserToken describes an access token for the pod, without its value.
 type UserToken struct {
 	ID string `json:"id"`
-	// User as whom it acts. One of a client's own (client_credentials) has the client's id here.
+	// User is the token's subject: a user name, or the client ID for the client_credentials grant.
 	User        string    `json:"user"`
 	Application string    `json:"application"`
 	Issued      time.Time `json:"issued_time"`
@@ -43,18 +42,18 @@ const (
 	subjectClient = "client"
 )
 
-// tokenClaims are an access token's content besides the registered claims.
+// tokenClaims holds the Oracle-specific claims of an access token.
 type tokenClaims struct {
 	Client string `json:"client_id"`
 	Kind   string `json:"sub_type"`
 	Scope  string `json:"scope"`
 }
 
-// issueUserToken makes an access token for the pod. Of its value nothing stays. It needs the lock.
+// issueUserToken returns a new access token for the pod. Its value is not stored. d.mu must be held.
 func (d *Domain) issueUserToken(t UserToken, kind string, life time.Duration) (string, time.Duration, error) {
 	t.ID = rand.Text()
 	t.Issued = d.users.Now()
-	// A JWT ends at a full second: a token must not end before its life is over.
+	// JWT times are whole seconds. Round up, so that the token does not expire early.
 	t.Expires = t.Issued.Add(life + time.Second - 1).Truncate(time.Second)
 	signer, err := jose.NewSigner(jose.SigningKey{Algorithm: jose.ES256, Key: d.tokenKey}, (&jose.SignerOptions{}).WithType("JWT"))
 	if err != nil {
@@ -67,12 +66,12 @@ func (d *Domain) issueUserToken(t UserToken, kind string, life time.Duration) (s
 	if err != nil {
 		return "", 0, fmt.Errorf("sign the access token: %w", err)
 	}
-	d.forgetEndedUserTokens()
+	d.deleteExpiredUserTokens()
 	d.userTokens[t.ID] = t
 	return value, life, nil
 }
 
-// readUserToken tells what a token says that the domain issued for the pod; false for any other text. It needs no lock.
+// readUserToken returns the claims of a token and reports whether the domain issued it for the pod. d.mu need not be held.
 func (d *Domain) readUserToken(value string) (claims jwt.Claims, kind string, ok bool) {
 	token, err := jwt.ParseSigned(value, []jose.SignatureAlgorithm{jose.ES256})
 	if err != nil {
@@ -85,34 +84,34 @@ func (d *Domain) readUserToken(value string) (claims jwt.Claims, kind string, ok
 	return claims, more.Kind, true
 }
 
-// forgetEndedUserTokens needs the lock.
-func (d *Domain) forgetEndedUserTokens() {
+// deleteExpiredUserTokens must be called with d.mu held.
+func (d *Domain) deleteExpiredUserTokens() {
 	now := d.users.Now()
 	maps.DeleteFunc(d.userTokens, func(_ string, t UserToken) bool { return !now.Before(t.Expires) })
 }
 
-// UserTokens lists the access tokens for the pod that are good, in the order of their issue.
+// UserTokens returns the valid access tokens for the pod, oldest first.
 func (d *Domain) UserTokens() []UserToken {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.forgetEndedUserTokens()
+	d.deleteExpiredUserTokens()
 	return slices.SortedFunc(maps.Values(d.userTokens), func(a, b UserToken) int {
 		return cmp.Or(a.Issued.Compare(b.Issued), strings.Compare(a.ID, b.ID))
 	})
 }
 
-// RevokeUserTokens makes every access token for the pod invalid, and returns how many were good. No domain can do this: it
-// is for tests of what a program does with a token that is refused.
+// RevokeUserTokens revokes all access tokens for the pod, and returns how many were valid. A real domain cannot do this; it is for
+// testing how a program handles a refused token.
 func (d *Domain) RevokeUserTokens() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.forgetEndedUserTokens()
+	d.deleteExpiredUserTokens()
 	revoked := len(d.userTokens)
 	clear(d.userTokens)
 	return revoked
 }
 
-// UserOf returns the user whom a request's access token for the pod names, or "".
+// UserOf returns the subject of the request's access token, or "" if the request has no token for the pod.
 func (d *Domain) UserOf(r *http.Request) string {
 	value, carried := wire.BearerToken(r)
 	if !carried {
@@ -122,13 +121,13 @@ func (d *Domain) UserOf(r *http.Request) string {
 	return claims.Subject
 }
 
-// JudgeToken says what an access token is worth at the pod.
+// JudgeToken validates an access token for use at the pod. It does not check the user's account.
 func (d *Domain) JudgeToken(value string) users.JudgedToken {
 	claims, kind, issued := d.readUserToken(value)
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	_, administers := d.tokens[users.DigestOf(value)]
-	_, good := d.userTokens[claims.ID]
+	_, valid := d.userTokens[claims.ID]
 	t := users.JudgedToken{ID: claims.ID, User: claims.Subject, Reason: users.BearerAccepted}
 	switch {
 	case administers:
@@ -137,7 +136,7 @@ func (d *Domain) JudgeToken(value string) users.JudgedToken {
 		t.Reason = users.BearerForeign
 	case !d.users.Now().Before(claims.Expiry.Time()):
 		t.Reason = users.BearerExpired
-	case !good:
+	case !valid:
 		t.Reason = users.BearerRevoked
 	case kind == subjectClient && !d.users.Switches().ClientCredentialsForFusion:
 		t.Reason = users.BearerClientCredentials

@@ -1,4 +1,4 @@
-// Package fault injects failures: it finds the fault for a request, and answers as the fault says.
+// Package fault injects failures into matching requests.
 package fault
 
 import (
@@ -12,10 +12,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Kind is one way in which a pod, or what stands in front of it, fails.
+// Kind is a type of failure of the pod or of a proxy in front of it.
 type Kind string
 
-// The closed list of faults. "Answers" means that HTTP is spoken; the others end in a broken connection.
+// The kinds of faults. Some send an HTTP response, and others delay the request or break the connection.
 const (
 	// Status answers Fault.Status with Fault.Body and Fault.RetryAfter.
 	Status Kind = "status"
@@ -25,77 +25,75 @@ const (
 	MaintenancePage Kind = "maintenance_page"
 	// Redirect answers 302 (or Fault.Status) to Fault.Location.
 	Redirect Kind = "redirect"
-	// Truncated answers 200 with a Content-Length larger than what is sent, and closes.
+	// Truncated answers 200 with a body shorter than its Content-Length, and closes the connection.
 	Truncated Kind = "truncated"
 	// Huge answers 200 with Fault.MiB mebibytes of well-formed JSON.
 	Huge Kind = "huge"
-	// Slow waits Fault.Delay of real time and then goes on as if there were no fault, also when the client
-	// has gone meanwhile: so a login can arrive late.
+	// Slow waits for Fault.Delay of real time and then handles the request, even if the client has gone. A login can thus arrive
+	// late.
 	Slow Kind = "slow"
 	// Hang reads the request and never answers, until the client goes away or the pod closes.
 	Hang Kind = "hang"
 	// Reset reads the request and sends a TCP reset.
 	Reset Kind = "reset"
-	// LostReply carries out the request in full, its login counted, and sends a TCP reset for an answer.
+	// LostReply handles the request, including its login, and sends a TCP reset instead of the response.
 	LostReply Kind = "lost_reply"
-	// Late reads the request and sends a TCP reset; Pod.ReleaseLate carries it out, login included, whenever a test
-	// says so: a request that is applied long after its client gave up.
+	// Late queues the request and sends a TCP reset. Pod.ReleaseLate later handles the request, including its login. This simulates a
+	// request that takes effect long after its client gave up.
 	Late Kind = "late"
-	// Drop accepts a TCP connection and closes it before TLS. It matches connections, not requests: it
-	// takes no Method, no Path and no User, and a client that keeps an open connection does not meet it.
+	// Drop closes new connections before the TLS handshake. It does not affect open connections, and takes no Method, Path or User.
 	Drop Kind = "drop"
 )
 
-// Fault is a failure to inject. Of several that match a request the one injected first is played.
+// A Fault is a failure to inject. If several faults match a request, the oldest applies.
 type Fault struct {
 	Kind Kind
-	// Domain makes it a fault of the identity domain. Default: of the pod.
+	// Domain applies the fault to the identity domain instead of the pod.
 	Domain bool
-	// Method narrows the fault to requests of this method; empty = every method.
+	// Method, if set, limits the fault to requests with this method.
 	Method string
-	// Path is a prefix of the request's path; empty = every path.
+	// Path, if set, limits the fault to paths with this prefix.
 	Path string
-	// User narrows the fault to requests with a Basic header of this user, known or not, with an access token of his for the
-	// pod, or with one of this client of the domain; empty = every request.
+	// User, if set, limits the fault to requests from this user or client, as named by the Basic header or the access token. The user
+	// need not exist.
 	User string
 	// Skip lets this many matching requests pass first.
 	Skip int
-	// Count is how often the fault is played before it clears itself; 0 = until ClearFaults.
+	// Count is the number of requests that the fault affects. If it is zero, the fault lasts until ClearFaults.
 	Count int
-	// AfterLogin authenticates first: the login counts, and a refused one gets its 401 in place of the fault.
-	// Default: the fault comes before authentication and no login is spent. At the domain a login is an access
-	// token that is good. The kinds LostReply and Late log in anyway and take no AfterLogin.
+	// AfterLogin authenticates the request before the fault occurs, so the login counts and a refused login gets a 401 instead. At
+	// the domain, it checks the access token. LostReply and Late always log in and do not accept AfterLogin.
 	AfterLogin bool
 
-	// Status of the kinds Status (200 to 599) and Redirect (300 to 399; 0 = 302).
+	// Status is the HTTP status for the kinds Status (200 to 599) and Redirect (300 to 399, default 302).
 	Status int
-	// Body of the kind Status; empty = BodyEmpty.
+	// Body is the body format for the kind Status. The default is BodyEmpty.
 	Body switches.BodyForm
-	// RetryAfter of the kind Status is the header's value, sent as it is: seconds or an HTTP date.
+	// RetryAfter is the Retry-After header for the kind Status: seconds or an HTTP date, sent unchanged.
 	RetryAfter string
-	// Location of a Redirect.
+	// Location is the target for the kind Redirect.
 	Location string
-	// Delay of the kind Slow, in real time.
+	// Delay is the real time that the kind Slow waits.
 	Delay time.Duration
-	// MiB of the kind Huge.
+	// MiB is the response size for the kind Huge.
 	MiB int
 }
 
-// armedFault is an injected fault with what is left of it.
+// An armedFault is an active fault with counts of the requests that it has skipped and affected.
 type armedFault struct {
 	Fault
 	skipped int
 	played  int
 }
 
-// Injector holds the faults that are armed at a pod and its identity domain. All methods are safe for concurrent use.
+// An Injector holds the active faults of a pod and its identity domain. It is safe for concurrent use.
 type Injector struct {
 	mu     sync.Mutex
 	faults []*armedFault
-	late   []func() // requests that the kind Late holds back
+	late   []func() // requests queued by Late faults
 }
 
-// Inject arms a fault; it is played from the next matching request on.
+// Inject activates a fault, starting with the next matching request.
 func (i *Injector) Inject(f Fault) error {
 	if err := f.validate(); err != nil {
 		return fmt.Errorf("fault %q: %w", f.Kind, err)
@@ -106,7 +104,7 @@ func (i *Injector) Inject(f Fault) error {
 	return nil
 }
 
-// Faults returns the armed faults, with what is left of Skip and Count.
+// Faults returns the active faults with their remaining Skip and Count.
 func (i *Injector) Faults() []Fault {
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -122,14 +120,14 @@ func (i *Injector) Faults() []Fault {
 	return faults
 }
 
-// ClearFaults disarms all faults. One that is being played is played to its end.
+// ClearFaults removes all faults. It does not interrupt a fault that is already affecting a request.
 func (i *Injector) ClearFaults() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.faults = nil
 }
 
-// FaultOf returns the fault to play for a request that was logged.
+// FaultOf returns the fault that applies to r, if any, and counts r towards its Skip or Count.
 func (i *Injector) FaultOf(r *journal.Request) (Fault, bool) {
 	return i.takeFault(func(f Fault) bool {
 		return f.Kind != Drop && f.Domain == r.Domain && (f.Method == "" || f.Method == r.Method) && strings.HasPrefix(r.Path, f.Path) &&
@@ -137,7 +135,7 @@ func (i *Injector) FaultOf(r *journal.Request) (Fault, bool) {
 	})
 }
 
-// DropsConnection says whether a new connection is to be closed before TLS.
+// DropsConnection reports whether to close a new connection before the TLS handshake.
 func (i *Injector) DropsConnection(domain bool) bool {
 	_, drops := i.takeFault(func(f Fault) bool { return f.Kind == Drop && f.Domain == domain })
 	return drops
@@ -215,7 +213,7 @@ func (f Fault) validateKind() error {
 	return nil
 }
 
-// refuseUnused refuses a field that the kind would ignore: it is a mistake in a test that nobody would notice.
+// refuseUnused returns an error if f sets a field that its kind ignores, so that the mistake does not go unnoticed in a test.
 func (f Fault) refuseUnused() error {
 	for _, field := range []struct {
 		name  string
@@ -242,8 +240,8 @@ func (i *Injector) holdLate(request func()) {
 	i.late = append(i.late, request)
 }
 
-// ReleaseLate carries out the requests that the kind Late holds back, in the order of their arrival, and returns how many
-// there were. Each logs in now, as if it had been under way all the time.
+// ReleaseLate handles the requests queued by Late faults, oldest first, and returns their number. Each logs in now, as if the network
+// had delayed it.
 func (i *Injector) ReleaseLate() int {
 	i.mu.Lock()
 	late := i.late

@@ -20,8 +20,8 @@ const ssoHTML = "<!DOCTYPE html><html><head><title>Sign In</title></head><body>"
 	"<form action=\"/oam/server/auth_cred_submit\" method=\"post\">Sign in with your company credentials</form>" +
 	"</body></html>\n"
 
-// PlayFault acts out a fault. next carries out the request as if there were no fault; only the kinds that delay a
-// request or lose its answer use it. What a fault holds back is let go when closing is closed.
+// PlayFault applies f to a request. The kinds that delay a request or lose its response call next to handle it. The closing channel
+// aborts a delay.
 func (i *Injector) PlayFault(f Fault, w http.ResponseWriter, r *http.Request, next http.HandlerFunc, closing <-chan struct{}) {
 	switch f.Kind {
 	case Status:
@@ -41,7 +41,7 @@ func (i *Injector) PlayFault(f Fault, w http.ResponseWriter, r *http.Request, ne
 	case Huge:
 		streamHuge(w, f.MiB)
 	case Slow:
-		hold(r)
+		bufferBody(r)
 		if !waitFor(closing, f.Delay) {
 			reset(w)
 			return
@@ -50,19 +50,19 @@ func (i *Injector) PlayFault(f Fault, w http.ResponseWriter, r *http.Request, ne
 	case Hang:
 		drain(r)
 		<-r.Context().Done()
-		reset(w) // or net/http would answer 200 to a client that closed only its sending half
+		reset(w) // otherwise net/http would send 200 on a half-closed connection
 	case Reset:
 		drain(r)
 		reset(w)
 	case LostReply:
-		next(&discarded{header: make(http.Header)}, r)
+		next(&discardWriter{header: make(http.Header)}, r)
 		reset(w)
 	case Late:
-		hold(r)
+		bufferBody(r)
 		late := r.WithContext(context.WithoutCancel(r.Context()))
-		i.holdLate(func() { next(&discarded{header: make(http.Header)}, late) })
+		i.holdLate(func() { next(&discardWriter{header: make(http.Header)}, late) })
 		reset(w)
-	case Drop: // played by the listener
+	case Drop: // handled by the listener
 	}
 }
 
@@ -76,7 +76,7 @@ func (f Fault) answerStatus(w http.ResponseWriter) {
 	wire.WriteForm(w, f.Body, f.Status, http.StatusText(f.Status))
 }
 
-// waitFor returns false when the pod closes first.
+// waitFor waits for d. It returns false if the pod closes first.
 func waitFor(closing <-chan struct{}, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -88,14 +88,14 @@ func waitFor(closing <-chan struct{}, d time.Duration) bool {
 	}
 }
 
-// drain reads the request's body: only then does net/http notice that the client goes away.
+// drain discards the request body. Until the body is read, net/http does not notice that the client has disconnected.
 func drain(r *http.Request) { _, _ = io.Copy(io.Discard, io.LimitReader(r.Body, wire.MaxRequestBody)) }
 
-// hold reads the request's body into memory, so that it can be carried out after the client has gone.
-func hold(r *http.Request) {
+// bufferBody reads the body into memory, so that the request can be handled after the client has gone.
+func bufferBody(r *http.Request) {
 	body, err := io.ReadAll(r.Body)
 	if err != nil {
-		body = nil // a body cut short is as good as none
+		body = nil // treat a truncated body as empty
 	}
 	r.Body = io.NopCloser(bytes.NewReader(body))
 }
@@ -104,11 +104,11 @@ func hold(r *http.Request) {
 func reset(w http.ResponseWriter) {
 	conn, _, err := http.NewResponseController(w).Hijack()
 	if err != nil {
-		return // the connection is gone already, which is what was wanted
+		return // the connection is already closed
 	}
 	raw := conn
 	if secure, ok := conn.(*tls.Conn); ok {
-		raw = secure.NetConn() // closing the TLS layer would say goodbye properly first
+		raw = secure.NetConn() // closing the TLS layer would send close_notify first
 	}
 	if tcp, ok := raw.(*net.TCPConn); ok {
 		_ = tcp.SetLinger(0) // close discards unsent data and sends RST
@@ -125,16 +125,16 @@ func streamHuge(w http.ResponseWriter, mib int) {
 	_, _ = out.WriteString(`{"items":[{"Description":"`)
 	for range mib {
 		if _, err := out.WriteString(chunk); err != nil {
-			return // the client has read enough
+			return // the client has disconnected
 		}
 	}
 	_, _ = fmt.Fprintf(out, `"}],"count":1,"hasMore":false,"limit":%d,"offset":0,"links":[]}`, wire.DefaultPage)
 	_ = out.Flush()
 }
 
-// discarded is the answer of a request whose reply gets lost.
-type discarded struct{ header http.Header }
+// discardWriter is an http.ResponseWriter that discards the response.
+type discardWriter struct{ header http.Header }
 
-func (d *discarded) Header() http.Header         { return d.header }
-func (d *discarded) Write(b []byte) (int, error) { return len(b), nil }
-func (d *discarded) WriteHeader(int)             {}
+func (d *discardWriter) Header() http.Header         { return d.header }
+func (d *discardWriter) Write(b []byte) (int, error) { return len(b), nil }
+func (d *discardWriter) WriteHeader(int)             {}

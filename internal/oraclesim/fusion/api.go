@@ -10,24 +10,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// API is the pod's own: ERP and HCM resources behind a password or an access token.
+// API serves the pod's ERP and HCM resources, which require a password or an access token.
 type API struct {
 	users     *users.Users
-	domain    *domain.Domain // whose tokens it takes
+	domain    *domain.Domain // validates access tokens
 	resources *Catalogue
-	counted   journal.Counter
+	counter   journal.Counter
 	documents documentStore
 }
 
-// NewAPI serves users, who log in by a password or by a token of the domain, what the catalogue lists.
+// NewAPI returns an API that serves the given resources. Users log in with a password or with a token from domain.
 func NewAPI(users *users.Users, domain *domain.Domain, resources *Catalogue) *API {
 	return &API{users: users, domain: domain, resources: resources}
 }
 
-// Serve carries out a request that no fault concerns.
+// Serve handles a request that no fault matches.
 func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	switches := a.users.Switches()
-	if a.barred(w, r, switches) {
+	if a.rejectEarly(w, r, switches) {
 		return
 	}
 	target := a.locate(r.URL.Path)
@@ -42,13 +42,13 @@ func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// WithLogin authenticates, and goes on only when that succeeds.
+// WithLogin authenticates the request and calls next if that succeeds.
 func (a *API) WithLogin(w http.ResponseWriter, r *http.Request, next func(http.ResponseWriter, *http.Request, string)) {
 	if isMessage(r) {
 		a.withMessageLogin(w, r, next)
 		return
 	}
-	user, accepted := a.admit(r)
+	user, accepted := a.authenticate(r)
 	if !accepted {
 		wire.Unauthorized(w)
 		return
@@ -56,13 +56,13 @@ func (a *API) WithLogin(w http.ResponseWriter, r *http.Request, next func(http.R
 	next(w, r, user)
 }
 
-// Dispatch hands the request of an authenticated user to its API.
+// Dispatch routes a request from an authenticated user.
 func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, user string) {
 	a.serveTarget(w, r, a.locate(r.URL.Path), user)
 }
 
-// admit authenticates one request, by its access token or by its password. It returns the user's name as the pod spells it.
-func (a *API) admit(r *http.Request) (name string, accepted bool) {
+// authenticate checks the request's access token or password, and returns the user name as the pod spells it.
+func (a *API) authenticate(r *http.Request) (name string, accepted bool) {
 	if value, carried := wire.BearerToken(r); carried {
 		return a.users.LoginWithToken(a.domain.JudgeToken(value), r)
 	}

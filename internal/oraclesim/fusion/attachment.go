@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// enclosurePath leads from an attachment to its file.
+// enclosurePath is the path of an attachment's file, relative to the attachment.
 const enclosurePath = "/enclosure/FileContents"
 
 // An attachment is an item of the child resource "attachments".
@@ -31,7 +31,10 @@ type attachment struct {
 func newAttachments(host, self string) []attachment {
 	deepLink := "https://" + host + "/fscmUI/faces/deeplink?id=7"
 	items := []attachment{
-		{FileName: "invoice.xml", ContentType: "application/xml", content: `<Invoice><Source location="` + deepLink + `"/><URI>` + deepLink + `</URI></Invoice>`},
+		{
+			FileName: "invoice.xml", ContentType: "application/xml",
+			content: `<Invoice><Source location="` + deepLink + `"/><URI>` + deepLink + `</URI></Invoice>`,
+		},
 		{FileName: "export.json", ContentType: wire.TypeJSON, content: `{"links":[{"rel":"self","href":"` + deepLink + `"}]}`},
 	}
 	for i := range items {

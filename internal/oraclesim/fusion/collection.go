@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// firstKey makes keys look like Fusion's: 15 digits, beyond what a 32-bit integer holds.
+// firstKey is the key of the first row. Like Fusion's keys it has 15 digits, too many for a 32-bit integer.
 const firstKey = 300_000_000_000_001
 
-// collection is the envelope of every list the pod answers with.
+// collection is the JSON envelope of a list response.
 type collection[Item any] struct {
 	Items        []Item `json:"items"`
 	TotalResults *int   `json:"totalResults,omitempty"` // only when asked for
@@ -32,16 +32,16 @@ type link struct {
 	Kind string `json:"kind"`
 }
 
-// page is what the query parameters of a collection ask for.
+// page holds the query parameters of a collection request.
 type page struct {
 	limit, offset int
 	total         bool // totalResults=true
 	onlyData      bool // no links in the items
 	fields        []string
-	finder        bool // a finder or q narrows the rows
+	finder        bool // the request has a finder or q parameter
 }
 
-// parsePage reads the query parameters; ok is false, and the problem says why, when the pod would answer 400.
+// parsePage parses the query parameters. If they are invalid, it returns a problem with status 400 and false.
 func parsePage(q url.Values, res Resource, maxLimit int) (pg page, bad wire.Problem, ok bool) {
 	pg = page{
 		total:    q.Get("totalResults") == "true",
@@ -69,8 +69,7 @@ func parsePage(q url.Values, res Resource, maxLimit int) (pg page, bad wire.Prob
 	return pg, wire.Problem{}, true
 }
 
-// queryOf reads a query as Oracle does: the semicolon belongs to a finder (finder=Name;ledger=US), where Go's own
-// parser drops the whole parameter.
+// queryOf parses a query as Oracle does, allowing semicolons in values (finder=Name;ledger=US). Go's parser drops such parameters.
 func queryOf(r *http.Request) url.Values {
 	query, _ := url.ParseQuery(strings.ReplaceAll(r.URL.RawQuery, ";", "%3B")) // a broken parameter is left out
 	return query
@@ -98,7 +97,7 @@ func newCollection(res Resource, rows []int, pg page, self string) collection[ma
 	return c
 }
 
-// linkNext links the next page, where there is one (Oracle Fusion Service REST guide, Resource Types).
+// linkNext adds a link to the next page, if there is one (Oracle Fusion Service REST guide, Resource Types).
 func (c *collection[Item]) linkNext(query url.Values) {
 	if !c.HasMore || c.Count == 0 {
 		return

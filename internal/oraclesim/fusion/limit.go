@@ -7,17 +7,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// maintenanceLocation is where MaintenanceRedirect points; the name is reserved and leads nowhere.
+// maintenanceLocation is the target of MaintenanceRedirect. The host name is reserved and never resolves.
 const maintenanceLocation = "https://maintenance.example.invalid/"
 
-// throttles counts a request to the pod and says whether it gets 429.
+// throttles counts a request and reports whether it exceeds the rate limit.
 func (a *API) throttles(s switches.Switches) bool {
-	all, inSecond := a.counted.Add(a.users.Now)
+	all, inSecond := a.counter.Add(a.users.Now)
 	return s.RateLimit > 0 && inSecond > s.RateLimit || s.RateLimitEvery > 0 && all%s.RateLimitEvery == 0
 }
 
-// barred answers for what stands before the pod's login; false when the request may go on.
-func (a *API) barred(w http.ResponseWriter, r *http.Request, s switches.Switches) bool {
+// rejectEarly applies maintenance, the rate limit and location-based access. It reports whether it has written a response.
+func (a *API) rejectEarly(w http.ResponseWriter, r *http.Request, s switches.Switches) bool {
 	switch {
 	case s.Maintenance != switches.MaintenanceOff:
 		answerMaintenance(w, s)
@@ -47,7 +47,7 @@ func answerMaintenance(w http.ResponseWriter, s switches.Switches) {
 	case switches.MaintenanceRedirect:
 		w.Header().Set("Location", maintenanceLocation)
 		wire.WriteBody(w, http.StatusFound, wire.TypeHTML, wire.MaintenancePage)
-	default: // MaintenancePage; MaintenanceOff never comes here
+	default: // MaintenancePage; the caller excludes MaintenanceOff
 		wire.WriteBody(w, http.StatusOK, wire.TypeHTML, wire.MaintenancePage)
 	}
 }

@@ -12,30 +12,31 @@ import (
 
 // Resource is one REST resource of the pod under /fscmRestApi/resources/{version}/.
 type Resource struct {
-	// Name as in the path, in the exact case of its letters.
+	// Name is the case-sensitive path segment.
 	Name string
-	// Module whose privilege opens it.
+	// Module is the module whose privilege grants access.
 	Module users.Module
-	// Attributes of a row, the key first; it is a number, the others are texts. Empty = "Id" and "Name".
+	// Attributes names the columns of a row. The first is the numeric key, and the others are strings. The default is "Id" and
+	// "Name".
 	Attributes []string
 	// NeedsFinder marks a query-driven resource: without finder or q it answers 400.
 	NeedsFinder bool
 }
 
-// rowsPerResource is more than the default page of 25, so that hasMore and offset mean something.
+// rowsPerResource exceeds the default page size of 25, so that tests can exercise paging.
 const rowsPerResource = 30
 
-// standardResources are the names of Oracle's own REST guides: Financials for the ledgers, payables,
-// receivables, assets and cash management, Project Management for projects, Procurement for suppliers. The
-// names chartOfAccounts and customers, which some connector guides use, are in none of them and answer 404.
+// standardResources returns resources named as in Oracle's REST guides: Financials for ledgers, payables, receivables, assets and
+// cash management, Project Management for projects, and Procurement for suppliers. Some connector guides use chartOfAccounts and
+// customers, but Oracle's guides do not, so these names return 404.
 func standardResources() []Resource {
 	return []Resource{
 		{Name: "ledgersLOV", Module: users.GeneralLedger, Attributes: []string{"LedgerId", "Name"}},
 		{Name: "chartOfAccountsLOV", Module: users.GeneralLedger, Attributes: []string{"ChartOfAccountsId", "Name"}},
 		{Name: "accountCombinationsLOV", Module: users.GeneralLedger, Attributes: []string{"CodeCombinationId", "Concatenated"}},
 		{Name: "accountingPeriodsLOV", Module: users.GeneralLedger, Attributes: []string{"PeriodNumber", "PeriodNameId"}},
-		// The key of a balance is made of ledger, account combination, period and currency, so that a bare GET
-		// has nothing to go by (ledgerBalances, Get all ledger balances).
+		// A balance is identified by ledger, account combination, period and currency, so a GET needs a finder (ledgerBalances, Get
+		// all ledger balances).
 		{
 			Name: "ledgerBalances", Module: users.GeneralLedger, NeedsFinder: true,
 			Attributes: []string{"LedgerId", "LedgerName", "PeriodName", "Currency"},
@@ -64,13 +65,13 @@ func standardResources() []Resource {
 	}
 }
 
-// Catalogue is what a pod serves under /fscmRestApi/resources/{version}/. All methods are safe for concurrent use.
+// A Catalogue holds the resources under /fscmRestApi/resources/{version}/. It is safe for concurrent use.
 type Catalogue struct {
 	mu        sync.Mutex
 	resources map[string]Resource
 }
 
-// NewCatalogue has the standard resources.
+// NewCatalogue returns a catalogue with the standard resources.
 func NewCatalogue() *Catalogue {
 	c := &Catalogue{resources: make(map[string]Resource)}
 	for _, r := range standardResources() {
@@ -79,7 +80,6 @@ func NewCatalogue() *Catalogue {
 	return c
 }
 
-// resource finds one by its name.
 func (c *Catalogue) resource(name string) (Resource, bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -87,8 +87,7 @@ func (c *Catalogue) resource(name string) (Resource, bool) {
 	return r, known
 }
 
-// RemoveModule takes all the resources of a module off the pod: they answer 404, as where the product was not
-// provisioned.
+// RemoveModule removes all resources of a module. They then return 404, as if the product had not been provisioned.
 func (c *Catalogue) RemoveModule(module users.Module) error {
 	if err := module.Validate(); err != nil {
 		return err
@@ -103,7 +102,7 @@ func (c *Catalogue) RemoveModule(module users.Module) error {
 	return nil
 }
 
-// RemoveResource takes one resource off the pod.
+// RemoveResource removes the named resource.
 func (c *Catalogue) RemoveResource(name string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -131,7 +130,7 @@ func (c *Catalogue) AddResource(r Resource) error {
 	return nil
 }
 
-// Resources returns what the pod serves, in the order of names.
+// Resources returns all resources, sorted by name.
 func (c *Catalogue) Resources() []Resource {
 	c.mu.Lock()
 	defer c.mu.Unlock()

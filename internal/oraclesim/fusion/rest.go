@@ -13,13 +13,13 @@ import (
 // restRoot is the context root of the ERP resources (Oracle Financials REST guide, Quick Start).
 const restRoot = "/fscmRestApi/resources"
 
-// frameworkVersions are the versions of the REST framework the pod offers.
+// frameworkVersions is the number of REST framework versions that the pod offers.
 const frameworkVersions = 9
 
-// restVersions are the version segments served, the default one first.
+// restVersions returns the versions that a path may contain, the default first.
 func restVersions() []string { return []string{"11.13.18.05", "latest"} }
 
-// targetKind is what a path under the context root leads to.
+// targetKind is the type of an endpoint.
 type targetKind int
 
 const (
@@ -33,15 +33,15 @@ const (
 	targetAttachments
 )
 
-// target is the place a path leads to.
+// A target is the endpoint that a path refers to.
 type target struct {
 	kind     targetKind
 	resource Resource
 	self     string   // path of the resource, with its version
-	below    []string // what follows a SCIM, userAccounts or attachments collection
+	below    []string // path segments after the SCIM root, "userAccounts" or "attachments"
 }
 
-// locate finds what a path leads to.
+// locate returns the target of path. Its kind is targetNone if the path is unknown.
 func (a *API) locate(path string) target {
 	path = strings.TrimSuffix(path, "/")
 	if t, ok := locateHCM(path); ok {
@@ -75,7 +75,6 @@ func (a *API) locate(path string) target {
 	return t
 }
 
-// serveTarget answers a request of an authenticated user.
 func (a *API) serveTarget(w http.ResponseWriter, r *http.Request, t target, user string) {
 	switch {
 	case t.kind == targetNone:
@@ -127,7 +126,7 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 	wire.Answer(w, r, switches, wire.TypeCollection, page)
 }
 
-// serveDescribe answers metadata: no rows, and no items envelope either.
+// serveDescribe serves the metadata of a resource, without rows or an items envelope.
 func (a *API) serveDescribe(w http.ResponseWriter, r *http.Request, t target, user string) {
 	switches := a.users.Switches()
 	if a.users.AccessTo(t.resource.Module, user) == users.AccessDenied && !switches.DescribeWithoutPrivilege {
@@ -149,8 +148,7 @@ func (a *API) serveDescribe(w http.ResponseWriter, r *http.Request, t target, us
 	})
 }
 
-// serveCatalogue lists the versions (Oracle REST guides, Set the REST Framework Version: GET on the context
-// root).
+// serveCatalogue lists the API versions (Oracle REST guides, Set the REST Framework Version: GET on the context root).
 func (a *API) serveCatalogue(w http.ResponseWriter, r *http.Request) {
 	allowed := make([]string, 0, frameworkVersions)
 	for v := range frameworkVersions {

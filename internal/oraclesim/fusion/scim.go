@@ -22,10 +22,10 @@ const (
 // fusionUserSchema is the URN of Fusion's users; it is older than RFC 7643.
 const fusionUserSchema = "urn:scim:schemas:core:2.0:User"
 
-// scimPage is how many users are listed without a count.
+// scimPage is the page size if a request has no count parameter.
 const scimPage = 500
 
-// locateHCM finds SCIM and userAccounts; false for any other path.
+// locateHCM returns the target of a SCIM or userAccounts path, and reports whether path belongs to the HCM services.
 func locateHCM(path string) (target, bool) {
 	if rest, ok := strings.CutPrefix(path, scimRoot); ok {
 		below := strings.Split(rest, "/")
@@ -99,7 +99,7 @@ func (s *scimAPI) refuse(w http.ResponseWriter) {
 	}
 }
 
-// list answers GET Users: no totalResults, as in Oracle's own example.
+// list serves GET Users. It omits totalResults, as Oracle's example does.
 func (s *scimAPI) list(w http.ResponseWriter, r *http.Request, admin bool) {
 	query := r.URL.Query()
 	wanted, err := scim.ParseFilter(query.Get("filter"), "userName")
@@ -127,7 +127,7 @@ func (s *scimAPI) read(w http.ResponseWriter, r *http.Request, id string, admin 
 	wire.WriteJSON(w, http.StatusOK, wire.TypeJSON, users[0])
 }
 
-// mayRead: a caller without the privilege sees himself alone.
+// mayRead reports whether the caller may read the account. Callers without the privilege can read only their own.
 func (s *scimAPI) mayRead(a *users.Account, admin bool) bool { return admin || a.Name == s.caller }
 
 // find renders the users that the filter matches and the caller may read, in the order of their names.
@@ -142,7 +142,7 @@ func (s *scimAPI) find(r *http.Request, wanted scim.Filter, admin bool) []map[st
 	return found
 }
 
-// pick leaves the attributes that were named, and those every answer has; none named leaves all.
+// pick returns user with only the given attributes, plus id and schemas. If attributes is empty, it returns user unchanged.
 func pick(user map[string]any, attributes []string) map[string]any {
 	if len(attributes) == 0 {
 		return user

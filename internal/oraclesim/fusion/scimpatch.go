@@ -14,24 +14,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// userPatch is the body of PATCH Users/{id}: a partial resource, and no list of operations (Oracle Applications REST
+// userPatch is the body of PATCH Users/{id}: a partial resource, not a list of operations (Oracle Applications REST
 // guide, Reset User Password and Disable a User).
 type userPatch struct {
-	Schemas  []string `json:"schemas"`
-	Password *string  `json:"password"`
-	Active   *flag    `json:"active"`
+	Schemas  []string     `json:"schemas"`
+	Password *string      `json:"password"`
+	Active   *lenientBool `json:"active"`
 }
 
-// flag is a boolean that may come as text, as one published client sends it.
-type flag bool
+// lenientBool is a boolean that may also be a JSON string, because one published client sends it that way.
+type lenientBool bool
 
-func (f *flag) UnmarshalJSON(data []byte) error {
+func (f *lenientBool) UnmarshalJSON(data []byte) error {
 	b, err := strconv.ParseBool(strings.Trim(string(data), `"`))
-	*f = flag(b)
+	*f = lenientBool(b)
 	return err
 }
 
-// parsePatch is strict where a client's mistake would otherwise pass unseen. Its errors repeat no value.
+// parsePatch parses the request body strictly, so that a client's mistakes are noticed. Errors never quote a value.
 func parsePatch(r *http.Request) (userPatch, error) {
 	var patch userPatch
 	var fields map[string]json.RawMessage
@@ -64,7 +64,7 @@ func (s *scimAPI) patch(w http.ResponseWriter, r *http.Request, id string, admin
 	s.read(w, r, id, admin)
 }
 
-// apply changes the user in full or not at all.
+// apply changes the user atomically.
 func (s *scimAPI) apply(id string, patch userPatch, admin bool) (status int, refusal string) {
 	status, refusal = http.StatusNotFound, "User "+strconv.Quote(id)+" not found"
 	s.users.Visit(scim.ByID(id), users.FusionID, func(a *users.Account, now time.Time) {

@@ -9,11 +9,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// fusionDate is how Fusion's SCIM writes dates (Oracle Applications REST guide, Get all users: 2016-10-20
-// 12:36:21.000).
+// fusionDate is the time layout of Fusion's SCIM (Oracle Applications REST guide, Get all users: 2016-10-20 12:36:21.000).
 const fusionDate = "2006-01-02 15:04:05.000"
 
-// fusionUser is a user as Fusion's SCIM shows him: no lock, no expiry, no date of the password.
+// fusionUser returns the JSON form of a user in Fusion's SCIM, which has no fields for locks, expiry or the password's date.
 func fusionUser(a *users.Account, host string, s switches.Switches) map[string]any {
 	roles := make([]map[string]any, 0, len(a.Roles))
 	for _, role := range a.Roles {
@@ -42,7 +41,7 @@ func fusionUser(a *users.Account, host string, s switches.Switches) map[string]a
 
 func fusionTime(t time.Time) string { return t.UTC().Format(fusionDate) }
 
-// fusionSchemas describes the attributes above (GET Schemas of Oracle's guide; its content was not seen).
+// fusionSchemas returns the schema of a user. Oracle's guide lists GET Schemas, but a real response has not been observed.
 func fusionSchemas() map[string]any {
 	var attributes []map[string]any
 	for _, attribute := range []struct{ name, kind, mutability string }{

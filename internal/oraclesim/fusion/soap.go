@@ -12,11 +12,12 @@ import (
 )
 
 const (
-	// erpService takes files such as journals (Oracle Financials SOAP guide, ERP Integration Service, importBulkData).
+	// erpService is the path for uploading files such as journals (Oracle Financials SOAP guide, ERP Integration Service,
+	// importBulkData).
 	erpService   = "/fscmService/ErpIntegrationService"
 	erpNamespace = "http://xmlns.oracle.com/apps/financials/commonModules/shared/model/erpIntegrationService/"
 	erpTypes     = erpNamespace + "types/"
-	// maxMessage is what the pod reads of a SOAP message, which holds a whole file.
+	// maxMessage is the size limit of a SOAP message, which may contain a whole file.
 	maxMessage = 1 << 30
 	typeXML    = "text/xml"
 )
@@ -35,7 +36,7 @@ func isMessage(r *http.Request) bool {
 	return r.Method == http.MethodPost && (isERPService(r.URL.Path) || isPublisher(r.URL.Path))
 }
 
-// BodyLimit returns the number of bytes that the pod reads of r at most.
+// BodyLimit returns the maximum size of the body of r, in bytes.
 func BodyLimit(r *http.Request) int64 {
 	if isMessage(r) {
 		return maxMessage
@@ -46,7 +47,7 @@ func BodyLimit(r *http.Request) int64 {
 // withMessageLogin authenticates a SOAP message by its Authorization header, its UsernameToken and, for BI Publisher, the login
 // in its body. It checks each that is present, up to the first wrong one, because it is not known which of them a pod prefers.
 func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func(http.ResponseWriter, *http.Request, string)) {
-	user, accepted := a.admit(r)
+	user, accepted := a.authenticate(r)
 	if !accepted && r.Header.Get("Authorization") != "" {
 		wire.Unauthorized(w)
 		return
@@ -71,8 +72,8 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 	next(w, r, user)
 }
 
-// publisherLogin logs in with the parameters userID and password of the operation. If both are empty, a token logs in as
-// caller.
+// publisherLogin logs in with the operation's userID and password parameters. If both are empty and the request has an access token,
+// it returns caller.
 func (a *API) publisherLogin(m *message, r *http.Request, caller string) (user string, accepted bool) {
 	var login struct {
 		User     string `xml:"userID"`

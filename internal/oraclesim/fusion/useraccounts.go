@@ -19,8 +19,8 @@ const (
 	typeActionResult = "application/vnd.oracle.adf.actionresult+json"
 )
 
-// userAccounts serves the HCM resource of that name to a caller with the same right as SCIM. On a pod it has a privilege
-// of its own (PER_REST_SERVICE_ACCESS_USER_ACCOUNTS_PRIV).
+// userAccounts serves the HCM resource of that name. It requires the SCIM privilege here, although a real pod has a separate one
+// (PER_REST_SERVICE_ACCESS_USER_ACCOUNTS_PRIV).
 type userAccounts struct {
 	users    *users.Users
 	caller   string
@@ -46,7 +46,7 @@ func (u *userAccounts) serve(w http.ResponseWriter, r *http.Request, t target) {
 	}
 }
 
-// item is a user as this resource shows him (HCM REST guide, Update a user account).
+// item returns the JSON form of a user (HCM REST guide, Update a user account).
 func (u *userAccounts) item(a *users.Account, self string) map[string]any {
 	return map[string]any{
 		"UserId":                   firstKey + a.Number,
@@ -60,7 +60,7 @@ func (u *userAccounts) item(a *users.Account, self string) map[string]any {
 	}
 }
 
-// list takes the query q=Username=NAME, with or without quotes.
+// list serves the collection. It supports the query q=Username=NAME, with or without quotes.
 func (u *userAccounts) list(w http.ResponseWriter, r *http.Request, t target) {
 	q := queryOf(r).Get("q")
 	attribute, value, _ := strings.Cut(q, "=")
@@ -82,8 +82,8 @@ func (u *userAccounts) list(w http.ResponseWriter, r *http.Request, t target) {
 	})
 }
 
-// with runs change on the account of a GUID, and answers what it returns; 404 when there is none.
-func (u *userAccounts) with(w http.ResponseWriter, r *http.Request, guid, native string, change func(*users.Account, time.Time) (any, *wire.Problem)) {
+// withAccount calls change on the account with the given GUID and responds with the result, or with 404 if there is no such account.
+func (u *userAccounts) withAccount(w http.ResponseWriter, r *http.Request, guid, native string, change func(*users.Account, time.Time) (any, *wire.Problem)) {
 	var result any
 	var bad *wire.Problem
 	found := u.users.Visit(scim.ByID(guid), users.FusionID, func(a *users.Account, now time.Time) { result, bad = change(a, now) })
@@ -99,26 +99,26 @@ func (u *userAccounts) with(w http.ResponseWriter, r *http.Request, guid, native
 }
 
 func (u *userAccounts) read(w http.ResponseWriter, r *http.Request, t target) {
-	u.with(w, r, t.below[0], wire.TypeItem, func(a *users.Account, _ time.Time) (any, *wire.Problem) {
+	u.withAccount(w, r, t.below[0], wire.TypeItem, func(a *users.Account, _ time.Time) (any, *wire.Problem) {
 		return u.item(a, "https://"+r.Host+t.self), nil
 	})
 }
 
 func (u *userAccounts) patch(w http.ResponseWriter, r *http.Request, t target) {
 	var body struct {
-		SuspendedFlag *flag
+		SuspendedFlag *lenientBool
 	}
 	if err := wire.DecodeJSON(r, &body); err != nil || body.SuspendedFlag == nil {
 		wire.BadRequest("The simulator changes SuspendedFlag only.").Write(w, r, u.switches)
 		return
 	}
-	u.with(w, r, t.below[0], wire.TypeItem, func(a *users.Account, now time.Time) (any, *wire.Problem) {
+	u.withAccount(w, r, t.below[0], wire.TypeItem, func(a *users.Account, now time.Time) (any, *wire.Problem) {
 		a.SetActive(!bool(*body.SuspendedFlag), now, u.switches)
 		return u.item(a, "https://"+r.Host+t.self), nil
 	})
 }
 
-// act runs an action of a user account. The payload of updatePassword was not seen: it is taken as {"password": "…"}.
+// act runs an action on an account. The payload of updatePassword has not been observed, and is assumed to be {"password": "…"}.
 func (u *userAccounts) act(w http.ResponseWriter, r *http.Request, guid, action string) {
 	var body struct {
 		Password string `json:"password"`
@@ -131,12 +131,12 @@ func (u *userAccounts) act(w http.ResponseWriter, r *http.Request, guid, action 
 	}
 	switch action {
 	case "resetPassword":
-		u.with(w, r, guid, typeActionResult, func(a *users.Account, now time.Time) (any, *wire.Problem) {
+		u.withAccount(w, r, guid, typeActionResult, func(a *users.Account, now time.Time) (any, *wire.Problem) {
 			a.ReplacePassword(rand.Text(), users.ByReset+u.caller, now)
 			return map[string]any{"result": "SUCCESS"}, nil
 		})
 	case "updatePassword":
-		u.with(w, r, guid, typeActionResult, func(a *users.Account, now time.Time) (any, *wire.Problem) {
+		u.withAccount(w, r, guid, typeActionResult, func(a *users.Account, now time.Time) (any, *wire.Problem) {
 			by := users.ByCaller("user_accounts:", u.caller, a)
 			if err := a.SetByDirectory(body.Password, by, now, u.switches); err != nil {
 				return nil, &wire.Problem{Status: http.StatusBadRequest, Detail: u.switches.ScimRefusalText}

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Log is what reached a pod and its identity domain. All methods are safe for concurrent use.
+// A Log records the requests to a pod and its identity domain. It is safe for concurrent use.
 type Log struct {
 	now      func() time.Time
 	mu       sync.Mutex
@@ -16,21 +16,21 @@ type Log struct {
 	changed  chan struct{} // closed and renewed whenever the log changes
 }
 
-// NewLog begins a log on the clock of a pod.
+// NewLog returns an empty log that calls now for its timestamps.
 func NewLog(now func() time.Time) *Log { return &Log{now: now, changed: make(chan struct{})} }
 
-// Request is one HTTP request that reached the pod or its identity domain. Connections dropped before TLS leave no request.
+// Request describes one HTTP request to the pod or its identity domain. Connections dropped before TLS are not logged.
 type Request struct {
 	// Time of arrival, on the pod's clock.
 	Time   time.Time `json:"time"`
 	Method string    `json:"method"`
 	Path   string    `json:"path"`
-	// Query as sent, without the question mark. That of a request for a token is left out: by mistake it can hold a secret.
+	// Query is the raw query, without the question mark. It is omitted for token requests, where it might contain a secret.
 	Query string `json:"query"`
-	// Status sent; 0 while there is none, and for good when the request was left without an answer.
+	// Status is the response status, or zero if no response has been sent.
 	Status int `json:"status"`
-	// User of the Basic header as sent, known or not, or of an access token for the pod; empty without one. At the domain's
-	// token endpoint it is a client.
+	// User is the name in the Basic header, which need not exist, or the subject of a token for the pod. At the domain's token
+	// endpoint it is a client ID. It is empty for anonymous requests.
 	User string `json:"user"`
 	// HadPassword is true when a Basic header carried a non-empty password.
 	HadPassword bool `json:"had_password"`
@@ -38,11 +38,11 @@ type Request struct {
 	Multipart bool `json:"multipart,omitempty"`
 	// Domain is true when the request reached the identity domain and not the pod.
 	Domain bool `json:"domain,omitempty"`
-	// Client is the one whose access token the request carried, known to the domain and good at that instant.
+	// Client is the ID of the client that owns the request's access token, if the token was valid on arrival.
 	Client string `json:"client,omitempty"`
 }
 
-// Requests returns what reached the pod and its identity domain, in the order of arrival.
+// Requests returns the logged requests, oldest first.
 func (l *Log) Requests() []Request {
 	requests, _ := l.requestsAndChange()
 	return requests
@@ -58,8 +58,8 @@ func (l *Log) requestsAndChange() ([]Request, <-chan struct{}) {
 	return requests, l.changed
 }
 
-// AwaitRequest waits for a request in the log that satisfies match, and returns the first. It is how a test
-// learns that a request has arrived, or has been answered (Status), without sleeping.
+// AwaitRequest returns the first logged request that satisfies match, waiting if necessary. Tests use it instead of sleeping until a
+// request has arrived or has been answered.
 func (l *Log) AwaitRequest(ctx context.Context, match func(Request) bool) (Request, error) {
 	for {
 		requests, changed := l.requestsAndChange()
@@ -76,38 +76,38 @@ func (l *Log) AwaitRequest(ctx context.Context, match func(Request) bool) (Reque
 	}
 }
 
-// Arrive logs the arrival of a request, at this instant; the entry is later completed by Answered.
+// Arrive logs a request with the current time, and returns the entry to pass to Answered.
 func (l *Log) Arrive(arrived Request) *Request {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	arrived.Time = l.now()
 	l.requests.Add(&arrived)
-	l.announce()
+	l.broadcast()
 	return &arrived
 }
 
-// Answered notes the status that was sent.
+// Answered records the response status in entry.
 func (l *Log) Answered(entry *Request, status int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	entry.Status = status
-	l.announce()
+	l.broadcast()
 }
 
-// ForgetRequests forgets all requests.
+// ForgetRequests clears the log.
 func (l *Log) ForgetRequests() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.requests = Ring[*Request]{}
 }
 
-// announce wakes those who wait for the log to change. It needs the lock.
-func (l *Log) announce() {
+// broadcast wakes the callers of AwaitRequest. l.mu must be held.
+func (l *Log) broadcast() {
 	close(l.changed)
 	l.changed = make(chan struct{})
 }
 
-// Counter counts requests, in all and within one second.
+// A Counter counts requests, in total and in the current second.
 type Counter struct {
 	mu       sync.Mutex
 	all      int
@@ -115,7 +115,7 @@ type Counter struct {
 	inSecond int
 }
 
-// Add counts a request of this instant on a clock, and returns both counts.
+// Add counts one request and returns both counts.
 func (c *Counter) Add(now func() time.Time) (all, inSecond int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -2,18 +2,17 @@ package journal
 
 import "slices"
 
-// maxLogged bounds the request log and each user's log of logins. It holds every request of any test and some
-// hours of a demonstration at one check a second, in a few megabytes; a simulator left running for weeks must
-// not grow.
+// maxLogged limits the request log and each user's login log, so that a simulator that runs for weeks does not grow. It is enough for
+// any test, or for hours at one check per second, and takes a few megabytes.
 const maxLogged = 10_000
 
 // Ring keeps the newest maxLogged entries.
 type Ring[T any] struct {
 	entries []T
-	oldest  int // meaningful once entries is full
+	oldest  int // index of the oldest entry
 }
 
-// Add logs an entry, in place of the oldest one where there is no room.
+// Add appends an entry, or overwrites the oldest entry if the ring is full.
 func (r *Ring[T]) Add(entry T) {
 	if len(r.entries) < maxLogged {
 		r.entries = append(r.entries, entry)
@@ -23,5 +22,5 @@ func (r *Ring[T]) Add(entry T) {
 	r.oldest = (r.oldest + 1) % maxLogged
 }
 
-// All returns a copy, oldest first; nil when there is nothing.
+// All returns a copy of the entries, oldest first, or nil if there are none.
 func (r *Ring[T]) All() []T { return slices.Concat(r.entries[r.oldest:], r.entries[:r.oldest]) }

@@ -1,4 +1,4 @@
-// Package listen opens TLS ports that can go down and come back, and makes their certificate.
+// Package listen provides TLS ports that can be closed and reopened, and their certificate.
 package listen
 
 import (
@@ -19,31 +19,31 @@ import (
 // headerTimeout bounds the time a client may take to send a request's header.
 const headerTimeout = 30 * time.Second
 
-// anyPort is the default of every address.
+// anyPort is the default address: a free port on the loopback interface.
 const anyPort = "127.0.0.1:0"
 
-// Port is a TLS port that can go down and come back.
+// A Port is a TLS port that can be closed and reopened at the same address.
 type Port struct {
 	name     string // for errors
 	identity Identity
-	// handler serves what comes in until closing is closed; each opening has its own.
+	// handler is called each time the port opens. The closing channel is closed when the port goes down.
 	handler func(closing <-chan struct{}) http.Handler
-	// drops says whether to close a new connection before TLS.
+	// drops reports whether to close a new connection before TLS.
 	drops func() bool
 
 	mu       sync.Mutex
-	address  string             // stays the same while it is down
-	reserved *ports.Reservation // keeps it free meanwhile; nil where the configuration names the address
+	address  string             // unchanged while the port is down
+	reserved *ports.Reservation // holds the address while the port is down; nil for a configured address
 	closed   bool
-	open     *Service // nil while it is down
+	open     *Service // nil while the port is down
 }
 
-// NewPort is a port that is down. Its address is empty for a free port on 127.0.0.1.
+// NewPort returns a port that is initially down. An empty address selects a free port on 127.0.0.1.
 func NewPort(name, address string, id Identity, drops func() bool, handler func(closing <-chan struct{}) http.Handler) *Port {
 	return &Port{name: name, address: address, identity: id, drops: drops, handler: handler}
 }
 
-// HostPort is "localhost:PORT".
+// HostPort returns "localhost:PORT".
 func (p *Port) HostPort() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -54,7 +54,7 @@ func (p *Port) HostPort() string {
 	return net.JoinHostPort("localhost", number)
 }
 
-// SetDown closes the port, so that connections are refused and open ones break, or opens the same one again.
+// SetDown closes or reopens the port. Closing it breaks open connections and refuses new ones.
 func (p *Port) SetDown(down bool) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -70,14 +70,14 @@ func (p *Port) SetDown(down bool) error {
 	return nil
 }
 
-// IsDown says whether the port is closed.
+// IsDown reports whether the port is closed.
 func (p *Port) IsDown() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.open == nil
 }
 
-// Close is final.
+// Close closes the port permanently.
 func (p *Port) Close() {
 	p.mu.Lock()
 	p.closed = true
@@ -92,7 +92,7 @@ func (p *Port) Close() {
 	}
 }
 
-// listen opens the port. It needs the lock.
+// listen opens the port. p.mu must be held.
 func (p *Port) listen() error {
 	if p.address == "" || p.address == anyPort {
 		reserved, err := ports.Reserve()
@@ -105,13 +105,13 @@ func (p *Port) listen() error {
 	if err != nil {
 		return fmt.Errorf("open the %s's port: %w", p.name, err)
 	}
-	p.address = listener.Addr().String() // of another host's port 0 it is only known now
+	p.address = listener.Addr().String() // if port 0 was configured, the real port is known only now
 	secure := tls.NewListener(&droppingListener{Listener: listener, drops: p.drops}, p.identity.serverConfig())
 	p.open = Serve(secure, p.handler)
 	return nil
 }
 
-// TCP listens on an address without TLS; empty = a free port on 127.0.0.1.
+// TCP listens on address without TLS. An empty address selects a free port on 127.0.0.1.
 func TCP(address string) (net.Listener, error) {
 	if address == "" {
 		address = anyPort
@@ -120,7 +120,7 @@ func TCP(address string) (net.Listener, error) {
 	return config.Listen(context.Background(), "tcp", address)
 }
 
-// droppingListener closes the connections that are to be dropped.
+// A droppingListener closes each new connection for which drops returns true.
 type droppingListener struct {
 	net.Listener
 	drops func() bool
@@ -136,16 +136,16 @@ func (l *droppingListener) Accept() (net.Conn, error) {
 	}
 }
 
-// Service is one HTTP server on one listener, which can be ended without leaving anything behind.
+// A Service is an HTTP server whose Close method waits for all of its connections.
 type Service struct {
 	listener  net.Listener
 	server    *http.Server
 	cancel    context.CancelFunc
 	accepting sync.WaitGroup // the accept loop
-	connected sync.WaitGroup // every connection it started
+	connected sync.WaitGroup // the open connections
 }
 
-// Serve answers what comes in on a listener until the service is closed, which closes closing.
+// Serve starts a service on listener. The channel passed to handler is closed when the service closes.
 func Serve(listener net.Listener, handler func(closing <-chan struct{}) http.Handler) *Service {
 	closing, cancel := context.WithCancel(context.Background())
 	s := &Service{listener: listener, cancel: cancel}
@@ -154,17 +154,17 @@ func Serve(listener net.Listener, handler func(closing <-chan struct{}) http.Han
 		BaseContext:       func(net.Listener) context.Context { return closing },
 		ConnState:         s.count,
 		ReadHeaderTimeout: headerTimeout,
-		ErrorLog:          log.New(io.Discard, "", 0), // broken handshakes are part of the play
+		ErrorLog:          log.New(io.Discard, "", 0), // faults break handshakes on purpose
 	}
 	s.accepting.Go(func() { _ = s.server.Serve(listener) }) // ends with ErrServerClosed
 	return s
 }
 
-// Address is where it listens.
+// Address returns the listener's address.
 func (s *Service) Address() string { return s.listener.Addr().String() }
 
-// count follows connections rather than requests, because net/http reports a new one from the accept loop: the
-// group cannot grow once that has ended.
+// count tracks open connections. Unlike requests, new connections are reported from the accept loop, so s.connected cannot grow after
+// that loop has ended.
 func (s *Service) count(_ net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
@@ -175,11 +175,11 @@ func (s *Service) count(_ net.Conn, state http.ConnState) {
 	}
 }
 
-// Close breaks the connections before it lets go of what faults hold back, so that nothing gets an answer.
+// Close stops the service. It breaks the connections before it releases delayed requests, so that those get no response.
 func (s *Service) Close() {
-	_ = s.server.Close() // errors of closing connections that are being broken on purpose
+	_ = s.server.Close() // the connections are broken on purpose, so errors do not matter
 	s.accepting.Wait()
-	_ = s.server.Close() // again, for a connection that was accepted while the first one ran
+	_ = s.server.Close() // close any connection accepted during the first call
 	s.cancel()
 	s.connected.Wait()
 }

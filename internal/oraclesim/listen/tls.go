@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// certificateLife is longer than any simulator runs, so that no demonstration ends with its certificate. It is
-// counted on the real clock, as clients do, and not on the pod's.
+// certificateLife is long enough that the certificate never expires during a demonstration. It is measured on the real clock, which
+// clients use, and not on the pod's clock.
 const certificateLife = 365 * 24 * time.Hour
 
 // clockSkew is how far behind a client's clock may be.
@@ -27,8 +27,7 @@ type Identity struct {
 	certificate  tls.Certificate
 }
 
-// NewIdentity makes a certificate authority of its own and a server certificate for this machine's loopback
-// names.
+// NewIdentity creates a certificate authority and a server certificate for localhost, 127.0.0.1 and ::1.
 func NewIdentity(now time.Time) (Identity, error) {
 	caKey, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -74,7 +73,7 @@ func (i Identity) serverConfig() *tls.Config {
 	return &tls.Config{
 		Certificates: []tls.Certificate{i.certificate},
 		MinVersion:   tls.VersionTLS12,
-		// HTTP/1.1 alone: a reset of one HTTP/2 stream would not be the broken connection that faults promise.
+		// Disable HTTP/2: faults must break the whole connection, not just one stream.
 		NextProtos: []string{"http/1.1"},
 	}
 }

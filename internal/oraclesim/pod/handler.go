@@ -10,33 +10,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/journal"
 )
 
-// api is what a handler serves.
+// api is implemented by the APIs of the pod and of the identity domain.
 type api interface {
-	// Serve carries out a request that no fault concerns.
+	// Serve handles a request that no fault matches.
 	Serve(w http.ResponseWriter, r *http.Request)
-	// WithLogin authenticates, and goes on only when that succeeds.
+	// WithLogin authenticates the request and calls next if that succeeds.
 	WithLogin(w http.ResponseWriter, r *http.Request, next func(w http.ResponseWriter, r *http.Request, caller string))
-	// Dispatch carries out the request of an authenticated caller.
+	// Dispatch routes a request from an authenticated caller.
 	Dispatch(w http.ResponseWriter, r *http.Request, caller string)
 }
 
-// handler is where requests enter the pod, or its identity domain. Each passes, in this order: the log, the faults,
-// authentication, dispatch.
+// A handler serves the pod or its identity domain. It logs each request, applies faults, authenticates and dispatches, in that order.
 type handler struct {
 	pod *Pod
 	api api
-	// domain is true for that of the identity domain.
+	// domain reports whether the handler serves the identity domain.
 	domain bool
-	// closing is closed when the pod goes down: a request that a fault holds back is then let go.
+	// closing is closed when the port goes down, to release requests that a fault is delaying.
 	closing <-chan struct{}
 }
 
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	entry := h.pod.Arrive(h.logged(r))
-	arrived := *entry // Answered writes to the entry
+	entry := h.pod.Arrive(h.logEntry(r))
+	arrived := *entry // copy the entry, because Answered modifies it
 	seen := &statusWriter{ResponseWriter: w}
 	defer func() { h.pod.Answered(entry, seen.status) }()
-	// A pod tells its own time: a client that reads Date must see the clock that was moved.
+	// Use the pod's clock, so that clients see the effect of AdvanceClock.
 	w.Header().Set("Date", h.pod.Now().Format(http.TimeFormat))
 	r.Body = http.MaxBytesReader(seen, r.Body, fusion.BodyLimit(r))
 
@@ -53,8 +52,8 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// logged is what the log holds of a request.
-func (h *handler) logged(r *http.Request) journal.Request {
+// logEntry returns the log entry for r.
+func (h *handler) logEntry(r *http.Request) journal.Request {
 	user, password, _ := r.BasicAuth()
 	entry := journal.Request{
 		Method: r.Method, Path: r.URL.Path, Query: r.URL.RawQuery, User: user, HadPassword: password != "", Domain: h.domain,
@@ -74,7 +73,7 @@ func (h *handler) logged(r *http.Request) journal.Request {
 	return entry
 }
 
-// statusWriter remembers the status that was sent; 0 = none.
+// A statusWriter records the response status, which is zero until one is sent.
 type statusWriter struct {
 	http.ResponseWriter
 	status int

@@ -1,4 +1,4 @@
-// Package pod makes a pod of the packages beside it, and passes each request through the log and the faults to its API.
+// Package pod assembles a pod from the other simulator packages, and passes each request through the log and the faults to its API.
 package pod
 
 import (
@@ -16,8 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// Pod is one Fusion pod with its identity domain. Most of its methods are those of the embedded types. All of them are safe for
-// concurrent use.
+// Pod is one Fusion pod with its identity domain. Most of its methods come from the embedded types. It is safe for concurrent use.
 type Pod struct {
 	*users.Users
 	*domain.Domain
@@ -30,7 +29,7 @@ type Pod struct {
 	domain   *listen.Port // nil without a domain
 }
 
-// New makes a pod that nobody can reach yet.
+// New returns a pod that is not listening yet.
 func New(base func() time.Time, s switches.Switches) (*Pod, error) {
 	users, err := users.New(base, s)
 	if err != nil {
@@ -44,22 +43,26 @@ func New(base func() time.Time, s switches.Switches) (*Pod, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Pod{Users: users, Domain: domain, Catalogue: fusion.NewCatalogue(), Injector: new(fault.Injector), Log: journal.NewLog(users.Now), identity: id}, nil
+	return &Pod{
+		Users: users, Domain: domain, Catalogue: fusion.NewCatalogue(),
+		Injector: new(fault.Injector), Log: journal.NewLog(users.Now), identity: id,
+	}, nil
 }
 
-// Open serves the pod at an address; empty = a free port on 127.0.0.1.
+// Open serves the pod at address. An empty address selects a free port on 127.0.0.1.
 func (p *Pod) Open(address string) error {
-	p.port = p.portOf("pod", address, p.handler(false))
+	p.port = p.newPort("pod", address, p.handler(false))
 	return p.port.SetDown(false)
 }
 
-// OpenDomain serves the identity domain at another.
+// OpenDomain is like Open, but serves the identity domain.
 func (p *Pod) OpenDomain(address string) error {
-	p.domain = p.portOf("domain", address, p.handler(true))
+	p.domain = p.newPort("domain", address, p.handler(true))
 	return p.domain.SetDown(false)
 }
 
-// Handler returns the pod or its identity domain for a server of the caller's. Closing closing ends the requests that hang.
+// Handler returns an HTTP handler for the pod, or for its identity domain if ofDomain is true. The closing channel aborts delayed
+// requests.
 func (p *Pod) Handler(ofDomain bool, closing <-chan struct{}) http.Handler {
 	h := p.handler(ofDomain)
 	h.closing = closing
@@ -73,7 +76,7 @@ func (p *Pod) handler(ofDomain bool) handler {
 	return handler{pod: p, api: fusion.NewAPI(p.Users, p.Domain, p.Catalogue)}
 }
 
-func (p *Pod) portOf(name, address string, h handler) *listen.Port {
+func (p *Pod) newPort(name, address string, h handler) *listen.Port {
 	drops := func() bool { return p.DropsConnection(h.domain) }
 	return listen.NewPort(name, address, p.identity, drops, func(closing <-chan struct{}) http.Handler {
 		opened := h
@@ -82,7 +85,7 @@ func (p *Pod) portOf(name, address string, h handler) *listen.Port {
 	})
 }
 
-// Close ends the ports for good.
+// Close closes both ports permanently.
 func (p *Pod) Close() {
 	for _, port := range []*listen.Port{p.port, p.domain} {
 		if port != nil {
@@ -91,13 +94,13 @@ func (p *Pod) Close() {
 	}
 }
 
-// HostPort is "localhost:PORT".
+// HostPort returns "localhost:PORT".
 func (p *Pod) HostPort() string { return p.port.HostPort() }
 
-// URL is "https://localhost:PORT", without a trailing slash.
+// URL returns "https://localhost:PORT", without a trailing slash.
 func (p *Pod) URL() string { return "https://" + p.HostPort() }
 
-// DomainURL is the identity domain's address in the same form; empty without a domain.
+// DomainURL returns the URL of the identity domain, or "" if there is none.
 func (p *Pod) DomainURL() string {
 	if p.domain == nil {
 		return ""
@@ -105,17 +108,17 @@ func (p *Pod) DomainURL() string {
 	return "https://" + p.domain.HostPort()
 }
 
-// CACertPEM is the certificate of the authority that signed the pod's and the domain's.
+// CACertPEM returns the CA certificate that clients of the pod and the domain must trust.
 func (p *Pod) CACertPEM() []byte { return p.identity.AuthorityPEM }
 
-// SetDown closes the pod's port, so that connections are refused and open ones break, or opens the same port
-// again. The control port and the identity domain are not touched. Setting what is already so does nothing.
+// SetDown closes or reopens the pod's port. Closing it breaks open connections and refuses new ones. The control port and the
+// identity domain are not affected. Repeating a call has no effect.
 func (p *Pod) SetDown(down bool) error { return p.port.SetDown(down) }
 
-// IsDown says whether the pod's port is closed.
+// IsDown reports whether the pod's port is closed.
 func (p *Pod) IsDown() bool { return p.port.IsDown() }
 
-// SetDomainDown does the same to the identity domain's port.
+// SetDomainDown is like SetDown, but for the identity domain's port.
 func (p *Pod) SetDomainDown(down bool) error {
 	if p.domain == nil {
 		return errors.New("the pod has no identity domain")
@@ -123,11 +126,11 @@ func (p *Pod) SetDomainDown(down bool) error {
 	return p.domain.SetDown(down)
 }
 
-// IsDomainDown says whether the domain's port is closed. There has to be one.
+// IsDomainDown reports whether the domain's port is closed. The pod must have a domain.
 func (p *Pod) IsDomainDown() bool { return p.domain.IsDown() }
 
-// ResetLogs forgets all requests, with tokens or without, and logins, and begins State.RefusedInARowMax anew. Counts of failed
-// logins and of locks, locks, password changes and faults stay.
+// ResetLogs clears the logs of requests, bearer requests and logins, and resets State.RefusedInARowMax. It keeps locks, password
+// changes, faults, and the counts of failed logins and locks.
 func (p *Pod) ResetLogs() {
 	p.ForgetRequests()
 	p.ForgetLogins()

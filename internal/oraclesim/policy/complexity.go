@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Requirements is a complexity in figures, as an identity domain tells it.
+// Requirements holds the minimum character counts of a password, as an identity domain reports them.
 type Requirements struct{ Length, Upper, Digits, Special int }
 
-// Required is what the complexity of the switches asks for.
+// Required returns the requirements of s.PasswordPolicy.
 func Required(s switches.Switches) Requirements {
 	switch s.PasswordPolicy {
 	case switches.PolicyComplex:
@@ -28,7 +28,7 @@ func Required(s switches.Switches) Requirements {
 	return Requirements{Length: switches.MinPasswordLength, Digits: 1}
 }
 
-// Check says why the complexity refuses a password; the reason names no part of it.
+// Check returns an error if password violates the policy in s. The error never quotes the password.
 func Check(password string, s switches.Switches) error {
 	need := Required(s)
 	var upper, digits, special int
@@ -47,7 +47,7 @@ func Check(password string, s switches.Switches) error {
 		return fmt.Errorf("it has fewer than %d characters", need.Length)
 	case upper < need.Upper || digits < need.Digits || special < need.Special:
 		return errors.New("it lacks an upper case letter, a digit or a special character")
-	case strings.ContainsAny(password, listed(s.ForbiddenCharacters, s)):
+	case strings.ContainsAny(password, parseCharList(s.ForbiddenCharacters, s)):
 		return errors.New("it holds a character that is not allowed")
 	}
 	return nil

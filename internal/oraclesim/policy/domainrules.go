@@ -11,16 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// DomainRules are what the domain's password policy asks of the passwords that are set in the domain, besides what the
-// switches ask; the names are Oracle's (OCI SDK, identity_domains PasswordPolicy). A zero asks nothing, and leaves the
-// policy as the switches tell it.
+// DomainRules holds rules for passwords that are set through the domain, in addition to the rules in the switches. The field names
+// are Oracle's (OCI SDK, identity_domains PasswordPolicy). A zero field adds no rule.
 //
-// AllowedChars, DisallowedChars and RequiredChars are lists with commas between the characters, such as "#,@"; a comma is
-// one of them where it stands between two others ("#,,,@"). What is written without them names each of its characters.
+// AllowedChars, DisallowedChars and RequiredChars are comma-separated lists, such as "#,@". A comma between two separators is itself
+// a member ("#,,,@"). In a string without separators, every character is a member.
 //
-// Oracle does not say whether a unique character is one that occurs once or one of several different ones, nor whether a
-// repeated one has to stand beside itself: these are switches. Nor does it say whether a name may be a part of the password:
-// here it may not.
+// Oracle does not say whether "unique" means distinct or occurring once, nor whether "repeated" means consecutive. Switches select
+// both meanings. Oracle also does not say whether a disallowed name may be a substring of the password; here it may not.
 type DomainRules struct {
 	MinLength            int      `json:"minLength,omitempty"`
 	MaxLength            int      `json:"maxLength,omitempty"`
@@ -41,8 +39,8 @@ type DomainRules struct {
 	UserNameDisallowed   bool     `json:"userNameDisallowed,omitempty"`
 }
 
-// Told are the attributes of the rules that ask something.
-func (r DomainRules) Told() map[string]any {
+// Attributes returns the non-zero rules as attributes of a password policy.
+func (r DomainRules) Attributes() map[string]any {
 	text, err := json.Marshal(r)
 	if err != nil {
 		return nil // strings and numbers always marshal
@@ -52,7 +50,7 @@ func (r DomainRules) Told() map[string]any {
 	return attributes
 }
 
-// Allow says why a password of a user is refused; the reason names no part of it.
+// Allow returns an error if the rules forbid password for the named user. The error never quotes the password.
 func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 	var letters, lowers, uppers, numerals, specials int
 	for _, char := range password {
@@ -67,7 +65,7 @@ func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 			specials++
 		}
 	}
-	single, most := alike(password, s)
+	single, most := countRepeats(password, s)
 	letters = lowers + uppers
 	length := utf8.RuneCountInString(password)
 	for _, low := range []struct{ has, needs int }{
@@ -92,8 +90,8 @@ func (r DomainRules) Allow(password, name string, s switches.Switches) error {
 	return r.allowContent(password, name, s)
 }
 
-// alike counts the unique characters of a password, and how often one is repeated.
-func alike(password string, s switches.Switches) (unique, repeated int) {
+// countRepeats returns the number of unique characters in password, and the highest repeat count of any character.
+func countRepeats(password string, s switches.Switches) (unique, repeated int) {
 	run, before := 0, utf8.RuneError
 	for i, char := range password {
 		if run++; char != before {
@@ -111,13 +109,13 @@ func alike(password string, s switches.Switches) (unique, repeated int) {
 	return unique, repeated
 }
 
-// listed gives the characters that a list of the policy names.
-func listed(list string, s switches.Switches) string {
+// parseCharList returns the members of a character list such as "#,@".
+func parseCharList(list string, s switches.Switches) string {
 	if s.CommaIsCharacter {
 		return list
 	}
 	chars := []rune(strings.ReplaceAll(list, " ", ""))
-	if len(chars)%2 == 0 { // no list of n characters with n-1 commas
+	if len(chars)%2 == 0 { // a comma-separated list always has an odd length
 		return string(chars)
 	}
 	var named []rune
@@ -132,16 +130,16 @@ func listed(list string, s switches.Switches) string {
 	return string(named)
 }
 
-// allowContent is the part of allow that goes by which characters there are.
+// allowContent checks the rules about particular characters and substrings.
 func (r DomainRules) allowContent(password, name string, s switches.Switches) error {
 	first, _ := utf8.DecodeRuneInString(password)
-	allowed, disallowed := listed(r.AllowedChars, s), listed(r.DisallowedChars, s)
+	allowed, disallowed := parseCharList(r.AllowedChars, s), parseCharList(r.DisallowedChars, s)
 	for _, char := range password {
 		if allowed != "" && !strings.ContainsRune(allowed, char) || strings.ContainsRune(disallowed, char) {
 			return errors.New("it holds a character that is not allowed")
 		}
 	}
-	for _, char := range listed(r.RequiredChars, s) {
+	for _, char := range parseCharList(r.RequiredChars, s) {
 		if !strings.ContainsRune(password, char) {
 			return errors.New("it lacks a required character")
 		}
@@ -161,5 +159,5 @@ func (r DomainRules) allowContent(password, name string, s switches.Switches) er
 	return nil
 }
 
-// maxIgnoredName is the length up to which a name may be in a password (OCI SDK, userNameDisallowed).
+// maxIgnoredName is the length of the longest user name that a password may always contain (OCI SDK, userNameDisallowed).
 const maxIgnoredName = 3

@@ -1,4 +1,4 @@
-// Package scim is what the SCIM APIs of the pod and of its identity domain share: filters, paging and ids.
+// Package scim provides filters, paging and IDs for the SCIM APIs of the pod and its identity domain.
 package scim
 
 import (
@@ -15,14 +15,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// Filter is the one kind of SCIM filter served here: attribute eq "value" on the name of a resource or its id. Attribute
-// names and values are compared without regard to the case of letters.
+// A Filter is a SCIM filter of the form attribute eq "value", on the name or ID of a resource. No other form is supported. Attributes
+// and values are case-insensitive.
 type Filter struct{ Attribute, Value string }
 
-// filterForm takes the value as a JSON string, in which SCIM escapes a quote as \" (RFC 7644, 3.4.2.2).
+// filterForm matches a filter. The value is a JSON string, in which a quote is escaped as \" (RFC 7644, 3.4.2.2).
 var filterForm = regexp.MustCompile(`^\s*([A-Za-z]+)\s+([A-Za-z]+)\s+("(?:[^"\\]|\\.)*")\s*$`)
 
-// ParseFilter reads a filter on the id or the attribute that holds the name; an empty text lets every resource through.
+// ParseFilter parses a filter on "id" or on the attribute with the given name. An empty filter matches every resource.
 func ParseFilter(text, name string) (Filter, error) {
 	if strings.TrimSpace(text) == "" {
 		return Filter{}, nil
@@ -41,13 +41,13 @@ func ParseFilter(text, name string) (Filter, error) {
 	return f, nil
 }
 
-// ByID is the filter that matches the resource of an id.
+// ByID returns a filter for the resource with the given ID.
 func ByID(id string) Filter { return Filter{Attribute: "id", Value: id} }
 
-// ByName is the one that matches the resource of a name.
+// ByName returns a filter for the resource with the given name.
 func ByName(name string) Filter { return Filter{Attribute: "name", Value: name} }
 
-// Matches says whether the filter lets a resource through.
+// Matches reports whether f matches the resource with the given ID and name.
 func (f Filter) Matches(id, name string) bool {
 	switch f.Attribute {
 	case "":
@@ -58,20 +58,20 @@ func (f Filter) Matches(id, name string) bool {
 	return strings.EqualFold(f.Value, name)
 }
 
-// Window is the part of a list that startIndex, from 1, and count ask for.
+// A Window is one page of a list. Start counts from 1.
 type Window struct{ Start, Count int }
 
-// ParseWindow reads it; defaultCount is how many are listed without a count.
+// ParseWindow parses the parameters startIndex and count. It uses defaultCount if count is absent.
 func ParseWindow(query url.Values, defaultCount int) (Window, error) {
 	start, startOK := wire.NaturalNumber(query.Get("startIndex"), 1)
 	count, countOK := wire.NaturalNumber(query.Get("count"), defaultCount)
 	if !startOK || !countOK {
 		return Window{}, errors.New("startIndex and count must be whole numbers")
 	}
-	return Window{Start: max(start, 1), Count: count}, nil // RFC 7644, 3.4.2.4: less than 1 is 1
+	return Window{Start: max(start, 1), Count: count}, nil // values below 1 mean 1 (RFC 7644, 3.4.2.4)
 }
 
-// WindowOf cuts a list; its answer is never null in JSON.
+// WindowOf returns the elements of list that are in w. The result is never nil, so it is encoded as a JSON array.
 func WindowOf[T any](list []T, w Window) []T {
 	first := min(w.Start-1, len(list))
 	return append([]T{}, list[first:first+min(w.Count, len(list)-first)]...)
@@ -82,13 +82,13 @@ func AttributeNames(parameter string) []string {
 	return strings.FieldsFunc(parameter, func(r rune) bool { return r == ',' || r == ' ' })
 }
 
-// Identifier makes 32 hexadecimal digits of what they stand for, so that a pod started anew gives the same ones.
+// Identifier derives 32 hexadecimal digits from parts, so that IDs stay the same when the simulator restarts.
 func Identifier(parts ...any) string {
 	sum := sha256.Sum256([]byte(fmt.Sprintln(parts...)))
 	return hex.EncodeToString(sum[:16])
 }
 
-// WithResources completes a SCIM list.
+// WithResources adds page to a SCIM list response. It omits an empty page if s.EmptyListOmitted is set.
 func WithResources(page []map[string]any, s switches.Switches, list map[string]any) map[string]any {
 	if len(page) > 0 || !s.EmptyListOmitted {
 		list["Resources"] = page

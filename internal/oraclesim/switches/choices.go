@@ -5,13 +5,13 @@ import (
 	"time"
 )
 
-// NeverExpires as a User's PasswordMaxAge is a password without expiry.
+// NeverExpires is the PasswordMaxAge of a password that does not expire.
 const NeverExpires time.Duration = -1
 
-// BodyForm is what stands in the body of an answer that is not a success.
+// BodyForm is the body format of an error response.
 type BodyForm string
 
-// The closed list of body forms.
+// The body formats.
 const (
 	BodyEmpty BodyForm = "empty"
 	// BodyADF is the error payload of Oracle's ADF REST framework (title, status, o:errorDetails).
@@ -20,7 +20,7 @@ const (
 	BodyHTML  BodyForm = "html"
 )
 
-// Validate refuses what is not on the list.
+// Validate returns an error if b is not a known format.
 func (b BodyForm) Validate() error {
 	switch b {
 	case BodyEmpty, BodyADF, BodyPlain, BodyHTML:
@@ -32,7 +32,7 @@ func (b BodyForm) Validate() error {
 // Maintenance is how a pod in maintenance answers every request.
 type Maintenance string
 
-// The closed list of maintenances. Oracle documents no form; these are what pods and what stands before them show.
+// The maintenance responses. Oracle documents none; these are the responses seen from pods and the proxies in front of them.
 const (
 	MaintenanceOff Maintenance = "off"
 	// MaintenanceUnavailable is 503 with an HTML page, and Switches.RetryAfter.
@@ -51,15 +51,15 @@ func (m Maintenance) validate() error {
 	return fmt.Errorf("maintenance %q is unknown: use off, unavailable, page or redirect", m)
 }
 
-// LocationAccess is what location-based access control does with a caller whose address is not listed (Oracle
-// Integration, ERP adapter prerequisites: 401 Access Denied or 403 Forbidden).
+// LocationAccess selects how location-based access control responds to a caller whose address is not allowed (Oracle Integration, ERP
+// adapter prerequisites: 401 Access Denied or 403 Forbidden).
 type LocationAccess string
 
-// The closed list.
+// The values of LocationAccess.
 const (
-	// LocationOff lets every address in.
+	// LocationOff allows every address.
 	LocationOff LocationAccess = "off"
-	// LocationUnauthorized answers the 401 of a refused login.
+	// LocationUnauthorized answers 401, like a refused login.
 	LocationUnauthorized LocationAccess = "unauthorized"
 	// LocationForbidden answers 403.
 	LocationForbidden LocationAccess = "forbidden"
@@ -73,22 +73,22 @@ func (l LocationAccess) validate() error {
 	return fmt.Errorf("location access %q is unknown: use off, unauthorized or forbidden", l)
 }
 
-// PasswordPolicy is a complexity of the Security Console (Oracle Applications, password policy of a user category).
+// PasswordPolicy is a complexity level in the Security Console (Oracle Applications, password policy of a user category).
 type PasswordPolicy string
 
-// The closed list of complexities.
+// The complexity levels.
 const (
-	// PolicySimple asks for 8 characters and a digit.
+	// PolicySimple requires 8 characters and a digit.
 	PolicySimple PasswordPolicy = "simple"
-	// PolicyComplex asks for 8 characters, an upper case letter and a digit.
+	// PolicyComplex requires 8 characters, an upper case letter and a digit.
 	PolicyComplex PasswordPolicy = "complex"
-	// PolicyVeryComplex asks for 8 characters, an upper case letter, a digit and a special character.
+	// PolicyVeryComplex requires 8 characters, an upper case letter, a digit and a special character.
 	PolicyVeryComplex PasswordPolicy = "very_complex"
-	// PolicyCustom asks for Switches.PasswordMinLength characters and nothing else.
+	// PolicyCustom requires Switches.PasswordMinLength characters and nothing else.
 	PolicyCustom PasswordPolicy = "custom"
 )
 
-// MinPasswordLength is that of the named complexities.
+// MinPasswordLength is the minimum length under every policy except PolicyCustom.
 const MinPasswordLength = 8
 
 func (c PasswordPolicy) validate() error {
@@ -99,14 +99,14 @@ func (c PasswordPolicy) validate() error {
 	return fmt.Errorf("password policy %q is unknown: use simple, complex, very_complex or custom", c)
 }
 
-// Audience is whom an assertion has to be meant for.
+// Audience selects the audience that assertions must have.
 type Audience string
 
-// The closed list; empty = either.
+// The values of Audience. The empty value accepts both.
 const (
-	// AudienceDomain is the domain's own address, with or without a slash at its end.
+	// AudienceDomain is the domain's own URL, with or without a trailing slash.
 	AudienceDomain Audience = "domain"
-	// AudienceGeneric is the address that all domains have in common, with its slash.
+	// AudienceGeneric is the URL that all domains share, with a trailing slash.
 	AudienceGeneric Audience = "generic"
 )
 
@@ -118,10 +118,10 @@ func (a Audience) validate() error {
 	return fmt.Errorf("domain audience %q is unknown: use domain or generic, or leave it empty for either", a)
 }
 
-// ErrorForm is how the domain refuses a token for an assertion.
+// ErrorForm is the format of the response to a refused assertion.
 type ErrorForm string
 
-// ErrorFormBare is 400 without a body, whatever is wrong. The other form, the empty one, is JSON as in RFC 6749, 5.2.
+// ErrorFormBare answers every error with 400 and no body. The empty ErrorForm answers with JSON (RFC 6749, 5.2).
 const ErrorFormBare ErrorForm = "bare"
 
 func (f ErrorForm) validate() error {

@@ -7,29 +7,29 @@ import (
 	"time"
 )
 
-// Defaults of a pod. The first three are what users of Oracle Customer Connect report (thread 829584, users
-// locked in the API interface: five bad passwords, released after 30 to 60 minutes, the API refusing for about
-// as long again); Oracle documents none of them for REST.
+// Defaults of a pod. Oracle does not document the first three for REST. They come from user reports on Oracle Customer Connect
+// (thread 829584, users locked in the API interface): five bad passwords lock a user for 30 to 60 minutes, and the API then refuses
+// logins for about as long again.
 const (
 	// DefaultLockThreshold is how many refused logins in a row lock a user.
 	DefaultLockThreshold = 5
 	// DefaultLockDuration is how long a lock lasts on the pod's clock.
 	DefaultLockDuration = 60 * time.Minute
-	// DefaultAPILockLag is how long the REST API goes on refusing after an administrator lifted a lock.
+	// DefaultAPILockLag is how long the REST API keeps refusing logins after an administrator unlocks a user.
 	DefaultAPILockLag = 60 * time.Minute
 	// DefaultPasswordMaxAge is the usual "Days Before Password Expiration" of a Security Console user category.
 	DefaultPasswordMaxAge = 90 * 24 * time.Hour
-	// DefaultPageLimit is the largest page a collection answers with. Public connectors disagree: 499 or 500.
+	// DefaultPageLimit is the maximum page size of a collection. Public connectors disagree on whether it is 499 or 500.
 	DefaultPageLimit = 500
 	// DefaultExpireWarning is "Days Before Password Expiry Warning" of a Security Console user category.
 	DefaultExpireWarning = 10 * 24 * time.Hour
-	// DefaultTokenLifetime is how long an access token of the identity domain is good; no Oracle page seen says so.
+	// DefaultTokenLifetime is the assumed lifetime of the domain's access tokens. No Oracle page was found that states it.
 	DefaultTokenLifetime = time.Hour
-	// DefaultScimRefusalText is the text of a refused password (Oracle Applications REST guide, Reset User Password).
+	// DefaultScimRefusalText is the error message for a refused password (Oracle Applications REST guide, Reset User Password).
 	DefaultScimRefusalText = "Invalid Password: does not meet password policy"
 )
 
-// WithDefaults fills in what is left out.
+// WithDefaults returns s with zero fields set to their defaults.
 func (s Switches) WithDefaults() Switches {
 	s.LockThreshold = cmp.Or(s.LockThreshold, DefaultLockThreshold)
 	s.LockDuration = cmp.Or(s.LockDuration, DefaultLockDuration)
@@ -47,7 +47,7 @@ func (s Switches) WithDefaults() Switches {
 	return s
 }
 
-// Lag is how long the API refuses after a lock was lifted.
+// Lag returns how long the API keeps refusing logins after an unlock.
 func (s Switches) Lag() time.Duration {
 	if s.NoAPILockLag {
 		return 0
@@ -55,12 +55,12 @@ func (s Switches) Lag() time.Duration {
 	return s.APILockLag
 }
 
-// TokenLife is that of a token for the pod, when asked is what its request asks for.
+// TokenLife returns the lifetime of a token for the pod: DomainTokenLife if set, and otherwise the requested lifetime.
 func (s Switches) TokenLife(asked time.Duration) time.Duration {
 	return cmp.Or(s.DomainTokenLife, asked)
 }
 
-// Validate refuses switches that no pod can have.
+// Validate returns an error if a switch has an invalid value.
 func (s Switches) Validate() error {
 	if s.LockThreshold < 0 || s.LockDuration < 0 || s.APILockLag < 0 || s.PageLimit < 0 {
 		return errors.New("lock threshold, lock duration, api lock lag and page limit must not be negative")

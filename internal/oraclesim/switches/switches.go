@@ -3,190 +3,177 @@ package switches
 
 import "time"
 
-// Switches hold what is not known about a real pod, one field per question. The zero value is the default pod;
-// the default stands in each comment. Durations are measured on the pod's clock. The JSON names are those of the
-// control port.
+// Switches selects the behaviour in cases where a real pod's is unknown, with one field for each open question. The zero value is the
+// default pod. Durations are measured on the pod's clock. The control port uses the JSON names.
 //
-// Where the questions come from, in the order of the fields:
-//   - How logins lock, and what counts, is documented for no REST API; the figures are those of Oracle Customer Connect,
-//     thread 829584. What happens to a user who must change his password is not told either.
-//   - The life, complexity and history of passwords are settings of a Security Console user category, which no REST API of
-//     Fusion tells. The defaults are those that administrators describe; forbidden characters and a minimum age were not
-//     found.
-//   - The Password Expiry Report is documented (Oracle Applications, Password Expiry Report: it resets passwords past their
-//     date, evaluated in UTC); whether a password is refused before the report ran is not.
-//   - The bodies of errors differ between Oracle's REST guides and what clients report, and the order of 401 and 404, the
-//     privileges of the catalogue and of describe, a bare ledgerBalances and the largest page are told nowhere.
-//   - SCIM (Oracle Applications REST guide, Reset User Password, Disable a User) leaves open what a caller without the
-//     privilege gets, whether "active" mirrors a lock, and whether a new password unlocks, has to be changed, or has any
-//     effect where the login store is elsewhere.
-//   - Maintenance has no documented form, location-based access is 401 or 403 (Oracle Integration, ERP adapter
-//     prerequisites), and no rate limit of a pod is published, nor a Retry-After of a domain's 429.
-//   - The rules of a domain's password policy have a sentence each (OCI SDK, identity_domains PasswordPolicy), which can be
-//     read in more than one way.
-//   - Access by tokens: that password logins end is said by customers alone. Oracle's pages tell the form of assertions, and
-//     neither how a domain refuses one nor what becomes of locked users; on the audience, the life of a token, where a
-//     certificate has to be, and what a client may do without a user, pages and guides differ.
-//   - An identity domain is the login store of environments made after 6 April 2025 or upgraded since, and of no others (OCI,
-//     Fusion Applications identity upgrade).
+// Sources and open questions:
+//   - No REST API documents lockout or which logins count towards it. The figures come from Oracle Customer Connect, thread 829584.
+//     The effect of a required password change is also undocumented.
+//   - Password lifetime, complexity and history are settings of a Security Console user category, which no Fusion REST API exposes.
+//     The defaults follow administrators' descriptions. No source was found for forbidden characters or a minimum age.
+//   - The Password Expiry Report resets passwords past their expiry date, evaluated in UTC (Oracle Applications, Password Expiry
+//     Report). Whether an expired password is refused before the report runs is undocumented.
+//   - Oracle's REST guides and reports from clients disagree on error bodies. No source covers the order of 401 and 404, the
+//     privileges for the catalogue and describe, ledgerBalances without a finder, or the maximum page size.
+//   - The SCIM pages (Oracle Applications REST guide, Reset User Password, Disable a User) do not give the response to a caller
+//     without the privilege, or say whether "active" reflects a lock. Nor do they say whether a new password unlocks the user, must
+//     be changed, or has any effect if the login store is elsewhere.
+//   - Location-based access returns 401 or 403 (Oracle Integration, ERP adapter prerequisites). Maintenance responses, a pod's rate
+//     limit and the Retry-After header of a domain's 429 are undocumented.
+//   - Each rule of a domain's password policy is documented in one ambiguous sentence (OCI SDK, identity_domains PasswordPolicy).
+//   - Only customers report that password logins will end. Oracle documents the format of assertions, but not how a domain refuses
+//     one or treats locked users. Sources disagree on the audience, the token lifetime, where a certificate must be registered, and
+//     the rights of a client without a user.
+//   - An identity domain is the login store only for environments created after 6 April 2025 or upgraded since (OCI, Fusion
+//     Applications identity upgrade).
 type Switches struct {
-	// LockThreshold is the number of refused logins in a row that lock a user; 0 = DefaultLockThreshold.
+	// LockThreshold is the number of consecutive refused logins that locks a user. Zero means DefaultLockThreshold.
 	LockThreshold int `json:"lock_threshold"`
-	// NeverLocks lets no number of refused logins lock a user; an administrator still can. Default: LockThreshold rules. A
-	// domain's policy may say so by a threshold of 0.
+	// NeverLocks disables lockout, as a domain's policy may do with a threshold of 0. An administrator can still lock a user.
 	NeverLocks bool `json:"never_locks"`
-	// LockDuration is the life of a lock; 0 = DefaultLockDuration.
+	// LockDuration is how long a lock lasts. Zero means DefaultLockDuration.
 	LockDuration time.Duration `json:"lock_duration"`
-	// APILockLag is how long after an administrator's unlock the API still refuses; 0 = DefaultAPILockLag.
+	// APILockLag is how long the API keeps refusing logins after an administrator unlocks a user. Zero means DefaultAPILockLag.
 	APILockLag time.Duration `json:"api_lock_lag"`
-	// NoAPILockLag makes an unlock effective at once. Default: the lag applies.
+	// NoAPILockLag disables APILockLag, so that an unlock takes effect immediately.
 	NoAPILockLag bool `json:"no_api_lock_lag"`
-	// LagAfterTimedUnlock lets the lag follow a lock that ended by itself, too. Default: only an administrator's.
+	// LagAfterTimedUnlock also applies APILockLag after a lock expires. By default it applies only after an administrator's unlock.
 	LagAfterTimedUnlock bool `json:"lag_after_timed_unlock"`
-	// LockEndsAtLogin keeps a lock whose time is over, with its count, until somebody logs in, whatever becomes of that login;
-	// until then the domain and SCIM show it. Default: it ends by time.
+	// LockEndsAtLogin keeps an expired lock and its failure count until the next login attempt. Until then, the domain and SCIM show
+	// the lock. By default a lock ends as soon as it expires.
 	LockEndsAtLogin bool `json:"lock_ends_at_login"`
-	// LockedLoginsExtendLock starts a lock anew with each login against it. Default: the lock ends when it would.
+	// LockedLoginsExtendLock restarts a lock whenever the locked user tries to log in.
 	LockedLoginsExtendLock bool `json:"locked_logins_extend_lock"`
-	// LockedLoginsUncounted keeps logins against a lock, or in its lag, out of the count of failed logins. Default: they
-	// count, and those in the lag can lock again.
+	// LockedLoginsUncounted excludes logins during a lock or APILockLag from the failure count. By default they count, so logins
+	// during the lag can lock the user again.
 	LockedLoginsUncounted bool `json:"locked_logins_uncounted"`
-	// OnlyWrongPasswordsCount keeps every refusal of the right password (expired, disabled, locked, lag, to be changed)
-	// out of the count of failed logins. Default: every refusal counts.
+	// OnlyWrongPasswordsCount excludes all other refusals (expired, disabled, locked, lag, change required) from the failure count.
 	OnlyWrongPasswordsCount bool `json:"only_wrong_passwords_count"`
-	// MustChangeAccepted lets a user who has to change his password use the API. Default: 401.
+	// MustChangeAccepted accepts logins with a password that must be changed. By default they get 401.
 	MustChangeAccepted bool `json:"must_change_accepted"`
 
-	// PasswordMaxAge is the life of the passwords of users created without one of their own, and what the domain's policy
-	// says; 0 = DefaultPasswordMaxAge; NeverExpires = no end.
+	// PasswordMaxAge is the default password lifetime for new users, and the value in the domain's policy. It may be NeverExpires.
+	// Zero means DefaultPasswordMaxAge.
 	PasswordMaxAge time.Duration `json:"password_max_age"`
-	// PasswordExpireWarning is how long before its end the domain's policy warns of an expiry; 0 = DefaultExpireWarning.
+	// PasswordExpireWarning is the warning period before expiry in the domain's policy. Zero means DefaultExpireWarning.
 	PasswordExpireWarning time.Duration `json:"password_expire_warning"`
-	// PasswordPolicy is the complexity that SCIM, userAccounts and the domain ask for; empty = PolicySimple.
+	// PasswordPolicy is the complexity that SCIM, userAccounts and the domain require. The default is PolicySimple.
 	PasswordPolicy PasswordPolicy `json:"password_policy"`
-	// PasswordMinLength is the least number of characters under PolicyCustom; 0 = 8.
+	// PasswordMinLength is the minimum length under PolicyCustom. Zero means 8.
 	PasswordMinLength int `json:"password_min_length"`
-	// PasswordHistory refuses a user's last so many passwords, the current one included: 1 is "Disallow last password".
-	// Default 0: any password may come again. At most 24.
+	// PasswordHistory is the number of recent passwords, including the current one, that cannot be reused. It ranges from 0 to 24; 1
+	// corresponds to Oracle's "Disallow last password".
 	PasswordHistory int `json:"password_history"`
-	// PasswordMinAge refuses a change of a password younger than this. Default 0: no minimum age.
+	// PasswordMinAge is how old a password must be before it can be changed.
 	PasswordMinAge time.Duration `json:"password_min_age"`
-	// ForbiddenCharacters refuses a password that holds one of them; a list as those of a domain's policy, which tells it.
-	// Default: none; no Oracle list was found.
+	// ForbiddenCharacters lists characters that passwords must not contain. The domain's policy shows it as disallowedChars, and it
+	// has the same format. It is empty by default, because no list from Oracle was found.
 	ForbiddenCharacters string `json:"forbidden_characters"`
 
 	// ExpiredAcceptedUntilReport accepts an expired password until the Password Expiry Report has replaced it.
 	// Default: an expired password is refused at once.
 	ExpiredAcceptedUntilReport bool `json:"expired_accepted_until_report"`
-	// ExpiryReportOff makes RunExpiryReport do nothing, as on a pod where nobody scheduled it. Default: it runs.
+	// ExpiryReportOff makes RunExpiryReport do nothing, as on a pod where the report is not scheduled.
 	ExpiryReportOff bool `json:"expiry_report_off"`
-	// DailyExpiryReport runs the report by itself at each midnight UTC. Default: only on demand.
+	// DailyExpiryReport runs the report every midnight UTC. By default it runs only on demand.
 	DailyExpiryReport bool `json:"daily_expiry_report"`
 
-	// ForbiddenBody is the form of a 403: BodyADF (default when empty), BodyEmpty, BodyPlain or BodyHTML. SCIM, which is
-	// no ADF service, answers its own Errors object in place of BodyADF.
+	// ForbiddenBody is the body format of a 403. The default is BodyADF. SCIM is not an ADF service, and sends its own Errors object
+	// instead of BodyADF.
 	ForbiddenBody BodyForm `json:"forbidden_body"`
-	// ErrorBodyWithoutAccept answers errors in ADF's structured form to every client. Default: only to one whose Accept
-	// header names application/vnd.oracle.adf.error+json, or that asks for version 4 or later of the REST framework; the
-	// others get plain text.
+	// ErrorBodyWithoutAccept sends structured ADF errors to every client. By default a client gets plain text, unless it accepts
+	// application/vnd.oracle.adf.error+json or requests version 4 or later of the REST framework.
 	ErrorBodyWithoutAccept bool `json:"error_body_without_accept"`
 	// ResourceBeforeLogin answers 404 for an unknown resource without looking at the password.
 	// Default: 404 only after an accepted login.
 	ResourceBeforeLogin bool `json:"resource_before_login"`
-	// CatalogueWithoutLogin serves the version catalogue at the context root to anyone. Default: needs a login.
+	// CatalogueWithoutLogin serves the version catalogue at the context root without a login.
 	CatalogueWithoutLogin bool `json:"catalogue_without_login"`
-	// DescribeWithoutPrivilege lets a user read {resource}/describe of a module he may not use. Default: 403.
+	// DescribeWithoutPrivilege lets users read {resource}/describe without the module's privilege. By default they get 403.
 	DescribeWithoutPrivilege bool `json:"describe_without_privilege"`
-	// BareFinderEmpty answers a query-driven resource (ledgerBalances) without a finder by an empty 200.
-	// Default: 400.
+	// BareFinderEmpty returns an empty list instead of 400 if a resource such as ledgerBalances is read without its required finder.
 	BareFinderEmpty bool `json:"bare_finder_empty"`
-	// PageLimit is the largest page; a larger limit is clamped to it; 0 = DefaultPageLimit.
+	// PageLimit is the maximum page size; larger limits are reduced to it. Zero means DefaultPageLimit.
 	PageLimit int `json:"page_limit"`
 
-	// ScimWithoutPrivilege401 answers a SCIM caller without the privilege by 401, though his login was accepted.
-	// Default: 403.
+	// ScimWithoutPrivilege401 returns 401 instead of 403 to an authenticated SCIM caller who lacks the privilege.
 	ScimWithoutPrivilege401 bool `json:"scim_without_privilege_401"`
-	// SelfChangeWithoutPrivilege lets a user without the privilege look himself up in SCIM and set his own password.
-	// Default: no; no such self-service was found.
+	// SelfChangeWithoutPrivilege lets users without the SCIM privilege read their own account and set their own password. No evidence
+	// of such self-service was found.
 	SelfChangeWithoutPrivilege bool `json:"self_change_without_privilege"`
-	// ActiveFlipsOnLock shows a locked user as "active": false in SCIM, and lets "active": true unlock him, as one public
-	// test suite does. Default: SCIM shows no lock, and "active" is the suspension alone.
+	// ActiveFlipsOnLock shows a locked user as "active": false in SCIM, and lets "active": true unlock the user, as one public test
+	// suite does. By default "active" reflects only suspension.
 	ActiveFlipsOnLock bool `json:"active_flips_on_lock"`
-	// PatchUnlocks makes a password that is set over SCIM, userAccounts or the domain lift a lock as Unlock does (with
-	// its lag), and clear the count. Default: lock and count stay.
+	// PatchUnlocks unlocks a user and clears the failure count when a password is set through SCIM, userAccounts or the domain.
+	// APILockLag applies.
 	PatchUnlocks bool `json:"patch_unlocks"`
-	// ResetForcesChange makes a password that another sets over SCIM, userAccounts or the domain one that has to be
-	// changed. Default: it can be used as it is, as two published vault integrations do.
+	// ResetForcesChange requires users to change a password that another caller set through SCIM, userAccounts or the domain. By
+	// default the password works as it is, which two published vault integrations rely on.
 	ResetForcesChange bool `json:"reset_forces_change"`
-	// ScimPasswordIgnored answers 200 to a password set over SCIM and changes nothing, as a pod may whose login store is
-	// elsewhere. Default: the password is set.
+	// ScimPasswordIgnored makes SCIM answer 200 to a password change without applying it, as a pod might if its login store is
+	// elsewhere.
 	ScimPasswordIgnored bool `json:"scim_password_ignored"`
-	// PasswordDelay is how long the pod goes on taking the password before, and refuses the new one, after SCIM, userAccounts
-	// or the domain said that one is set. Default 0: the new one is good at once.
+	// PasswordDelay is how long a password set through SCIM, userAccounts or the domain takes to become effective. Until then, the
+	// pod accepts only the previous password.
 	PasswordDelay time.Duration `json:"password_delay"`
-	// ScimRefusalText describes a password that SCIM refuses, whatever for; empty = DefaultScimRefusalText.
+	// ScimRefusalText is the error message for every password that SCIM refuses. The default is DefaultScimRefusalText.
 	ScimRefusalText string `json:"scim_refusal_text"`
 
-	// Maintenance is how the whole pod, and not the domain, answers; empty = MaintenanceOff. Faults come before it.
+	// Maintenance puts the pod, but not the domain, into maintenance. Faults take precedence. The default is MaintenanceOff.
 	Maintenance Maintenance `json:"maintenance"`
-	// LocationAccess is location-based access control with the caller's address not listed; empty = LocationOff.
+	// LocationAccess treats every caller's address as blocked by location-based access control. The default is LocationOff.
 	LocationAccess LocationAccess `json:"location_access"`
-	// LocationAccessCountsLogin spends a login before location-based access refuses. Default: the password is not looked
-	// at.
+	// LocationAccessCountsLogin checks the password, which counts as a login, before location-based access refuses the request.
 	LocationAccessCountsLogin bool `json:"location_access_counts_login"`
-	// RateLimit is how many requests the pod answers in one second of its clock; the others get 429 before their login.
-	// Default 0: no limit; Oracle publishes no figure for a pod.
+	// RateLimit is the number of requests per second that the pod serves. Further requests get 429 before authentication. Zero means
+	// no limit; Oracle publishes no figure for a pod.
 	RateLimit int `json:"rate_limit"`
-	// RateLimitEvery answers 429 to every so many-th request to the pod. Default 0: none.
+	// RateLimitEvery, if set to n, answers every nth request to the pod with 429.
 	RateLimitEvery int `json:"rate_limit_every"`
-	// DomainRateLimit is how many requests the identity domain answers in one second of the pod's clock. Default 0: no
-	// limit. A domain of the type Oracle Apps has 50 (40 for tokens).
+	// DomainRateLimit is the number of requests per second that the domain serves. Zero means no limit. A real domain of the type
+	// Oracle Apps allows 50 (40 for tokens).
 	DomainRateLimit int `json:"domain_rate_limit"`
-	// RetryAfter is the header of that name in every 429 and in a 503 of Maintenance. Default: no header.
+	// RetryAfter, if set, is the Retry-After header of every 429, and of a 503 during maintenance.
 	RetryAfter string `json:"retry_after"`
 
-	// DomainNotLoginStore makes the identity domain one that the pod does not log in with: it has its own copy of each
-	// account, as it was created, sees none of the pod's logins and changes, and a password set there has no effect on the
-	// pod. Default: one account for both.
+	// DomainNotLoginStore gives the domain a separate copy of each account, made at creation. The domain then does not see the pod's
+	// logins and changes, and a password set in the domain has no effect on the pod.
 	DomainNotLoginStore bool `json:"domain_not_login_store"`
-	// EmptyListOmitted leaves Resources out of the answer where no user matches, at the pod and in the domain, as RFC 7644,
-	// 3.4.2 permits. Default: an empty list.
+	// EmptyListOmitted omits Resources from empty SCIM lists of the pod and the domain, as RFC 7644, 3.4.2 permits.
 	EmptyListOmitted bool `json:"empty_list_omitted"`
-	// CommaIsCharacter takes each character of the lists in a domain's policy (requiredChars and its like) for one that is
-	// meant. Default: commas separate them where they stand between all of them.
+	// CommaIsCharacter treats commas in the policy's character lists, such as requiredChars, as members. By default they are
+	// separators if every second character is a comma.
 	CommaIsCharacter bool `json:"comma_is_character"`
-	// RepeatedInARow lets maxRepeatedChars count the characters of one run. Default: all that are the same in the password.
+	// RepeatedInARow makes maxRepeatedChars count consecutive occurrences of a character. By default it counts all occurrences.
 	RepeatedInARow bool `json:"repeated_in_a_row"`
-	// UniqueIsDifferent lets minUniqueChars count the different characters. Default: those that occur once.
+	// UniqueIsDifferent makes minUniqueChars count distinct characters. By default it counts the characters that occur once.
 	UniqueIsDifferent bool `json:"unique_is_different"`
-	// DomainPolicyUnreadable answers 403 to reads of the domain's password policies. Default: they can be read.
+	// DomainPolicyUnreadable answers 403 to reads of the domain's password policies.
 	DomainPolicyUnreadable bool `json:"domain_policy_unreadable"`
-	// TokenLifetime is the life of an access token that a client gets for itself; 0 = DefaultTokenLifetime.
+	// TokenLifetime is the lifetime of a token from the client_credentials grant. Zero means DefaultTokenLifetime.
 	TokenLifetime time.Duration `json:"token_lifetime"`
 
-	// PasswordLoginsEnded refuses every login by password at the pod, that of an administrator too, by the usual 401, and
-	// counts none. Default: passwords log in.
+	// PasswordLoginsEnded makes the pod refuse all password logins, even an administrator's, with the usual 401. These refusals do
+	// not count towards a lock.
 	PasswordLoginsEnded bool `json:"password_logins_ended"`
-	// BearerRefusalsCount counts a refused access token as a refused login of the user whom it names. Default: it counts
-	// towards nothing.
+	// BearerRefusalsCount counts a refused access token as a failed login of the token's user.
 	BearerRefusalsCount bool `json:"bearer_refusals_count"`
-	// LockedUserTokenRefused refuses the tokens of a locked user, and for the API's lag after an unlock. Default: a token that
-	// was issued lives on, as one test of a pod with a JWT of its own showed.
+	// LockedUserTokenRefused refuses a user's tokens during a lock and during APILockLag. By default issued tokens keep working, as
+	// one test of a pod with its own JWT showed.
 	LockedUserTokenRefused bool `json:"locked_user_token_refused"`
-	// ClientCredentialsForFusion lets a token that a client got for itself act as the user whose name is the client's id.
-	// Default: the domain issues it, and the pod refuses it.
+	// ClientCredentialsForFusion lets a client_credentials token act as the user whose name equals the client ID. By default the
+	// domain issues such a token, but the pod refuses it.
 	ClientCredentialsForFusion bool `json:"client_credentials_for_fusion"`
-	// DomainAudience is whom an assertion has to be meant for: AudienceDomain or AudienceGeneric; empty = either.
+	// DomainAudience is the audience that assertions must have: AudienceDomain or AudienceGeneric. By default both are accepted.
 	DomainAudience Audience `json:"domain_audience"`
-	// DomainLockedUserGetsToken issues tokens of locked users. Default: an assertion that names one is refused.
+	// DomainLockedUserGetsToken issues tokens for locked users. By default the domain refuses their assertions.
 	DomainLockedUserGetsToken bool `json:"domain_locked_user_gets_token"`
-	// DomainTokenLife is the life of every token for the pod, as a setting of its resource; 0 = until the assertion ends, at
-	// least a minute and at most an hour.
+	// DomainTokenLife fixes the lifetime of tokens for the pod, like the setting on the pod's resource in a real domain. If it is
+	// zero, a token expires with its assertion, but lasts at least a minute and at most an hour.
 	DomainTokenLife time.Duration `json:"domain_token_life"`
-	// DomainErrorForm is how an assertion is refused: ErrorFormBare, or empty = JSON with an error code.
+	// DomainErrorForm is the format of the response to a refused assertion. The default is JSON with an error code.
 	DomainErrorForm ErrorForm `json:"domain_error_form"`
-	// PartnerCertificateEnough takes an assertion whose certificate the domain trusts, though its application does not have it.
-	// Default: it has to be at both places.
+	// PartnerCertificateEnough accepts a trusted partner certificate even if it is not assigned to the application.
 	PartnerCertificateEnough bool `json:"partner_certificate_enough"`
 	// DomainTokensPerMinute is how many token requests the domain answers in any 60 seconds. Default 0: no limit. A domain of the
 	// type Oracle Apps has 1,000.
@@ -194,7 +181,7 @@ type Switches struct {
 	// PartnerCertificateLimit is how many trusted partner certificates the domain holds. Default 0: no limit. A domain of the type
 	// Oracle Apps has 20.
 	PartnerCertificateLimit int `json:"partner_certificate_limit"`
-	// ConsoleReplacesCertificate makes a certificate that a person assigns to an application replace its others. The API still adds.
-	// Default: both add.
+	// ConsoleReplacesCertificate makes AssignCertificate, which simulates the console, replace an application's other certificates.
+	// The API always adds to them.
 	ConsoleReplacesCertificate bool `json:"console_replaces_certificate"`
 }

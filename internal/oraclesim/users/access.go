@@ -8,7 +8,7 @@ import (
 // Module is the code of a Fusion product whose resources share a privilege.
 type Module string
 
-// The six financial modules, and two that a financial connector meets beside them.
+// The six financial modules, and two others that financial connectors use.
 const (
 	GeneralLedger     Module = "GL"
 	Payables          Module = "AP"
@@ -16,27 +16,27 @@ const (
 	FixedAssets       Module = "FA"
 	CashManagement    Module = "CM"
 	ProjectAccounting Module = "PA"
-	// Procurement owns the supplier resources; a user of Payables alone may rightly get 403 there.
+	// Procurement contains the supplier resources, so a user with access only to Payables may get 403 for them.
 	Procurement Module = "PO"
 	// Common resources need a login and no privilege.
 	Common Module = "COMMON"
 )
 
-// FinancialModules lists the six modules of Oracle Fusion Financials, in the order of their usual listing.
+// FinancialModules returns the six modules of Oracle Fusion Financials, in their usual order.
 func FinancialModules() []Module {
 	return []Module{GeneralLedger, Payables, Receivables, FixedAssets, CashManagement, ProjectAccounting}
 }
 
-// Access is what a user may do with the resources of one module.
+// Access is a user's level of access to the resources of one module.
 type Access string
 
-// The closed list of accesses.
+// The access levels.
 const (
-	// AccessGranted: function privilege and data access; 200 with rows.
+	// AccessGranted means that the user has the function privilege and data access. Requests return 200 with rows.
 	AccessGranted Access = "granted"
-	// AccessDenied: the function privilege is missing; 403.
+	// AccessDenied means that the user lacks the function privilege. Requests return 403.
 	AccessDenied Access = "denied"
-	// AccessNoData: the privilege is there, the data security policy is not; 200 with no items (OCI Access
+	// AccessNoData means that the user has the privilege but no data security policy. Requests return 200 with no items (OCI Access
 	// Governance, Fusion integration reference: "200 OK" with count 0).
 	AccessNoData Access = "no_data"
 )
@@ -55,7 +55,7 @@ func validateAccess(module Module, access Access) error {
 	return fmt.Errorf("access %q is unknown: use granted, denied or no_data", access)
 }
 
-// Validate refuses what is not on the list.
+// Validate returns an error if m is not a known module.
 func (m Module) Validate() error {
 	switch m {
 	case GeneralLedger, Payables, Receivables, FixedAssets, CashManagement, ProjectAccounting, Procurement, Common:

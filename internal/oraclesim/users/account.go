@@ -10,22 +10,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Account is the state machine of one user. It is pure: time comes in as now, and nothing here locks, logs or
-// does I/O.
+// Account is the state machine of one user. Its methods take the time as a parameter, and use no mutex, logger or I/O.
 //
 //	            refused, count < threshold
 //	             +------+
 //	             v      |
 //	accepted -> open ---+---- count = threshold ----> locked
 //	             ^                                      |
-//	             |  lock duration over: count = 0       |  (where a switch says so, at the next login only)
+//	             |  lock duration over: count = 0       |  (with LockEndsAtLogin, only at the next login)
 //	             +--------------------------------------+
 //	             |                                      | unlocked by an administrator: count = 0
 //	             +------------ lagging <----------------+
 //	               lag over    (every login refused, right password or not)
 //
-// Every refused login counts, whatever its cause, unless a switch says otherwise: nothing is documented, and the
-// harsher reading protects the account in the client under test.
+// By default every refused login counts, whatever its cause. Oracle does not document this, and a client that is tested against the
+// stricter rule will not lock a real account.
 type Account struct {
 	Name          string
 	Number        int    // in the order of creation
@@ -42,29 +41,29 @@ type Account struct {
 	changes       journal.Ring[PasswordChange]
 
 	password       Digest
-	used           []Digest // the passwords there were, the current one last
-	before         Digest   // the one that is taken until takenFrom
-	takenFrom      time.Time
+	history        []Digest // password history, ending with the current password
+	previous       Digest   // the password that is accepted until effectiveAt
+	effectiveAt    time.Time
 	PasswordSet    time.Time
-	passwordMaxAge time.Duration // negative: never expires
-	PasswordExpiry time.Time     // zero: never
+	passwordMaxAge time.Duration // negative if passwords never expire
+	PasswordExpiry time.Time     // zero if the password never expires
 	MustChange     bool
 
 	Failed        int       // refused logins in a row
 	LockedAt      time.Time // when the last lock began
-	LockedUntil   time.Time // zero: not locked
+	LockedUntil   time.Time // zero if not locked
 	LockedByAdmin bool
-	lagUntil      time.Time // the API refuses before this instant
-	locks         int       // how often it became locked
-	run           run
+	lagUntil      time.Time // end of Switches.APILockLag
+	locks         int       // number of times the account was locked
+	streak        streak
 
-	Accepted        time.Time // the last accepted login, zero: none
-	AcceptedEarlier time.Time // the one before it
-	Refused         time.Time // the last refused login
-	domainCopy      *Account  // what the domain believes while it is not the login store
+	Accepted        time.Time // last accepted login, or zero if none
+	AcceptedEarlier time.Time // second-to-last accepted login
+	Refused         time.Time // last refused login
+	domainCopy      *Account  // the domain's account if Switches.DomainNotLoginStore is set
 }
 
-// Digest stands for a password, so that no dump of the simulator's memory structures shows one.
+// A Digest is stored instead of a password, so that a dump of the simulator's data shows no passwords.
 type Digest [sha256.Size]byte
 
 // DigestOf returns the digest of a password, or of another secret.
@@ -72,31 +71,31 @@ func DigestOf(password string) Digest { return sha256.Sum256([]byte(password)) }
 
 func (a *Account) setPassword(password string, at time.Time) {
 	a.password = DigestOf(password)
-	a.used = append(a.used, a.password)
-	a.used = a.used[max(0, len(a.used)-switches.MaxPasswordHistory):]
+	a.history = append(a.history, a.password)
+	a.history = a.history[max(0, len(a.history)-switches.MaxPasswordHistory):]
 	a.MustChange = false
 	a.PasswordSet = at
-	a.takenFrom = time.Time{}
+	a.effectiveAt = time.Time{}
 	a.PasswordExpiry = time.Time{}
 	if a.passwordMaxAge > 0 {
 		a.PasswordExpiry = at.Add(a.passwordMaxAge)
 	}
 }
 
-// taken is the password that logs in: for a while after a change it can be the one before.
-func (a *Account) taken(now time.Time) Digest {
-	if now.Before(a.takenFrom) {
-		return a.before
+// effectivePassword returns the digest that logins are checked against. During Switches.PasswordDelay it is the previous password's.
+func (a *Account) effectivePassword(now time.Time) Digest {
+	if now.Before(a.effectiveAt) {
+		return a.previous
 	}
 	return a.password
 }
 
-// Expired says whether the password is past its end, and the report has not replaced it yet.
+// Expired reports whether the current password has expired.
 func (a *Account) Expired(now time.Time) bool {
 	return !a.PasswordExpiry.IsZero() && !now.Before(a.PasswordExpiry)
 }
 
-// Locked says whether a lock lasts. The account must be settled.
+// Locked reports whether the account is locked. The account must have been refreshed.
 func (a *Account) Locked() bool { return !a.LockedUntil.IsZero() }
 
 func (a *Account) lock(now time.Time, s switches.Switches) {
@@ -108,13 +107,13 @@ func (a *Account) lock(now time.Time, s switches.Switches) {
 	a.LockedByAdmin = false
 }
 
-// LockByAdmin locks like too many refused logins, with another reason in the identity domain.
+// LockByAdmin locks the account as failed logins would, but the identity domain shows a different reason.
 func (a *Account) LockByAdmin(now time.Time, s switches.Switches) {
 	a.lock(now, s)
 	a.LockedByAdmin = true
 }
 
-// Unlock is an administrator's: the visible lock and the count go, the API's memory of the lock lags behind.
+// Unlock clears the lock and the failure count, as an administrator does. The API keeps refusing logins for s.Lag().
 func (a *Account) Unlock(now time.Time, s switches.Switches) {
 	if !a.Locked() {
 		return
@@ -124,14 +123,14 @@ func (a *Account) Unlock(now time.Time, s switches.Switches) {
 	a.lagUntil = now.Add(s.Lag())
 }
 
-// settle brings the account up to now: a lock whose time is over ends, where that needs no login.
-func (a *Account) settle(now time.Time, s switches.Switches) {
+// refresh clears an expired lock, unless s.LockEndsAtLogin is set.
+func (a *Account) refresh(now time.Time, s switches.Switches) {
 	if !s.LockEndsAtLogin {
 		a.endLock(now, s)
 	}
 }
 
-// endLock ends a lock whose time is over.
+// endLock clears the lock if it has expired.
 func (a *Account) endLock(now time.Time, s switches.Switches) {
 	if !a.Locked() || now.Before(a.LockedUntil) {
 		return
@@ -143,11 +142,11 @@ func (a *Account) endLock(now time.Time, s switches.Switches) {
 	a.Failed = 0
 }
 
-// Login is one attempt with a password. The account must be settled.
+// login records a login attempt and returns its outcome. The account must have been refreshed.
 func (a *Account) login(password string, now time.Time, s switches.Switches) Reason {
 	a.endLock(now, s)
 	reason := a.judge(password, now, s)
-	a.run.add(reason == ReasonAccepted)
+	a.streak.add(reason == ReasonAccepted)
 	if reason == ReasonAccepted {
 		a.Failed = 0
 		a.AcceptedEarlier, a.Accepted = a.Accepted, now
@@ -157,7 +156,7 @@ func (a *Account) login(password string, now time.Time, s switches.Switches) Rea
 	return reason
 }
 
-// refuse notes a refusal, and locks the account after too many that count.
+// refuse records a refused login, and locks the account if the failure count reaches the threshold.
 func (a *Account) refuse(counts bool, now time.Time, s switches.Switches) {
 	a.Refused = now
 	if counts {
@@ -170,7 +169,7 @@ func (a *Account) refuse(counts bool, now time.Time, s switches.Switches) {
 }
 
 func (a *Account) judge(password string, now time.Time, s switches.Switches) Reason {
-	given, taken := DigestOf(password), a.taken(now)
+	given, effectivePassword := DigestOf(password), a.effectivePassword(now)
 	switch {
 	case a.Disabled:
 		return ReasonDisabled
@@ -180,7 +179,7 @@ func (a *Account) judge(password string, now time.Time, s switches.Switches) Rea
 		return ReasonLocked
 	case now.Before(a.lagUntil):
 		return ReasonLockLag
-	case subtle.ConstantTimeCompare(given[:], taken[:]) != 1:
+	case subtle.ConstantTimeCompare(given[:], effectivePassword[:]) != 1:
 		return ReasonWrongPassword
 	case a.Expired(now) && !s.ExpiredAcceptedUntilReport:
 		return ReasonExpired
@@ -208,15 +207,15 @@ func (a *Account) state(now time.Time) State {
 		FailedInARow:   a.Failed,
 		Locks:          a.locks,
 
-		RefusedInARowMax: a.run.longest,
+		RefusedInARowMax: a.streak.longest,
 
 		Access: make(map[Module]Access, len(a.access)),
 	}
 	if now.Before(a.lagUntil) {
 		s.APILockedUntil = a.lagUntil
 	}
-	if now.Before(a.takenFrom) {
-		s.PasswordTakenFrom = a.takenFrom
+	if now.Before(a.effectiveAt) {
+		s.PasswordTakenFrom = a.effectiveAt
 	}
 	for module, access := range a.access {
 		s.Access[module] = access
@@ -224,7 +223,7 @@ func (a *Account) state(now time.Time) State {
 	return s
 }
 
-// counts says whether a refusal adds to the count of failed logins.
+// counts reports whether a refusal adds to the count of failed logins.
 func counts(reason Reason, s switches.Switches) bool {
 	switch reason {
 	case ReasonWrongPassword:
@@ -236,7 +235,7 @@ func counts(reason Reason, s switches.Switches) bool {
 	}
 }
 
-// InDomain is the account that the domain sees: the pod's, or its own copy.
+// InDomain returns the account as the domain sees it, which is a separate copy if s.DomainNotLoginStore is set.
 func (a *Account) InDomain(s switches.Switches) *Account {
 	if s.DomainNotLoginStore {
 		return a.domainCopy
@@ -244,7 +243,7 @@ func (a *Account) InDomain(s switches.Switches) *Account {
 	return a
 }
 
-// SetActive suspends or restores; it lifts a lock as well where the switch shows locks as inactive.
+// SetActive activates or suspends the account. If s.ActiveFlipsOnLock is set, activating also unlocks it.
 func (a *Account) SetActive(active bool, now time.Time, s switches.Switches) {
 	a.Disabled = !active
 	a.Modified = now
@@ -253,7 +252,7 @@ func (a *Account) SetActive(active bool, now time.Time, s switches.Switches) {
 	}
 }
 
-// Active is what SCIM shows: a suspension, and a lock where the switch says so.
+// Active returns SCIM's "active" attribute. It is false for a suspended account, and for a locked one if s.ActiveFlipsOnLock is set.
 func (a *Account) Active(s switches.Switches) bool {
 	return !a.Disabled && (!s.ActiveFlipsOnLock || !a.Locked())
 }

@@ -150,7 +150,7 @@ func TestAccountLogin(t *testing.T) {
 			a.setPassword("right", now)
 			var got []string
 			for _, step := range strings.Fields(test.steps) {
-				a.settle(now, s)
+				a.refresh(now, s)
 				switch {
 				case step == "right" || step == "wrong" || step == "another-9":
 					got = append(got, string(a.login(step, now, s)))
@@ -164,7 +164,7 @@ func TestAccountLogin(t *testing.T) {
 					administer(t, a, step, now, s)
 				}
 			}
-			a.settle(now, s)
+			a.refresh(now, s)
 			if diff := cmp.Diff(strings.Fields(test.want), got); diff != "" {
 				t.Errorf("reasons (-want +got):\n%s", diff)
 			}

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// SetPassword replaces a password as an administrator's reset does: its age starts anew, and no change is forced; a
-// lock, its lag and the count stay. It asks no password policy: the new password may equal the old one.
+// SetPassword sets a password as an administrator does. It resets the password's age and forces no change. Locks, the API's lag and
+// the failure count are unaffected. No policy is checked, so the new password may equal the old one.
 func (u *Users) SetPassword(user, password string) error {
 	if password == "" {
 		return fmt.Errorf("user %q needs a password", user)
@@ -16,14 +16,14 @@ func (u *Users) SetPassword(user, password string) error {
 	return u.change(user, func(a *Account, now time.Time) { a.ReplacePassword(password, byAdmin, now) })
 }
 
-// HasPassword says whether a password is the user's, without a login: nothing is counted, and nothing logged.
+// HasPassword reports whether password is the user's current password. It is not counted or logged as a login.
 func (u *Users) HasPassword(user, password string) bool {
 	has := false
 	err := u.change(user, func(a *Account, _ time.Time) { has = a.password == DigestOf(password) })
 	return err == nil && has
 }
 
-// SetPrivilege says what the user may do with the resources of one module.
+// SetPrivilege sets the user's access to a module.
 func (u *Users) SetPrivilege(user string, module Module, access Access) error {
 	if err := validateAccess(module, access); err != nil {
 		return err
@@ -31,13 +31,13 @@ func (u *Users) SetPrivilege(user string, module Module, access Access) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.access[module] = access })
 }
 
-// Lock locks a user for the pod's lock duration, as the last of too many refused logins would.
+// Lock locks a user for Switches.LockDuration, as too many failed logins would.
 func (u *Users) Lock(user string) error {
 	return u.change(user, func(a *Account, now time.Time) { a.LockByAdmin(now, u.switches) })
 }
 
-// Unlock lifts a lock as an administrator does in the Security Console: the count is 0 again, and the API goes
-// on refusing for the lag of Switches.APILockLag. A user who is not locked stays as he is.
+// Unlock unlocks a user and clears the failure count, as an administrator does in the Security Console. The API keeps refusing logins
+// for Switches.APILockLag. Unlock does nothing if the user is not locked.
 func (u *Users) Unlock(user string) error {
 	return u.change(user, func(a *Account, now time.Time) { a.Unlock(now, u.switches) })
 }
@@ -52,31 +52,31 @@ func (u *Users) Enable(user string) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.Disabled = false })
 }
 
-// SetIdentityAdmin gives or takes the right to use SCIM and userAccounts.
+// SetIdentityAdmin grants or revokes the right to use SCIM and userAccounts.
 func (u *Users) SetIdentityAdmin(user string, granted bool) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.identityAdmin = granted })
 }
 
-// SetFederated says whether the user signs in without a password alone, as when a sign-on policy asks for a second
-// factor from now on.
+// SetFederated sets whether the user is barred from logging in with only a password, as when a sign-on policy requires a second
+// factor.
 func (u *Users) SetFederated(user string, federated bool) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.federated = federated })
 }
 
-// SetMustChange says whether the user has to change his password at the next sign-in. Until then his logins are
-// refused, unless Switches.MustChangeAccepted.
+// SetMustChange sets whether the user must change the password at the next sign-in. Until then logins are refused, unless
+// Switches.MustChangeAccepted is set.
 func (u *Users) SetMustChange(user string, must bool) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.MustChange = must })
 }
 
-// Expire makes the user's password expire at this instant, also one that never would.
+// Expire makes the user's password expire now, even if it had no expiry.
 func (u *Users) Expire(user string) error {
 	return u.change(user, func(a *Account, now time.Time) { a.PasswordExpiry = now })
 }
 
-// RunExpiryReport is Oracle's scheduled process Password Expiry Report: it replaces every expired password by a
-// random one nobody is told, after which the stored password is simply wrong (Oracle Applications, Password
-// Expiry Report: "automatically resets the password"). It returns the names of the users it hit, sorted.
+// RunExpiryReport simulates Oracle's scheduled Password Expiry Report and returns the sorted names of the affected users. It replaces
+// each expired password with an unknown random one, so the old password is then refused as wrong (Oracle Applications, Password
+// Expiry Report: "automatically resets the password").
 func (u *Users) RunExpiryReport() []string {
 	u.mu.Lock()
 	defer u.mu.Unlock()

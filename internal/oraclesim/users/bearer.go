@@ -7,24 +7,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// BearerReason says how a request to the pod with an access token ended. The pod never tells its clients: they see 401, or
-// what the user's roles let them see.
+// BearerReason is the outcome of authentication with an access token. Clients never see it: every refusal is the same 401.
 type BearerReason string
 
-// The closed list of reasons.
+// The values of BearerReason.
 const (
 	BearerAccepted BearerReason = "accepted"
-	// BearerForeign: the pod's domain has not issued it, or it is no token at all.
+	// BearerForeign means that the token is malformed or was not issued by the pod's domain.
 	BearerForeign BearerReason = "foreign"
-	// BearerWrongAudience: the domain issued it for its own administration, not for the pod.
+	// BearerWrongAudience means that the token is for administering the domain, not for the pod.
 	BearerWrongAudience BearerReason = "wrong_audience"
 	BearerExpired       BearerReason = "expired"
 	BearerRevoked       BearerReason = "revoked"
-	// BearerClientCredentials: a client asked for it for itself, and not for a user.
+	// BearerClientCredentials means that the token was issued for a client, not for a user.
 	BearerClientCredentials BearerReason = "client_credentials"
 	BearerUnknownUser       BearerReason = "unknown_user"
 	BearerDisabled          BearerReason = "disabled"
-	// BearerLocked: the user is locked, or the pod has not noticed yet that he no longer is.
+	// BearerLocked means that the user is locked, or was unlocked less than Switches.APILockLag ago.
 	BearerLocked BearerReason = "locked"
 )
 
@@ -36,7 +35,7 @@ func BearerReasons() []BearerReason {
 	}
 }
 
-// BearerRequest is one request to the pod that carried an access token and was authenticated by it.
+// A BearerRequest records one attempt to authenticate at the pod with an access token.
 type BearerRequest struct {
 	// Time on the pod's clock.
 	Time     time.Time    `json:"time"`
@@ -44,18 +43,18 @@ type BearerRequest struct {
 	Path     string       `json:"path"`
 	Accepted bool         `json:"accepted"`
 	Reason   BearerReason `json:"reason"`
-	// TokenID is the ID of the UserToken; empty where the domain issued none for the pod.
+	// TokenID is the ID of the UserToken, or empty if the domain did not issue the token for the pod.
 	TokenID string `json:"token_id"`
 }
 
-// bearerEntry is a BearerRequest in the log, which is one for all users: a token can outlive the user whom it names.
+// A bearerEntry is a logged BearerRequest. All users share one log, because a token can outlive its user.
 type bearerEntry struct {
-	user string // as the key of an account
+	user string // normalized by accountKey
 	BearerRequest
 }
 
-// BearerRequests returns the requests with access tokens of a user, oldest first. An empty name stands for tokens that are
-// nobody's. They are no logins.
+// BearerRequests returns the requests made with a user's access tokens, oldest first. They do not count as logins. An empty name
+// selects the tokens without a user.
 func (u *Users) BearerRequests(user string) []BearerRequest {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -68,7 +67,7 @@ func (u *Users) BearerRequests(user string) []BearerRequest {
 	return requests
 }
 
-// JudgedToken is an access token as the domain judges it: BearerAccepted, unless something is wrong whoever its user is.
+// JudgedToken is the result of the domain's check of an access token, before the user's account is checked.
 type JudgedToken struct {
 	ID, User string
 	Reason   BearerReason
@@ -81,7 +80,7 @@ func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, acc
 	now := u.now()
 	a := u.accounts[accountKey(t.User)]
 	if a != nil {
-		u.settle(a, now)
+		u.refresh(a, now)
 		name = a.Name
 	}
 	if t.Reason == BearerAccepted {
@@ -89,7 +88,7 @@ func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, acc
 	}
 	accepted = t.Reason == BearerAccepted
 	if !accepted && a != nil && u.switches.BearerRefusalsCount {
-		a.run.add(false)
+		a.streak.add(false)
 		a.refuse(true, now, u.switches)
 	}
 	u.bearers.Add(bearerEntry{user: accountKey(t.User), BearerRequest: BearerRequest{
@@ -98,8 +97,8 @@ func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, acc
 	return name, accepted
 }
 
-// judgeBearer says whether a good token lets its user in. His password does not matter, nor, by default, a lock. The account
-// must be settled; nil is that of nobody.
+// judgeBearer returns the outcome of using a valid token for the account. It ignores the password and, by default, locks. The account
+// must have been refreshed, or be nil for an unknown user.
 func (a *Account) judgeBearer(now time.Time, s switches.Switches) BearerReason {
 	switch {
 	case a == nil:

@@ -5,27 +5,27 @@ import (
 	"time"
 )
 
-// Reason says how a login ended. The pod never tells its clients: they see 200 or 401.
+// Reason is the outcome of a login. Clients never see it: every refusal is the same 401.
 type Reason string
 
-// The closed list of reasons.
+// The values of Reason.
 const (
 	ReasonAccepted      Reason = "accepted"
 	ReasonWrongPassword Reason = "wrong_password"
 	ReasonLocked        Reason = "locked"
-	// ReasonLockLag: the lock was lifted, and the API has not noticed yet.
+	// ReasonLockLag means that the user was unlocked less than Switches.APILockLag ago.
 	ReasonLockLag  Reason = "lock_lag"
 	ReasonExpired  Reason = "expired"
 	ReasonDisabled Reason = "disabled"
-	// ReasonFederated: the user signs in by single sign-on, and has no password.
+	// ReasonFederated means that the user must use single sign-on instead of a password.
 	ReasonFederated Reason = "federated"
-	// ReasonMustChange: the password is right, and has to be changed at the next sign-in.
+	// ReasonMustChange means that the password is correct but must be changed at the next sign-in.
 	ReasonMustChange Reason = "must_change"
-	// ReasonPasswordLoginsEnded: the pod takes no password any more, and looked at neither this one nor its user.
+	// ReasonPasswordLoginsEnded means that the pod no longer accepts passwords. Neither the password nor the account was checked.
 	ReasonPasswordLoginsEnded Reason = "password_logins_ended"
 )
 
-// Login is one request that carried a Basic header or a UsernameToken of a known user and was authenticated.
+// A Login records one attempt by a known user to authenticate with a password, such as in a Basic header or a UsernameToken.
 type Login struct {
 	// Time on the pod's clock.
 	Time     time.Time `json:"time"`
@@ -36,7 +36,7 @@ type Login struct {
 	ClientAgent string `json:"client_agent"`
 }
 
-// Logins returns the user's logins, oldest first; none for an unknown user.
+// Logins returns the user's logins, oldest first, or nil for an unknown user.
 func (u *Users) Logins(user string) []Login {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -56,7 +56,7 @@ func (u *Users) Login(r *http.Request) (name string, accepted bool) {
 	return u.LoginWith(user, password, r)
 }
 
-// LoginWith does it with a user name and a password, wherever in the request they were.
+// LoginWith is like Login, but uses the given user name and password instead of the Basic header.
 func (u *Users) LoginWith(user, password string, r *http.Request) (name string, accepted bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -65,7 +65,7 @@ func (u *Users) LoginWith(user, password string, r *http.Request) (name string, 
 		return "", false
 	}
 	now := u.now()
-	u.settle(a, now)
+	u.refresh(a, now)
 	reason := ReasonPasswordLoginsEnded
 	if !u.switches.PasswordLoginsEnded {
 		reason = a.login(password, now, u.switches)
@@ -84,7 +84,7 @@ func (u *Users) LoginAtDomain(user, password string, r *http.Request) (reason Re
 		return ReasonWrongPassword, false
 	}
 	now := u.now()
-	u.settle(a, now)
+	u.refresh(a, now)
 	reason = a.InDomain(u.switches).login(password, now, u.switches)
 	a.logins.Add(Login{Time: now, Accepted: reason == ReasonAccepted, Reason: reason, Path: r.URL.Path, ClientAgent: r.UserAgent()})
 	return reason, true

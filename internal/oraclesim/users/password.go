@@ -9,28 +9,27 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// By whom a password is changed, where that is not a caller with a name of his own.
+// Values of PasswordChange.By.
 const (
 	byAdmin  = "admin"
 	byReport = "report"
 	bySelf   = "self"
-	// ByReset stands before the name of a caller who resets to a random password.
+	// ByReset is the prefix for the name of a caller who reset the password to a random one.
 	ByReset = "reset:"
 )
 
-// PasswordChange is one change of a user's password on the pod. No value is kept.
+// A PasswordChange records a change of a user's password on the pod, without the password.
 type PasswordChange struct {
 	// Time on the pod's clock.
 	Time time.Time `json:"time"`
-	// By is who changed it: "admin" (Pod.SetPassword, the control port), "report" (the Password Expiry Report), "self" (a
-	// user his own, over SCIM or userAccounts), "scim:CALLER", "user_accounts:CALLER", "domain:CLIENT", or
-	// "reset:CALLER" for a reset to a random value that nobody knows.
+	// By is the source of the change: "admin" (Pod.SetPassword or the control port), "report" (the Password Expiry Report), "self"
+	// (the user, through SCIM or userAccounts), "scim:CALLER", "user_accounts:CALLER", "domain:CLIENT", or "reset:CALLER" (a reset to
+	// a random password).
 	By string `json:"by"`
 }
 
-// PasswordChanges lists every change of the user's password since he was created, oldest first, as far as the log
-// reaches (10,000). A change that had no effect is not one: neither an ignored one (Switches.ScimPasswordIgnored) nor one
-// in a domain that is not the login store. ResetLogs keeps them.
+// PasswordChanges returns the user's last 10,000 password changes, oldest first. It omits changes that had no effect on the pod
+// because of Switches.ScimPasswordIgnored or Switches.DomainNotLoginStore. ResetLogs does not clear them.
 func (u *Users) PasswordChanges(user string) []PasswordChange {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -38,26 +37,26 @@ func (u *Users) PasswordChanges(user string) []PasswordChange {
 	if !ok {
 		return nil
 	}
-	u.settle(a, u.now()) // the nightly report may be due
+	u.refresh(a, u.now()) // the nightly report may be due
 	return a.changes.All()
 }
 
-// ReplacePassword sets a password in place of another.
+// ReplacePassword sets the password and logs the change.
 func (a *Account) ReplacePassword(password, by string, at time.Time) {
 	a.setPassword(password, at)
 	a.changes.Add(PasswordChange{Time: at, By: by})
 	a.Modified = at
 }
 
-// SetByDirectory is what SCIM and the identity domain do: policy and history are asked, and the switches say what else
-// a new password does. A refusal changes nothing.
+// SetByDirectory sets a password as SCIM and the identity domain do, with the side effects that s selects. If Allows returns an
+// error, nothing changes.
 func (a *Account) SetByDirectory(password, by string, now time.Time, s switches.Switches) error {
 	if err := a.Allows(password, now, s); err != nil {
 		return err
 	}
-	before := a.taken(now)
+	before := a.effectivePassword(now)
 	a.ReplacePassword(password, by, now)
-	a.before, a.takenFrom = before, now.Add(s.PasswordDelay)
+	a.previous, a.effectiveAt = before, now.Add(s.PasswordDelay)
 	a.MustChange = s.ResetForcesChange && by != bySelf
 	if s.PatchUnlocks {
 		a.Unlock(now, s)
@@ -66,12 +65,12 @@ func (a *Account) SetByDirectory(password, by string, now time.Time, s switches.
 	return nil
 }
 
-// Allows asks the password policy, the history and the minimum age.
+// Allows returns an error if setting password would violate the policy, the history or the minimum age.
 func (a *Account) Allows(password string, now time.Time, s switches.Switches) error {
 	if err := policy.Check(password, s); err != nil {
 		return err
 	}
-	remembered := a.used[max(0, len(a.used)-s.PasswordHistory):]
+	remembered := a.history[max(0, len(a.history)-s.PasswordHistory):]
 	if slices.Contains(remembered, DigestOf(password)) {
 		return fmt.Errorf("it is one of the last %d passwords", s.PasswordHistory)
 	}
@@ -81,10 +80,10 @@ func (a *Account) Allows(password string, now time.Time, s switches.Switches) er
 	return nil
 }
 
-// ByCaller names who changes an account's password.
-func ByCaller(way, caller string, a *Account) string {
+// ByCaller returns the value of PasswordChange.By for a change that caller makes to the account.
+func ByCaller(prefix, caller string, a *Account) string {
 	if caller == a.Name {
 		return bySelf
 	}
-	return way + caller
+	return prefix + caller
 }

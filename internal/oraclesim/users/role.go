@@ -12,15 +12,15 @@ import (
 const (
 	// RoleFinancialIntegrationSpecialist is the job role of an integration user.
 	RoleFinancialIntegrationSpecialist = "ORA_FUN_FINANCIAL_INTEGRATION_SPECIALIST_JOB"
-	// RoleITSecurityManager is the job role that the SCIM privilege is delivered with.
+	// RoleITSecurityManager is the predefined job role that includes the SCIM privilege.
 	RoleITSecurityManager = "ORA_FND_IT_SECURITY_MANAGER_JOB"
 )
 
-// Role is a role as SCIM shows it in a user.
+// Role is a user's role as shown by SCIM.
 type Role struct {
 	// Code is "value" in SCIM.
 	Code string `json:"code"`
-	// Name is "displayName" in SCIM; empty = that of a predefined role, or else the code.
+	// Name is "displayName" in SCIM. It defaults to Oracle's name for a predefined role, and to Code for any other.
 	Name string `json:"name"`
 }
 
@@ -31,8 +31,8 @@ func (r Role) validate() error {
 	return nil
 }
 
-// named is the role with a name.
-func (r Role) named() Role {
+// withDefaultName returns r with Name filled in if it is empty.
+func (r Role) withDefaultName() Role {
 	r.Name = cmp.Or(r.Name, map[string]string{
 		RoleFinancialIntegrationSpecialist: "Financial Integration Specialist",
 		RoleITSecurityManager:              "IT Security Manager",
@@ -40,7 +40,7 @@ func (r Role) named() Role {
 	return r
 }
 
-// AddRole gives a user a role, or renames the one of the same code.
+// AddRole assigns a role to a user, replacing any role with the same code.
 func (u *Users) AddRole(user string, role Role) error {
 	if err := role.validate(); err != nil {
 		return err
@@ -48,7 +48,7 @@ func (u *Users) AddRole(user string, role Role) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.addRole(role) })
 }
 
-// RemoveRole takes a role from a user.
+// RemoveRole removes a role from a user.
 func (u *Users) RemoveRole(user, code string) error {
 	found := false
 	err := u.change(user, func(a *Account, _ time.Time) {
@@ -63,7 +63,7 @@ func (u *Users) RemoveRole(user, code string) error {
 }
 
 func (a *Account) addRole(role Role) {
-	role = role.named()
+	role = role.withDefaultName()
 	if i := slices.IndexFunc(a.Roles, func(r Role) bool { return r.Code == role.Code }); i >= 0 {
 		a.Roles[i] = role
 		return

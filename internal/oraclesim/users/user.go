@@ -11,33 +11,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/scim"
 )
 
-// ErrUnknownUser is returned, wrapped, by every method that names a user the pod does not have.
+// ErrUnknownUser is returned, wrapped, if a user does not exist.
 var ErrUnknownUser = errors.New("the pod has no such user")
 
 // User is an account to create.
 type User struct {
-	// Name is the login name, compared without regard to case; it must hold no colon (RFC 7617).
+	// Name is the case-insensitive login name. It must not contain a colon (RFC 7617).
 	Name string
-	// Password in clear. It must not be empty.
+	// Password is the password in clear text. It must not be empty.
 	Password string
-	// PasswordSet is when the password was set, on the pod's clock; zero = now.
+	// PasswordSet is when the password was set, on the pod's clock. Zero means now.
 	PasswordSet time.Time
-	// PasswordMaxAge is the life of each of the user's passwords; 0 = Switches.PasswordMaxAge; NeverExpires = no end.
+	// PasswordMaxAge is the lifetime of the user's passwords, or NeverExpires. Zero means Switches.PasswordMaxAge.
 	PasswordMaxAge time.Duration
 	// Disabled creates a suspended user ("active": false in Fusion SCIM).
 	Disabled bool
 	// Access per module. A nil map grants the six financial modules; in any other map a missing module is denied.
 	Access map[Module]Access
-	// IdentityAdmin gives the privilege "Use REST Service - Identity Integration"
-	// (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV), which opens the SCIM API and, here, userAccounts. It shows
-	// in no role: a custom role may carry it.
+	// IdentityAdmin grants the privilege "Use REST Service - Identity Integration"
+	// (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV), which SCIM and the simulator's userAccounts require. It is independent of
+	// Roles, because any custom role may include it.
 	IdentityAdmin bool
-	// Federated creates a user who signs in by single sign-on, or with a second factor, alone: every Basic login of his is
-	// refused.
+	// Federated creates a user who must use single sign-on or a second factor, so every Basic login is refused.
 	Federated bool
-	// MustChange creates a user who has to change his password at the next sign-in.
+	// MustChange creates a user who must change the password at the next sign-in.
 	MustChange bool
-	// Roles that SCIM shows; they grant nothing here, Access does. Nil = RoleFinancialIntegrationSpecialist.
+	// Roles lists the roles that SCIM shows. They grant no access. Nil means RoleFinancialIntegrationSpecialist.
 	Roles []Role
 }
 
@@ -63,7 +62,7 @@ func (u User) validate() error {
 	return nil
 }
 
-// AddUser creates a user; a name that exists already, in any case of letters, is refused.
+// AddUser creates a user. It returns an error if the name is taken, ignoring case.
 func (u *Users) AddUser(added User) error {
 	if err := added.validate(); err != nil {
 		return err
@@ -77,7 +76,7 @@ func (u *Users) AddUser(added User) error {
 	return nil
 }
 
-// newAccount needs the lock.
+// newAccount must be called with u.mu held.
 func (u *Users) newAccount(added User) *Account {
 	now := u.now()
 	u.created++
@@ -112,13 +111,12 @@ func (u *Users) newAccount(added User) *Account {
 	a.setPassword(added.Password, set)
 	a.MustChange = added.MustChange
 	ownCopy := *a
-	ownCopy.used = slices.Clone(a.used)
+	ownCopy.history = slices.Clone(a.history)
 	a.domainCopy = &ownCopy
 	return a
 }
 
-// RemoveUser deletes a user, with his logins and password changes. A user made later under the same name has another
-// id.
+// RemoveUser deletes a user with its logins and password changes. A new user with the same name gets a different ID.
 func (u *Users) RemoveUser(user string) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()

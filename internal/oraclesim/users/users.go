@@ -15,20 +15,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Users are the accounts of a pod, on its clock and under its switches. Its identity domain shows the same ones, or copies of
-// them. All methods are safe for concurrent use.
+// Users holds the accounts, the clock and the switches of a pod. The identity domain serves the same accounts, or copies of them.
+// Users is safe for concurrent use.
 type Users struct {
 	mu          sync.Mutex
 	base        func() time.Time
 	offset      time.Duration
 	switches    switches.Switches // defaults filled in
 	accounts    map[string]*Account
-	created     int            // users ever made
-	generations map[string]int // users ever made by name
+	created     int            // number of users ever created
+	generations map[string]int // number of users ever created with each name
 	bearers     journal.Ring[bearerEntry]
 }
 
-// New makes a pod without users. base is the clock under its own; nil = time.Now.
+// New returns an empty set of users. The pod's clock follows base, or time.Now if base is nil.
 func New(base func() time.Time, s switches.Switches) (*Users, error) {
 	if err := s.Validate(); err != nil {
 		return nil, err
@@ -41,24 +41,23 @@ func New(base func() time.Time, s switches.Switches) (*Users, error) {
 	}, nil
 }
 
-// Now is the pod's clock, in UTC.
+// Now returns the time on the pod's clock, in UTC.
 func (u *Users) Now() time.Time {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	return u.now()
 }
 
-// now needs the lock.
+// now must be called with u.mu held.
 func (u *Users) now() time.Time { return u.base().Add(u.offset).UTC() }
 
-// AdvanceClock moves the pod's clock by d for all that follows; a negative d moves it back. What has happened
-// already stays: a lock that ended does not come back.
+// AdvanceClock moves the pod's clock by d. A negative d moves it back but undoes nothing: an expired lock does not return.
 func (u *Users) AdvanceClock(d time.Duration) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	// What the passing time ends must end at its own time, before a later call could see it otherwise.
+	// Apply pending expiries first, so that moving the clock cannot undo or shift them.
 	for _, a := range u.accounts {
-		u.settle(a, u.now())
+		u.refresh(a, u.now())
 	}
 	u.offset += d
 }
@@ -70,8 +69,7 @@ func (u *Users) Switches() switches.Switches {
 	return u.switches
 }
 
-// SetSwitches replaces all the switches; zero fields are defaults again. Locks and lags that are running keep
-// the length they began with.
+// SetSwitches replaces all switches, using defaults for zero fields. Current locks and lags keep their original duration.
 func (u *Users) SetSwitches(s switches.Switches) error {
 	if err := s.Validate(); err != nil {
 		return err
@@ -82,7 +80,7 @@ func (u *Users) SetSwitches(s switches.Switches) error {
 	return nil
 }
 
-// change runs f on a user brought up to now, under the lock.
+// change refreshes the user's account and calls f on it with u.mu held.
 func (u *Users) change(user string, f func(a *Account, now time.Time)) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -91,26 +89,26 @@ func (u *Users) change(user string, f func(a *Account, now time.Time)) error {
 		return fmt.Errorf("user %q: %w", user, ErrUnknownUser)
 	}
 	now := u.now()
-	u.settle(a, now)
+	u.refresh(a, now)
 	f(a, now)
 	return nil
 }
 
-// settle brings one account up to now: its lock, and the nightly report where there is one. Doing it on demand
-// gives the same result as a process at midnight, without one.
-func (u *Users) settle(a *Account, now time.Time) {
-	a.settle(now, u.switches)
-	a.domainCopy.settle(now, u.switches)
+// refresh applies the effects of elapsed time to an account: lock expiry and, if enabled, the nightly expiry report. Doing this on
+// demand has the same result as a background job at midnight.
+func (u *Users) refresh(a *Account, now time.Time) {
+	a.refresh(now, u.switches)
+	a.domainCopy.refresh(now, u.switches)
 	midnight := now.UTC().Truncate(24 * time.Hour)
 	if u.switches.DailyExpiryReport && !u.switches.ExpiryReportOff && a.Expired(midnight) {
 		a.ReplacePassword(rand.Text(), byReport, midnight)
 	}
 }
 
-// accountKey makes user names equal that differ only in the case of their letters.
+// accountKey returns the map key for a user name, which is case-insensitive.
 func accountKey(name string) string { return strings.ToLower(name) }
 
-// sortedAccounts returns the accounts in the order of their names.
+// sortedAccounts returns the accounts, sorted by name.
 func (u *Users) sortedAccounts() []*Account {
 	accounts := make([]*Account, 0, len(u.accounts))
 	for _, a := range u.accounts {
@@ -120,16 +118,16 @@ func (u *Users) sortedAccounts() []*Account {
 	return accounts
 }
 
-// Visit runs f on every account that a filter matches, sorted by name and brought up to now, and returns false when there is
-// none. idOf returns the id that the filter refers to. f runs under the lock, so it must not call a method of Users. A filter for
-// a name or an id sorts nothing, since clients look up thousands.
+// Visit refreshes each account that matches wanted, calls f on it in name order, and reports whether any matched. idOf selects the ID
+// to compare. f runs with the lock held and must not call methods of u. Lookups by name or ID avoid sorting, because clients make
+// thousands of them.
 func (u *Users) Visit(wanted scim.Filter, idOf func(*Account) string, f func(a *Account, now time.Time)) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	now := u.now()
 	found := u.matching(wanted, idOf)
 	for _, a := range found {
-		u.settle(a, now)
+		u.refresh(a, now)
 		f(a, now)
 	}
 	return len(found) > 0
@@ -151,7 +149,7 @@ func (u *Users) matching(wanted scim.Filter, idOf func(*Account) string) []*Acco
 	return []*Account{a}
 }
 
-// accountWith returns the account whose id, as idOf reads it, is the one given; nil when there is none.
+// accountWith returns the account for which idOf returns id, or nil if there is none.
 func (u *Users) accountWith(id string, idOf func(*Account) string) *Account {
 	for _, a := range u.accounts {
 		if strings.EqualFold(idOf(a), id) {
@@ -161,13 +159,13 @@ func (u *Users) accountWith(id string, idOf func(*Account) string) *Account {
 	return nil
 }
 
-// FusionID is the id that the pod's SCIM and userAccounts know a user by.
+// FusionID returns the account's ID in the pod's SCIM and userAccounts.
 func FusionID(a *Account) string { return a.ID }
 
-// DomainID is the one that the identity domain knows him by.
+// DomainID returns the account's ID in the identity domain.
 func DomainID(a *Account) string { return a.DomainID }
 
-// IsIdentityAdmin says whether a user may use SCIM and userAccounts.
+// IsIdentityAdmin reports whether a user may use SCIM and userAccounts.
 func (u *Users) IsIdentityAdmin(user string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -175,7 +173,7 @@ func (u *Users) IsIdentityAdmin(user string) bool {
 	return ok && a.identityAdmin
 }
 
-// AccessTo is what a user may do with the resources of a module.
+// AccessTo returns the user's access to a module.
 func (u *Users) AccessTo(module Module, user string) Access {
 	if module == Common {
 		return AccessGranted
@@ -192,13 +190,13 @@ func (u *Users) AccessTo(module Module, user string) Access {
 	return AccessDenied
 }
 
-// ForgetLogins forgets all logins and requests with tokens, and begins State.RefusedInARowMax anew.
+// ForgetLogins clears the logs of logins and bearer requests, and resets State.RefusedInARowMax.
 func (u *Users) ForgetLogins() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.bearers = journal.Ring[bearerEntry]{}
 	for _, a := range u.accounts {
 		a.logins = journal.Ring[Login]{}
-		a.run = run{}
+		a.streak = streak{}
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// MaxRequestBody is what the pod reads of a request; nothing it serves takes more.
+// MaxRequestBody is the size limit of every request body except SOAP messages.
 const MaxRequestBody = 1 << 20
 
-// DecodeJSON reads a body of plain JSON into each of the values.
+// DecodeJSON decodes the JSON request body into each of the values.
 func DecodeJSON(r *http.Request, values ...any) error {
 	contentType, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil || !strings.HasSuffix(contentType, "json") {
@@ -32,30 +32,30 @@ func DecodeJSON(r *http.Request, values ...any) error {
 	return nil
 }
 
-// NaturalNumber reads a parameter of a query; false when it is no whole number of 0 or more.
-func NaturalNumber(text string, absent int) (int, bool) {
+// NaturalNumber parses text and reports whether it is a non-negative integer. It returns fallback if text is empty.
+func NaturalNumber(text string, fallback int) (int, bool) {
 	if text == "" {
-		return absent, true
+		return fallback, true
 	}
 	n, err := strconv.Atoi(text)
 	return n, err == nil && n >= 0
 }
 
-// WriteJSON answers in JSON, or a media type that is made of it.
+// WriteJSON writes body as JSON with the given status and content type.
 func WriteJSON(w http.ResponseWriter, status int, contentType string, body any) {
 	w.Header().Set("Content-Type", contentType)
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // a client that went away is no fault of the pod
+	_ = json.NewEncoder(w).Encode(body) // ignore clients that have disconnected
 }
 
-// WriteBody answers with a text.
+// WriteBody writes a text response in UTF-8.
 func WriteBody(w http.ResponseWriter, status int, contentType, body string) {
 	w.Header().Set("Content-Type", contentType+";charset=UTF-8")
 	w.WriteHeader(status)
 	_, _ = io.WriteString(w, body)
 }
 
-// BearerToken reads the access token of a request; false when it carries none.
+// BearerToken returns the request's access token and reports whether it has one.
 func BearerToken(r *http.Request) (value string, ok bool) {
 	scheme, value, _ := strings.Cut(r.Header.Get("Authorization"), " ")
 	return strings.TrimSpace(value), strings.EqualFold(scheme, "Bearer")

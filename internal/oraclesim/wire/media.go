@@ -20,15 +20,15 @@ const (
 	TypeHTML        = "text/html"
 )
 
-// accepted is what a request's Accept header asks for.
-type accepted struct {
+// acceptHeader is a parsed Accept header.
+type acceptHeader struct {
 	types []string
-	// noBody is the framework's way to ask for a status alone: Accept: …resourceitem+json;q=0.
+	// noBody reports whether the client wants only the status, which ADF expresses as "Accept: …resourceitem+json;q=0".
 	noBody bool
 }
 
-func parseAccept(r *http.Request) accepted {
-	var a accepted
+func parseAccept(r *http.Request) acceptHeader {
+	var a acceptHeader
 	for part := range strings.SplitSeq(strings.Join(r.Header.Values("Accept"), ","), ",") {
 		name, parameters, err := mime.ParseMediaType(part)
 		if err != nil {
@@ -43,9 +43,9 @@ func parseAccept(r *http.Request) accepted {
 	return a
 }
 
-// choose returns the content type to answer with when native is the framework's own name for it, or "" when
-// the client takes neither. application/json is accepted as a superset of all the types.
-func (a accepted) choose(native string) string {
+// choose returns the content type for a response: the ADF type native, application/json, or "" if the client accepts neither. The
+// framework treats application/json as a superset of all its types.
+func (a acceptHeader) choose(native string) string {
 	switch {
 	case slices.Contains(a.types, native), len(a.types) == 0:
 		return native
@@ -57,7 +57,7 @@ func (a accepted) choose(native string) string {
 	return ""
 }
 
-// Answer sends a success in the media type the client takes.
+// Answer writes a successful response in a media type that the client accepts, or 406 if there is none.
 func Answer(w http.ResponseWriter, r *http.Request, s switches.Switches, native string, body any) {
 	accept := parseAccept(r)
 	if accept.noBody {
@@ -72,5 +72,5 @@ func Answer(w http.ResponseWriter, r *http.Request, s switches.Switches, native 
 	WriteJSON(w, http.StatusOK, contentType, body)
 }
 
-// DefaultPage is the number of items without a limit (Oracle HCM REST guide, Navigate a Collection).
+// DefaultPage is the page size if a request has no limit parameter (Oracle HCM REST guide, Navigate a Collection).
 const DefaultPage = 25

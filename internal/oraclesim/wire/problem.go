@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Challenge is the header of the one 401 captured from a Fusion pod; its body was empty.
+// Challenge is the WWW-Authenticate header of the only 401 captured from a real pod. That response had no body.
 const Challenge = `Basic realm="owsm"`
 
 // ForbiddenText is Oracle's wording of a 403 (Oracle REST guides, Status Codes).
@@ -27,22 +27,22 @@ type adfDetail struct {
 	Code   string `json:"o:errorCode,omitempty"`
 }
 
-// Problem is an answer that refuses a request.
+// A Problem is an error response.
 type Problem struct {
 	Status int
 	Code   string // o:errorCode, may be empty
 	Detail string
 }
 
-// Unauthorized is the same for a wrong password, an unknown, locked, expired or disabled user, and no
-// credentials at all.
+// Unauthorized writes a 401. It is the same for missing credentials, a wrong password, and an unknown, locked, expired or disabled
+// user.
 func Unauthorized(w http.ResponseWriter) {
 	w.Header().Set("WWW-Authenticate", Challenge)
 	w.WriteHeader(http.StatusUnauthorized)
 }
 
-// Write answers in the structured form only to a client that asked for it, as the framework does, unless the switch
-// gives it to all.
+// Write sends p as plain text or, as ADF does, as a structured error if the client asked for one. If s.ErrorBodyWithoutAccept is set,
+// the error is always structured.
 func (p Problem) Write(w http.ResponseWriter, r *http.Request, s switches.Switches) {
 	if s.ErrorBodyWithoutAccept || wantsStructuredErrors(r) {
 		writeADFProblem(w, p)
@@ -51,13 +51,13 @@ func (p Problem) Write(w http.ResponseWriter, r *http.Request, s switches.Switch
 	WriteBody(w, p.Status, TypePlain, p.Detail+"\n")
 }
 
-// wantsStructuredErrors: by the Accept header, or from version 4 of the REST framework on.
+// wantsStructuredErrors reports whether r accepts ADF's error type or requests version 4 or later of the REST framework.
 func wantsStructuredErrors(r *http.Request) bool {
 	version, err := strconv.Atoi(r.Header.Get("REST-Framework-Version"))
 	return err == nil && version >= 4 || slices.Contains(parseAccept(r).types, typeError)
 }
 
-// Forbidden answers 403 in the form that the switch chose.
+// Forbidden writes a 403 in the format s.ForbiddenBody.
 func Forbidden(w http.ResponseWriter, r *http.Request, s switches.Switches, detail string) {
 	p := Problem{Status: http.StatusForbidden, Detail: detail}
 	if s.ForbiddenBody == switches.BodyADF {
@@ -67,7 +67,7 @@ func Forbidden(w http.ResponseWriter, r *http.Request, s switches.Switches, deta
 	WriteForm(w, s.ForbiddenBody, p.Status, p.Detail)
 }
 
-// WriteForm answers in a given form, whatever the client asked for.
+// WriteForm writes a response in the given format, regardless of the Accept header.
 func WriteForm(w http.ResponseWriter, form switches.BodyForm, status int, detail string) {
 	switch form {
 	case switches.BodyADF:
@@ -92,19 +92,19 @@ func writeADFProblem(w http.ResponseWriter, p Problem) {
 	WriteJSON(w, p.Status, typeError, body)
 }
 
-// BadRequest is 400, with what is wrong.
+// BadRequest returns a problem with status 400.
 func BadRequest(detail string) Problem { return Problem{Status: http.StatusBadRequest, Detail: detail} }
 
-// MethodNotAllowed answers 405, with the methods that there are.
+// MethodNotAllowed writes a 405 that lists the allowed methods.
 func MethodNotAllowed(w http.ResponseWriter, r *http.Request, s switches.Switches, allowed string) {
 	w.Header().Set("Allow", allowed)
 	Problem{Status: http.StatusMethodNotAllowed, Detail: "The simulator serves " + allowed + " only here."}.Write(w, r, s)
 }
 
-// NotFound is what was seen of a resource that does not exist: 404 in plain text.
+// NotFound writes a 404 in plain text, as has been observed for unknown resources.
 func NotFound(w http.ResponseWriter) { WriteBody(w, http.StatusNotFound, TypePlain, "Not Found\n") }
 
-// RetryAfter sets the header of that name, where the switches have one.
+// RetryAfter sets the Retry-After header if s.RetryAfter is not empty.
 func RetryAfter(w http.ResponseWriter, s switches.Switches) {
 	if s.RetryAfter != "" {
 		w.Header().Set("Retry-After", s.RetryAfter)

@@ -9,41 +9,41 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/scim"
 )
 
-// certificatePlace is one of the two places for certificates in a domain's administration.
-type certificatePlace struct {
-	schema string // its resource type is the plural
+// A certificateStore serves either the partner certificates or the client certificates of a domain.
+type certificateStore struct {
+	schema string // schema name; the path uses its plural
 	in     func(*Domain) certificates
 	add    func(*Domain, *certificate) error
-	// users lists who still names a certificate of the place by its alias.
+	// users returns the IDs of the applications that use the certificate with the given alias.
 	users func(d *Domain, alias string) []string
 }
 
-// partnerPlace holds the certificates whose assertions the domain believes (OCI SDK, OAuthPartnerCertificate).
-func partnerPlace() certificatePlace {
-	return certificatePlace{
+// partnerStore returns the store of certificates that are trusted to sign assertions (OCI SDK, OAuthPartnerCertificate).
+func partnerStore() certificateStore {
+	return certificateStore{
 		schema: "OAuthPartnerCertificate", in: func(d *Domain) certificates { return d.partnerCertificates },
 		users: func(*Domain, string) []string { return nil }, add: (*Domain).addPartner,
 	}
 }
 
-// clientPlace holds the certificates that applications may name (OCI SDK, OAuthClientCertificate).
-func clientPlace() certificatePlace {
-	return certificatePlace{
+// clientStore returns the store of certificates that can be assigned to applications (OCI SDK, OAuthClientCertificate).
+func clientStore() certificateStore {
+	return certificateStore{
 		schema: "OAuthClientCertificate", in: func(d *Domain) certificates { return d.clientCertificates },
-		users: (*Domain).applicationsNaming, add: func(d *Domain, c *certificate) error { return d.clientCertificates.add(c) },
+		users: (*Domain).applicationsUsing, add: func(d *Domain, c *certificate) error { return d.clientCertificates.add(c) },
 	}
 }
 
-func (s certificatePlace) operations() operations {
+func (s certificateStore) operations() operations {
 	return operations{http.MethodGet: s.list, http.MethodPost: s.create, http.MethodDelete: s.remove}
 }
 
-func (s certificatePlace) idOf(c *certificate) string {
+func (s certificateStore) idOf(c *certificate) string {
 	return scim.Identifier(s.schema, c.alias, c.sha256())
 }
 
-// show is a certificate as the domain tells it. The forms of its thumbprints were not seen.
-func (s certificatePlace) show(c *certificate, host string) map[string]any {
+// show returns the JSON form of a certificate. The format of the thumbprints is assumed; it has not been observed.
+func (s certificateStore) show(c *certificate, host string) map[string]any {
 	id := s.idOf(c)
 	return map[string]any{
 		"id":                    id,
@@ -58,7 +58,7 @@ func (s certificatePlace) show(c *certificate, host string) map[string]any {
 	}
 }
 
-func (s certificatePlace) list(c *call) {
+func (s certificateStore) list(c *call) {
 	wanted, part, ok := c.query("certificateAlias")
 	if !ok {
 		return
@@ -74,8 +74,8 @@ func (s certificatePlace) list(c *call) {
 	c.show(found, part)
 }
 
-// create takes the Base64 of a DER, and no PEM: which of them a domain takes was not seen.
-func (s certificatePlace) create(c *call) {
+// create adds a certificate. It accepts Base64-encoded DER but not PEM; which of them a real domain accepts has not been observed.
+func (s certificateStore) create(c *call) {
 	var body struct {
 		Alias       string `json:"certificateAlias"`
 		Certificate string `json:"x509Base64Certificate"`
@@ -84,10 +84,10 @@ func (s certificatePlace) create(c *call) {
 		return
 	}
 	if body.Alias == "" || body.Certificate == "" {
-		c.lacks("certificateAlias,x509Base64Certificate")
+		c.failMissing("certificateAlias,x509Base64Certificate")
 		return
 	}
-	der, _ := base64.StdEncoding.DecodeString(body.Certificate) // what it could not read is no certificate
+	der, _ := base64.StdEncoding.DecodeString(body.Certificate) // newCertificate rejects an incomplete result
 	c.domain.mu.Lock()
 	created, err := newCertificate(body.Alias, der, c.domain.users.Now())
 	if err == nil {
@@ -104,7 +104,7 @@ func (s certificatePlace) create(c *call) {
 	}
 }
 
-func (s certificatePlace) remove(c *call) {
+func (s certificateStore) remove(c *call) {
 	c.domain.mu.Lock()
 	err := s.removeFrom(c.domain, c.id)
 	c.domain.mu.Unlock()
@@ -118,8 +118,9 @@ func (s certificatePlace) remove(c *call) {
 	}
 }
 
-// removeFrom refuses while an application names the certificate: the harsher of two readings, since Oracle's pages tell none.
-func (s certificatePlace) removeFrom(d *Domain, id string) error {
+// removeFrom deletes a certificate, unless an application uses it. Oracle does not document this case, so the simulator assumes the
+// stricter behaviour.
+func (s certificateStore) removeFrom(d *Domain, id string) error {
 	for _, known := range s.in(d).sorted() {
 		switch {
 		case s.idOf(known) != id:
