@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -61,6 +62,7 @@ type backend struct {
 	*framework.Backend
 	local   *framework.Backend // the same paths without a connection to Vault: see frameworkFor
 	engine  *rotation.Engine
+	cache   *store.Cache
 	version Version
 }
 
@@ -81,9 +83,10 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		Help:           helpText,
 		BackendType:    logical.TypeLogical,
 		RunningVersion: options.Version.Version,
-		PathsSpecial:   &logical.Paths{SealWrapStorage: rotation.SealWrapped()},
+		PathsSpecial:   &logical.Paths{SealWrapStorage: store.SealWrapped()},
 	}
 	b.engine = rotation.NewEngine(b.Backend, storage, options.Oracle, options.Jitter)
+	b.cache = b.engine.Cache()
 	b.Paths = b.paths()
 	b.local = &framework.Backend{Paths: b.Paths}
 	b.local.Route("") // completes the patterns, which both have, before there are requests

@@ -10,7 +10,7 @@ import (
 
 // cutOffAnswer is the answer to a write of allowed_hosts: nothing, or whom it cuts off.
 func (b *backend) cutOffAnswer() *logical.Response {
-	names := b.engine.CutOff()
+	names := b.cache.CutOff()
 	var cut []string
 	for _, kind := range []string{nounIntegrations, nounDirectories, nounSigners} {
 		if len(names[kind]) > 0 {
@@ -27,8 +27,8 @@ func (b *backend) cutOffAnswer() *logical.Response {
 // signerWarnings returns warnings about the integrations that a signer's allowlists exclude.
 func (b *backend) signerWarnings(name string) []string {
 	var warnings, cut, withPassword, pairs []string
-	for _, integration := range b.engine.UsersOfSigner(name) {
-		switch s, _ := b.engine.Snapshot(integration); {
+	for _, integration := range b.cache.UsersOfSigner(name) {
+		switch s, _ := b.cache.Snapshot(integration); {
 		case s.Token == nil: // changed meanwhile
 		case s.Token.NotServed != nil:
 			cut = append(cut, integration)

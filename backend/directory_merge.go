@@ -8,6 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 const (
@@ -17,21 +18,21 @@ const (
 
 // mergeDirectory lays what was sent over a directory, checks every field, and says what changed. It decides
 // only; found is false for a create.
-func mergeDirectory(old rotation.DirectoryEntry, found bool, f fields, now time.Time) (rotation.DirectoryChange, error) {
+func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Time) (rotation.DirectoryChange, error) {
 	m := rotation.DirectoryChange{Entry: old.Clone()}
 	if !found {
-		m.Entry = rotation.DirectoryEntry{Timeout: defaultTimeout}
+		m.Entry = store.DirectoryEntry{Timeout: defaultTimeout}
 	}
-	for _, part := range []func(*rotation.DirectoryChange, rotation.DirectoryEntry, bool, fields) error{mergeKind, mergeURL, mergeDirectoryUser, mergeAllowed} {
+	for _, part := range []func(*rotation.DirectoryChange, store.DirectoryEntry, bool, fields) error{mergeKind, mergeURL, mergeDirectoryUser, mergeAllowed} {
 		if err := part(&m, old, found, f); err != nil {
 			return rotation.DirectoryChange{}, err
 		}
 	}
 	set(f, "policy", &m.Entry.Policy, "")
-	if err := rotation.CheckSecretsSent(old, m.Entry, f.has); err != nil {
+	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		return rotation.DirectoryChange{}, err
 	}
-	_, secretField := rotation.SecretOf(m.Entry.Kind)
+	_, secretField := store.SecretOf(m.Entry.Kind)
 	moved := m.Entry.URL != old.URL || m.Entry.User != old.User || m.Entry.CACert != old.CACert
 	m.Changed = !found || moved || m.Entry.Secret != old.Secret
 	if err := mergeDirectoryAge(&m, old, f, now); err != nil {
@@ -45,7 +46,7 @@ func mergeDirectory(old rotation.DirectoryEntry, found bool, f fields, now time.
 }
 
 // mergeDirectoryAge dates the password of a fusion directory. A date that was read and is written back says nothing new.
-func mergeDirectoryAge(m *rotation.DirectoryChange, old rotation.DirectoryEntry, f fields, now time.Time) error {
+func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) error {
 	stated := get(f, "password_set_time", time.Time{})
 	switch m.Entry.PasswordSetTime = old.PasswordSet(); {
 	case m.Entry.Kind != oracle.FusionDirectory:
@@ -60,14 +61,14 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old rotation.DirectoryEntry,
 }
 
 // keepDirectoryPasswords gives the passwords before a write their place after it.
-func keepDirectoryPasswords(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found bool, now time.Time) error {
+func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
 		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): name the valid password with directories/NAME/reconcile first", phase)
 	}
 	if !found || !m.Changed || m.Entry.Kind != oracle.FusionDirectory {
 		return nil
 	}
-	kept := rotation.KeptPasswords(old.Passwords(), m.Entry.Passwords(), m.Entry.URL != old.URL || m.Entry.User != old.User, m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL), now)
+	kept := store.KeptPasswords(old.Passwords(), m.Entry.Passwords(), m.Entry.URL != old.URL || m.Entry.User != old.User, m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL), now)
 	m.Entry.LoggedIn, m.Entry.KnownUser, m.Entry.Previous, m.Entry.Candidates = kept.LoggedIn, kept.KnownUser, kept.Previous, kept.Candidates
 	m.Entry.Own = kept.Own
 	m.Entry.Rotation.Revision++
@@ -86,7 +87,7 @@ func emptied(f fields, names ...string) error {
 	return nil
 }
 
-func mergeKind(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found bool, f fields) error {
+func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, f fields) error {
 	if err := emptied(f, "type"); err != nil {
 		return err
 	}
@@ -103,14 +104,14 @@ func mergeKind(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found b
 	return nil
 }
 
-func mergeURL(m *rotation.DirectoryChange, _ rotation.DirectoryEntry, _ bool, f fields) error {
+func mergeURL(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f fields) error {
 	e, warnings, err := mergeEndpoint(m.Entry.Endpoint(), f, "the pod's address for fusion, the identity domain's for identity_domain")
 	m.Entry.URL, m.Entry.CACert, m.Entry.Timeout, m.Warnings = e.URL, e.CACert, e.Timeout, append(m.Warnings, warnings...)
 	return err
 }
 
-func mergeDirectoryUser(m *rotation.DirectoryChange, old rotation.DirectoryEntry, found bool, f fields) error {
-	userField, secretField := rotation.SecretOf(m.Entry.Kind)
+func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, f fields) error {
+	userField, secretField := store.SecretOf(m.Entry.Kind)
 	for _, foreign := range []string{"username", "password", "client_id", "client_secret"} {
 		if _, sent := f[foreign]; sent && foreign != userField && foreign != secretField {
 			return usererror.BadRequest("a directory of type %s uses %s and %s", m.Entry.Kind, userField, secretField)
@@ -140,7 +141,7 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old rotation.DirectoryEntry
 	return nil
 }
 
-func mergeAllowed(m *rotation.DirectoryChange, _ rotation.DirectoryEntry, _ bool, f fields) error {
+func mergeAllowed(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f fields) error {
 	warnings, err := allowlist{&m.Entry.AllowedUsernames, &m.Entry.AllowedServerHosts, &m.Entry.AllowedIntegrations}.merge(f)
 	m.Warnings = append(m.Warnings, warnings...)
 	switch hosts := m.Entry.AllowedServerHosts; {

@@ -7,6 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 
 	"github.com/hashicorp/vault/sdk/logical"
 )
@@ -16,7 +17,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	for _, field := range ofDirectory {
 		delete(sent, field)
 	}
-	m, err := b.engine.WriteDirectory(ctx, writeOf(req), func(old rotation.DirectoryEntry, found bool) (rotation.DirectoryChange, error) {
+	m, err := b.engine.Writer().WriteDirectory(ctx, writeOf(req), func(old store.DirectoryEntry, found bool) (rotation.DirectoryChange, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.DirectoryChange{}, usererror.UnknownDirectory(req.name)
 		}
@@ -35,11 +36,11 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 
 // directoryResponse is the answer to a write.
 func (b *backend) directoryResponse(name string, m rotation.DirectoryChange) *logical.Response {
-	if barred := b.engine.NotServed(name); len(barred) > 0 {
+	if barred := b.cache.NotServed(name); len(barred) > 0 {
 		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, because it does not allow their users or hosts, or their names")
 	}
-	known, _ := b.engine.Directory(name)
-	answer := &logical.Response{Data: map[string]any{"state": string(b.engine.DirectoryStatus(name, known, time.Now()).State)}}
+	known, _ := b.cache.Directory(name)
+	answer := &logical.Response{Data: map[string]any{"state": string(b.cache.DirectoryStatus(name, known, time.Now()).State)}}
 	for _, warning := range m.Warnings {
 		answer.AddWarning(warning)
 	}

@@ -7,11 +7,11 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // mergeEndpoint reads the address, ca_cert and timeout of any kind of entry. hint describes a missing address.
-func mergeEndpoint(e rotation.Endpoint, f fields, hint string) (_ rotation.Endpoint, warnings []string, err error) {
+func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, warnings []string, err error) {
 	if err := emptied(f, e.Field); err != nil {
 		return e, nil, err
 	}

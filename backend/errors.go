@@ -10,6 +10,8 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
 // response turns an error into what Vault's client gets. Errors cross the plugin boundary by their
@@ -23,11 +25,11 @@ func response(err error) (*logical.Response, error) {
 		return logical.ErrorResponse(user.Text), nil
 	case errors.As(err, &user):
 		return nil, logical.CodedError(user.Code.Status(), user.Text)
-	case errors.Is(err, rotation.ErrOvertaken), errors.Is(err, rotation.ErrOtherAccount):
+	case errors.Is(err, store.ErrOvertaken), errors.Is(err, rotation.ErrOtherAccount):
 		return logical.ErrorResponse("somebody else changed this name or its rotation at the same time: read the status, then try again"), nil
-	case errors.As(err, new(rotation.PacedError)): // Vault's clients retry a 503
+	case errors.As(err, new(tokens.PacedError)): // Vault's clients retry a 503
 		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
-	case rotation.DomainGaveNone(err): // Vault's word for what a third party answered
+	case tokens.DomainGaveNone(err): // Vault's word for what a third party answered
 		return nil, logical.CodedError(http.StatusBadGateway, err.Error())
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, logical.CodedError(http.StatusServiceUnavailable,
@@ -35,7 +37,7 @@ func response(err error) (*logical.Response, error) {
 	case strings.Contains(err.Error(), logical.ErrReadOnly.Error()):
 		// Over gRPC only the text of a storage error survives. Vault forwards the request on this error.
 		return nil, logical.ErrReadOnly
-	case rotation.StorageFailed(err):
+	case store.StorageFailed(err):
 		return nil, logical.CodedError(http.StatusInternalServerError, err.Error()+": look for the cause in Vault's log, then send the request again")
 	}
 	return nil, err

@@ -7,10 +7,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // mergeAccess reads whether applications get in by a password, by tokens, or by both, and says what has to be verified.
-func mergeAccess(m *rotation.IntegrationChange, old rotation.IntegrationEntry, found bool, f fields) error {
+func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
 	value, sent := f["password"]
 	removes := found && sent && value == nil && !old.NoPassword
 	switch {
@@ -25,7 +26,7 @@ func mergeAccess(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f
 	}
 	if removes {
 		m.Entry.NoPassword, m.RemovesPassword, m.NewPassword = true, true, false
-		m.Entry.PasswordsEntry = rotation.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
+		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
 	}
 	if m.Entry.NoPassword {

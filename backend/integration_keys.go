@@ -6,26 +6,27 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // otherAccount says whether a write names another user or another server.
-func otherAccount(m *rotation.IntegrationChange, old rotation.IntegrationEntry) bool {
+func otherAccount(m *rotation.IntegrationChange, old store.IntegrationEntry) bool {
 	return m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username
 }
 
 // keepPasswords gives the passwords before a write their place after it: the last that logged in is kept. Nothing is kept
 // for another user or server, or for another trust: whoever may write, and not read, would have it sent there.
-func keepPasswords(m *rotation.IntegrationChange, old rotation.IntegrationEntry, now time.Time) {
+func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
 	trusted := m.Entry.CACert == old.CACert
-	m.Entry.PasswordsEntry = rotation.KeptPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry, otherAccount(m, old), trusted && m.Entry.Account() == old.Account(), now)
+	m.Entry.PasswordsEntry = store.KeptPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry, otherAccount(m, old), trusted && m.Entry.Account() == old.Account(), now)
 	if m.Entry.Standby != nil {
-		before := rotation.PasswordsEntry{}
+		before := store.PasswordsEntry{}
 		if old.Standby != nil {
 			before = *old.Standby
 		}
 		respelled := m.Entry.ServerURL != old.ServerURL || before.Username != m.Entry.Standby.Username
 		same := account.IDOf(before.Username, old.ServerURL) == account.IDOf(m.Entry.Standby.Username, m.Entry.ServerURL)
-		kept := rotation.KeptPasswords(before, *m.Entry.Standby, respelled, trusted && same, now)
+		kept := store.KeptPasswords(before, *m.Entry.Standby, respelled, trusted && same, now)
 		m.Entry.Standby = &kept
 	}
 	if otherAccount(m, old) || !trusted || m.NewPassword || m.NewStandby {
@@ -38,7 +39,7 @@ func keepPasswords(m *rotation.IntegrationChange, old rotation.IntegrationEntry,
 }
 
 // allowedInPhase keeps a write from taking a password away that may be the live one.
-func allowedInPhase(m *rotation.IntegrationChange, old rotation.IntegrationEntry) error {
+func allowedInPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error {
 	if old.Rotation.Phase() == account.PhaseIdle {
 		return nil
 	}
@@ -53,7 +54,7 @@ func allowedInPhase(m *rotation.IntegrationChange, old rotation.IntegrationEntry
 }
 
 // mergeStandby lays the second account of a pair over the old one. Both its fields, or neither.
-func mergeStandby(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f fields, now time.Time) error {
+func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
 	name, nameSent := f["standby_username"].(string)
 	password, passwordSent := f["standby_password"].(string)
 	_, nameTold := f["standby_username"]
@@ -67,7 +68,7 @@ func mergeStandby(m *rotation.IntegrationChange, old rotation.IntegrationEntry, 
 	case passwordTold && password == "" || nameTold && name == "":
 		return usererror.BadRequest("standby_username and standby_password belong together: send both, or clear both to end the pair")
 	}
-	standby := rotation.PasswordsEntry{}
+	standby := store.PasswordsEntry{}
 	if old.Standby != nil {
 		standby = *old.Standby
 	}
@@ -91,7 +92,7 @@ func mergeStandby(m *rotation.IntegrationChange, old rotation.IntegrationEntry, 
 		}
 		m.NewStandby = old.Standby == nil || password != old.Standby.Password || standby.Username != old.Standby.Username
 		if m.NewStandby {
-			standby.PasswordSetTime, standby.PasswordSetSource = now, rotation.SetAssumed
+			standby.PasswordSetTime, standby.PasswordSetSource = now, store.SetAssumed
 		}
 		standby.Password = password
 	}
@@ -115,7 +116,7 @@ func checkStandby(m *rotation.IntegrationChange) error {
 }
 
 // mergeWay reads how the password is set: through a directory, by the user itself, or not at all.
-func mergeWay(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f fields) error {
+func mergeWay(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
 	set(f, "self_managed", &m.Entry.SelfManaged, false)
 	switch {
 	case !m.Entry.SelfManaged:

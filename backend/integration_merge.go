@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // Bounds and defaults of an integration's fields.
@@ -35,7 +36,7 @@ const selfManagedWarning = "self_managed: the privilege with which this user set
 
 // merge lays what was sent over an integration, checks every field, and says what changed. It decides
 // only; found is false for a create.
-func merge(old rotation.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
+func merge(old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
 	if err := required(f, found); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
@@ -50,8 +51,8 @@ func merge(old rotation.IntegrationEntry, found bool, f fields, now time.Time) (
 	}
 	m := rotation.IntegrationChange{Entry: old.Clone()}
 	if !found {
-		m.Entry = rotation.IntegrationEntry{
-			Timeout: defaultTimeout, RetryAttempts: defaultRetries, Modules: []oracle.Module{oracle.GeneralLedger}, Policy: rotation.DefaultPolicyName,
+		m.Entry = store.IntegrationEntry{
+			Timeout: defaultTimeout, RetryAttempts: defaultRetries, Modules: []oracle.Module{oracle.GeneralLedger}, Policy: store.DefaultPolicyName,
 		}
 	}
 	m.Entry.NoPassword = m.Entry.NoPassword || !found && f["password"] == nil
@@ -77,7 +78,7 @@ func merge(old rotation.IntegrationEntry, found bool, f fields, now time.Time) (
 	if err := mergeAccess(&m, old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	if err := rotation.CheckSecretsSent(old, m.Entry, f.has); err != nil {
+	if err := store.CheckSecretsSent(old, m.Entry, f.has); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	m.StandbyVerification = m.Entry.Standby != nil && (m.NewStandby || m.Entry.ServerURL != old.ServerURL || m.Entry.CACert != old.CACert)
@@ -115,7 +116,7 @@ func required(f fields, found bool) error {
 }
 
 // readOnlyUnchanged lets a read be written back as it is.
-func readOnlyUnchanged(old rotation.IntegrationEntry, found bool, f fields) error {
+func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 	current := map[string]any{
 		"password_set": found && !old.NoPassword, "password_set_source": old.PasswordSetSource, "credential_version": old.CredentialVersion,
 	}
@@ -164,11 +165,11 @@ func mergeUser(f fields, m *rotation.IntegrationChange) error {
 
 func mergeLimits(f fields, m *rotation.IntegrationChange) error {
 	set(f, "retry_attempts", &m.Entry.RetryAttempts, defaultRetries)
-	set(f, "policy", &m.Entry.Policy, rotation.DefaultPolicyName)
+	set(f, "policy", &m.Entry.Policy, store.DefaultPolicyName)
 	set(f, "directory", &m.Entry.Directory, "")
 	set(f, "signer", &m.Entry.Signer, "")
 	if m.Entry.Policy == "" {
-		m.Entry.Policy = rotation.DefaultPolicyName
+		m.Entry.Policy = store.DefaultPolicyName
 	}
 	if m.Entry.RetryAttempts < 0 || m.Entry.RetryAttempts > maxRetries {
 		return usererror.BadRequest("retry_attempts must be from 0 to %d", maxRetries)
@@ -221,7 +222,7 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 
 var errSetInFuture = usererror.BadRequest("password_set_time is in the future: send the time at which the password was set in Oracle")
 
-func mergePasswordTime(m *rotation.IntegrationChange, old rotation.IntegrationEntry, found bool, f fields, now time.Time) error {
+func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields, now time.Time) error {
 	value, sent := f["password_set_time"]
 	stated, _ := value.(time.Time)
 	another := m.NewPassword || m.Entry.Username != old.Username || m.Entry.ServerURL != old.ServerURL
@@ -232,9 +233,9 @@ func mergePasswordTime(m *rotation.IntegrationChange, old rotation.IntegrationEn
 		if stated.After(now.Add(clockSkew)) {
 			return errSetInFuture
 		}
-		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = stated, rotation.SetByOperator
+		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = stated, store.SetByOperator
 	case sent || another: // the date of the password before says nothing about this one
-		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = now, rotation.SetAssumed
+		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = now, store.SetAssumed
 		m.AgeAssumed = true
 	}
 	return nil

@@ -5,10 +5,11 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // mergeProxy reads proxy_url, and creates, replaces or deletes the login that connector/ shows for the proxy.
-func mergeProxy(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f fields) error {
+func mergeProxy(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
 	e := &m.Entry
 	set(f, "proxy_url", &e.ProxyURL, "")
 	replace := get(f, "rotate_proxy_password", false)
@@ -23,12 +24,12 @@ func mergeProxy(m *rotation.IntegrationChange, old rotation.IntegrationEntry, f 
 		return nil
 	}
 	if e.ProxyURL != old.ProxyURL || e.ServerURL != old.ServerURL {
-		address, err := rotation.ParseProxyURL(e.ProxyURL, e.ServerURL)
+		address, err := store.ParseProxyURL(e.ProxyURL, e.ServerURL)
 		if err != nil {
 			return err
 		}
 		e.ProxyURL = address.Scheme + "://" + address.Host
-		if address.Scheme == "http" && !rotation.IsLoopback(address.Hostname()) {
+		if address.Scheme == "http" && !store.IsLoopback(address.Hostname()) {
 			m.Warnings = append(m.Warnings, "proxy_url is plain HTTP to another machine, so connectors send their login and data unencrypted: use https")
 		}
 	}

@@ -11,17 +11,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // writeOf is what the engine needs to know of a request that writes.
 func writeOf(req request) rotation.Write {
 	_, versioned := req.fields["cas"]
-	return rotation.Write{Name: req.name, Actor: actorOf(req.Request), Verify: get(req.fields, "verify_connection", true), Insists: versioned}
+	return rotation.Write{Name: req.name, Actor: actorOf(req.Request), Verify: get(req.fields, "verify_connection", true), HasCAS: versioned}
 }
 
 func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.Response, error) {
 	now := time.Now().UTC()
-	m, err := b.engine.WriteIntegration(ctx, writeOf(req), func(old rotation.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
+	m, err := b.engine.Writer().WriteIntegration(ctx, writeOf(req), func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.IntegrationChange{}, usererror.UnknownIntegration(req.name)
 		}
@@ -42,7 +43,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 }
 
 // casAllows holds a write against the version that its writer has seen.
-func casAllows(f fields, old rotation.IntegrationEntry) error {
+func casAllows(f fields, old store.IntegrationEntry) error {
 	cas, sent := f["cas"].(int)
 	switch {
 	case !sent || cas == old.CredentialVersion:
@@ -55,7 +56,7 @@ func casAllows(f fields, old rotation.IntegrationEntry) error {
 
 // writeResponse is the answer to a write.
 func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now time.Time) *logical.Response {
-	snapshot, found := b.engine.Snapshot(req.name)
+	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
 		return nil
 	}

@@ -56,11 +56,11 @@ func (b *backend) check(ctx context.Context, req request) (*logical.Response, er
 
 // checkNow checks for a person, and answers with the status.
 func (b *backend) checkNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
 	options.Actor = actorOf(req.Request)
-	if snapshot, found := b.engine.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
+	if snapshot, found := b.cache.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
 		return b.resumeNow(ctx, req, options)
 	}
 	decision, err := b.engine.CheckBoth(ctx, req.name, options)
@@ -71,7 +71,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	if err != nil {
 		return nil, err
 	}
-	snapshot, _ := b.engine.Snapshot(req.name)
+	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != account.Allowed {
 		answer.AddWarning("no login was sent: " + account.Denied(decision))
 	} else if why := account.LearnedNothing(snapshot, time.Now()); why != "" {
@@ -83,9 +83,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 // resumeNow is a check while a rotation is under way: it carries that on, which verifies a password.
 func (b *backend) resumeNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	outcome, err := b.engine.Detached(ctx, func(ctx context.Context) (rotation.Outcome, error) {
-		return b.engine.Rotator.Resume(ctx, owner, rotation.RotateOptions{By: options.By, Actor: options.Actor})
-	})
+	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: options.By, Actor: options.Actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}

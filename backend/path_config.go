@@ -14,7 +14,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // Bounds of the settings.
@@ -84,10 +84,10 @@ or signer uses a host that is no longer allowed.
 }
 
 func (b *backend) configRead(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	config := b.engine.Settings()
+	config := b.cache.Settings()
 	return &logical.Response{Data: map[string]any{
 		"allowed_hosts": config.AllowedHosts, "max_concurrent_checks": config.MaxChecks,
 		"max_concurrent_checks_per_host": config.MaxChecksPerHost, "disable_automated_sweep": config.DisableSweep,
@@ -96,7 +96,7 @@ func (b *backend) configRead(ctx context.Context, _ request) (*logical.Response,
 }
 
 func (b *backend) configWrite(ctx context.Context, req request) (*logical.Response, error) {
-	err := b.engine.ChangeSettings(ctx, func(config rotation.Settings) (rotation.Settings, error) { return mergeConfig(config, req.fields) })
+	err := b.engine.ChangeSettings(ctx, func(config store.Settings) (store.Settings, error) { return mergeConfig(config, req.fields) })
 	if err != nil {
 		return nil, err
 	}
@@ -107,7 +107,7 @@ func (b *backend) configWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 // endDate is the day as config shows and takes it.
-func endDate(config rotation.Settings) string {
+func endDate(config store.Settings) string {
 	if at := config.PasswordsEnd(); !at.IsZero() {
 		return at.Format(time.DateOnly)
 	}
@@ -115,22 +115,22 @@ func endDate(config rotation.Settings) string {
 }
 
 // mergeEndDate reads the day on which password logins end; empty for none.
-func mergeEndDate(config *rotation.Settings, f fields) error {
+func mergeEndDate(config *store.Settings, f fields) error {
 	text := endDate(*config)
-	set(f, "password_end_date", &text, rotation.DefaultPasswordEnd)
+	set(f, "password_end_date", &text, store.DefaultPasswordEnd)
 	if text == "" {
-		config.PasswordEndDate = rotation.PasswordsNeverEnd
+		config.PasswordEndDate = store.PasswordsNeverEnd
 		return nil
 	}
 	if _, err := time.Parse(time.DateOnly, text); err != nil {
-		return usererror.BadRequest("password_end_date must be a day such as %s, or empty for none", rotation.DefaultPasswordEnd)
+		return usererror.BadRequest("password_end_date must be a day such as %s, or empty for none", store.DefaultPasswordEnd)
 	}
 	config.PasswordEndDate = text
 	return nil
 }
 
-func mergeConfig(config rotation.Settings, f fields) (rotation.Settings, error) {
-	byDefault := rotation.DefaultSettings()
+func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
+	byDefault := store.DefaultSettings()
 	set(f, "allowed_hosts", &config.AllowedHosts, byDefault.AllowedHosts)
 	set(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
 	set(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)

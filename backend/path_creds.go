@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func (b *backend) pathCreds() *framework.Path {
@@ -70,11 +70,11 @@ func (b *backend) pathCredsList() *framework.Path {
 }
 
 func (b *backend) credsList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(slices.DeleteFunc(b.engine.Names(), func(name string) bool {
-		entry, _ := b.engine.EntryOf(name)
+	return logical.ListResponse(slices.DeleteFunc(b.cache.Names(), func(name string) bool {
+		entry, _ := b.cache.EntryOf(name)
 		return entry.NoPassword
 	})), nil
 }
@@ -101,8 +101,8 @@ works only there.
 
 // readCredential returns an integration with its password, and records the reader. The state is empty unless the request
 // asks for it.
-func (b *backend) readCredential(ctx context.Context, req request) (entry rotation.IntegrationEntry, state account.PasswordState, err error) {
-	entry, err = b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
+func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, state account.PasswordState, err error) {
+	entry, err = b.engine.Served(ctx, req.name)
 	if err == nil && !entry.NoPassword {
 		b.engine.RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
 		if get(req.fields, "watch", false) {
@@ -137,11 +137,11 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 
 // addSchedule adds when to read again. Reading a password never waits until the mount is read, and never fails for this:
 // where storage does not answer, readers come back soon.
-func (b *backend) addSchedule(ctx context.Context, name string, entry rotation.IntegrationEntry, data map[string]any) {
+func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
 	if entry.Method() == account.MethodNone {
 		return
 	}
-	snapshot, err := b.engine.SnapshotSoon(ctx, name, entry)
+	snapshot, err := b.cache.SnapshotSoon(ctx, name, entry)
 	maps.Copy(data, rotationFields(snapshot.Policy, snapshot.RotationBasis(), time.Now()))
 	if err != nil {
 		data["ttl"] = seconds(account.MinCredentialTTL)
@@ -149,7 +149,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry rotation.I
 }
 
 func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, err := b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
+	entry, err := b.engine.Served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

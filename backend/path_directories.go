@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // directoryContent is what a read returns, and what may be sent back unchanged.
@@ -84,7 +84,7 @@ func (b *backend) pathDirectories() *framework.Path {
 		Pattern:        nounDirectories + "/" + namePattern + "$",
 		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         directoryFields(),
-		ExistenceCheck: existence(b, b.engine.Directory),
+		ExistenceCheck: existence(b, b.cache.Directory),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -128,17 +128,17 @@ func (b *backend) pathDirectoriesList() *framework.Path {
 }
 
 func (b *backend) directoryList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(b.engine.DirectoryNames()), nil
+	return logical.ListResponse(b.cache.DirectoryNames()), nil
 }
 
 func (b *backend) directoryRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	known, found := b.engine.Directory(req.name)
+	known, found := b.cache.Directory(req.name)
 	if !found {
 		return nil, usererror.UnknownDirectory(req.name)
 	}
@@ -146,9 +146,9 @@ func (b *backend) directoryRead(ctx context.Context, req request) (*logical.Resp
 }
 
 // readableDirectory is a directory as a read returns it: under the names a write takes, and never a secret.
-func (b *backend) readableDirectory(name string, k rotation.CachedDirectory, now time.Time) map[string]any {
-	e, status := k.Entry, b.engine.DirectoryStatus(name, k, now)
-	userField, _ := rotation.SecretOf(e.Kind)
+func (b *backend) readableDirectory(name string, k store.CachedDirectory, now time.Time) map[string]any {
+	e, status := k.Entry, b.cache.DirectoryStatus(name, k, now)
+	userField, _ := store.SecretOf(e.Kind)
 	data := map[string]any{
 		"type": string(e.Kind), "url": e.URL, userField: e.User, "allowed_usernames": e.AllowedUsernames,
 		"timeout": seconds(e.Timeout), "secret_set": true, "state": string(status.State), "message": status.Message,
@@ -169,7 +169,7 @@ func (b *backend) readableDirectory(name string, k rotation.CachedDirectory, now
 	if e.Rotation.LastError != account.NoFailure {
 		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " + account.RefusedToRotate(account.Integration{Directory: name, Rotation: account.RotationStatus{Detail: e.Rotation.LastErrorDetail}}, e.Rotation.LastError)
 	}
-	own := b.engine.DirectorySnapshot(name, k)
+	own := b.cache.DirectorySnapshot(name, k)
 	addTimes(data, map[string]time.Time{
 		"last_rotation_time": e.Rotation.LastRotation, "last_success_time": status.LastSuccess, "held_since": status.HeldSince,
 		"password_set_time": e.PasswordSet(), "password_expiry_time": own.Expiry(), "next_rotation_time": own.NextRotation(now),
@@ -179,5 +179,5 @@ func (b *backend) readableDirectory(name string, k rotation.CachedDirectory, now
 
 // directoryDelete forgets a directory.
 func (b *backend) directoryDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.DeleteDirectory(ctx, req.name, get(req.fields, "force", false)) // 204
+	return nil, b.engine.Writer().DeleteDirectory(ctx, req.name, get(req.fields, "force", false)) // 204
 }

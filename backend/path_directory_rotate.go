@@ -3,7 +3,6 @@ package backend
 import (
 	"context"
 	"errors"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -12,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func (b *backend) pathDirectoryRotate() *framework.Path {
@@ -55,16 +55,16 @@ func (b *backend) directoryPath(verb, name string, fields map[string]*framework.
 }
 
 // fusionDirectory is a directory whose user can set its own password.
-func (b *backend) fusionDirectory(ctx context.Context, name string) (rotation.CachedDirectory, error) {
-	if err := b.engine.Load(ctx); err != nil {
-		return rotation.CachedDirectory{}, err
+func (b *backend) fusionDirectory(ctx context.Context, name string) (store.CachedDirectory, error) {
+	if err := b.cache.Load(ctx); err != nil {
+		return store.CachedDirectory{}, err
 	}
-	known, found := b.engine.Directory(name)
+	known, found := b.cache.Directory(name)
 	if !found {
-		return rotation.CachedDirectory{}, usererror.UnknownDirectory(name)
+		return store.CachedDirectory{}, usererror.UnknownDirectory(name)
 	}
 	if known.Entry.Kind != oracle.FusionDirectory {
-		return rotation.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: create a new client secret in the identity domain, and write it to directories/%s", name)
+		return store.CachedDirectory{}, usererror.New(usererror.NoPassword, "this directory has no password to rotate: create a new client secret in the identity domain, and write it to directories/%s", name)
 	}
 	return known, nil
 }
@@ -79,7 +79,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
-	if after, _ := b.engine.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
+	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
 		if err := notRotated(account.Integration{Directory: req.name}, outcome); err != nil {
 			return nil, err
 		}
@@ -110,16 +110,16 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 }
 
 func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	if known, found := b.engine.Directory(req.name); found && get(req.fields, "count_reset", false) {
-		policy, _ := b.engine.Policy(rotation.DefaultPolicyName)
-		if err := b.engine.Verifier.CountReset(ctx, known.Entry.Account(), policy); err != nil {
+	if known, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
+		policy, _ := b.cache.Policy(store.DefaultPolicyName)
+		if err := b.engine.CountReset(ctx, known.Entry.Account(), policy); err != nil {
 			return nil, err
 		}
 	}
-	if known, _ := b.engine.Directory(req.name); known.Entry.Kind == oracle.IdentityDomain && get(req.fields, "action", "") == actionRelease {
+	if known, _ := b.cache.Directory(req.name); known.Entry.Kind == oracle.IdentityDomain && get(req.fields, "action", "") == actionRelease {
 		return b.releaseClient(ctx, req)
 	}
 	known, err := b.fusionDirectory(ctx, req.name)
@@ -128,9 +128,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	if get(req.fields, "action", "") == actionRelease && known.Entry.OpenRotation() {
-		outcome, err := b.engine.Detached(ctx, func(ctx context.Context) (rotation.Outcome, error) {
-			return b.engine.Rotator.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
-		})
+		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
 	options := account.ReconcileOptions{Statement: account.UseCurrent} // release of one that is not rotating
@@ -148,25 +146,8 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 
 // releaseClient spends one login of a person on the stored secret of an identity domain's client.
 func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Response, error) {
-	directory, target, policy, err := b.engine.LoadDirectory(ctx, req.name)
-	if err != nil {
+	if err := b.engine.ReleaseClient(ctx, req.name); err != nil {
 		return nil, err
-	}
-	directory.Fingerprint = "" // who releases insists on it, refused lately or not
-	limited, cancel := b.engine.LoginContext(ctx)
-	defer cancel()
-	look, decision, err := b.engine.DirectoryClient.Verify(limited, directory, target, policy, directory.ProbeUser)
-	if err != nil {
-		return nil, err
-	}
-	if decision.Denial != account.Allowed {
-		return nil, usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(decision))
-	}
-	if err := b.engine.SaveHealth(ctx, directory, look, time.Now()); err != nil {
-		return nil, err
-	}
-	if look.Login == oracle.LoginRefused {
-		return nil, usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, req.name)
 	}
 	return b.directoryRead(ctx, req)
 }

@@ -36,10 +36,10 @@ in status/.
 }
 
 func (b *backend) historyRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	known, found := b.engine.Cached(req.name) // before the history: what leaves the record meanwhile is then in both
+	known, found := b.cache.Cached(req.name) // before the history: what leaves the record meanwhile is then in both
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -101,7 +101,7 @@ func (b *backend) pathIntegrations() *framework.Path {
 		Pattern:        nounIntegrations + "/" + namePattern + "$",
 		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         integrationFields(),
-		ExistenceCheck: existence(b, b.engine.EntryOf),
+		ExistenceCheck: existence(b, b.cache.EntryOf),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -158,17 +158,17 @@ func (b *backend) listPath(noun, synopsis string, do operation) *framework.Path 
 }
 
 func (b *backend) integrationList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(b.engine.Names()), nil
+	return logical.ListResponse(b.cache.Names()), nil
 }
 
 func (b *backend) integrationRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	entry, found := b.engine.EntryOf(req.name)
+	entry, found := b.cache.EntryOf(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
@@ -176,7 +176,7 @@ func (b *backend) integrationRead(ctx context.Context, req request) (*logical.Re
 }
 
 // readableIntegration is an integration as a read returns it: under the names a write takes, and never the password.
-func readableIntegration(e rotation.IntegrationEntry) map[string]any {
+func readableIntegration(e store.IntegrationEntry) map[string]any {
 	data := map[string]any{
 		"server_url": e.ServerURL, "username": e.Username, "timeout": seconds(e.Timeout), "retry_attempts": e.RetryAttempts,
 		"modules": moduleCodes(e.Modules), "policy": e.Policy,
@@ -212,5 +212,5 @@ func readableIntegration(e rotation.IntegrationEntry) map[string]any {
 
 // integrationDelete forgets an integration.
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.DeleteIntegration(ctx, req.name, get(req.fields, "force", false)) // 204
+	return nil, b.engine.Writer().DeleteIntegration(ctx, req.name, get(req.fields, "force", false)) // 204
 }

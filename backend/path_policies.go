@@ -171,7 +171,7 @@ func (b *backend) pathPolicies() *framework.Path {
 		Pattern:        nounPolicies + "/" + namePattern + "$",
 		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         sent,
-		ExistenceCheck: existence(b, b.engine.Policy),
+		ExistenceCheck: existence(b, b.cache.Policy),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -233,17 +233,17 @@ func listAnswer() map[int][]framework.Response {
 }
 
 func (b *backend) policyList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(b.engine.PolicyNames()), nil
+	return logical.ListResponse(b.cache.PolicyNames()), nil
 }
 
 func (b *backend) policyRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	p, found := b.engine.Policy(req.name)
+	p, found := b.cache.Policy(req.name)
 	if !found {
 		return nil, usererror.UnknownPolicy(req.name)
 	}
@@ -271,7 +271,7 @@ func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 func (b *backend) changePolicy(ctx context.Context, req request) (warnings []string, err error) {
-	err = b.engine.StoreChangedPolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
+	err = b.engine.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return old, usererror.UnknownPolicy(req.name)
 		}

@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // actionRelease lifts the hold, or carries on with a rotation, at the price of one login.
@@ -94,7 +95,7 @@ adopt. Each of them logs in once, and changes nothing if Oracle refuses the pass
 }
 
 func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
 	action := get(req.fields, "action", "")
@@ -105,7 +106,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
-	snapshot, found := b.engine.Snapshot(req.name)
+	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
@@ -141,7 +142,7 @@ func (b *backend) countReset(ctx context.Context, req request, snapshot account.
 	if side == account.SideStandby {
 		snapshot = *snapshot.Standby
 	}
-	return b.engine.Verifier.CountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
+	return b.engine.CountReset(ctx, snapshot.Integration.Account(), snapshot.Policy)
 }
 
 func reconcileSide(f fields) (account.Side, error) {
@@ -172,11 +173,9 @@ func statementOf(f fields) (account.ReconcileOptions, error) {
 
 // stateWhichIsLive verifies a statement. Whatever keeps it from being stored is an error that says that nothing changed.
 func (b *backend) stateWhichIsLive(ctx context.Context, owner account.Owner, o account.ReconcileOptions, serverURL string) error {
-	limited, cancel := b.engine.LoginContext(ctx)
-	defer cancel()
-	result, err := b.engine.Rotator.Reconcile(limited, owner, o)
+	result, err := b.engine.Reconcile(ctx, owner, o)
 	switch {
-	case errors.Is(err, rotation.ErrRunning), errors.Is(err, rotation.ErrOvertaken):
+	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrOvertaken):
 		return usererror.New(usererror.RotationOpen, "nothing changed, because a rotation is running: read the status, then try again")
 	case err != nil:
 		return err
@@ -210,9 +209,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 		return b.checkNow(ctx, req, rotation.CheckOptions{By: account.ByPerson, Kind: account.EventRelease, Side: side})
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	outcome, err := b.engine.Detached(ctx, func(ctx context.Context) (rotation.Outcome, error) {
-		return b.engine.Rotator.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
-	})
+	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // Page sizes of report: a page of 1,000 statuses is about 2 MB of JSON.
@@ -69,23 +69,23 @@ func (b *backend) report(ctx context.Context, req request) (*logical.Response, e
 	if limit < 1 || limit > maxReportLimit {
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxReportLimit)
 	}
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
 	now := time.Now()
 	b.engine.BringUpToDate(now)
-	all, err := b.engine.Changed(get(req.fields, "since", ""))
+	all, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {
 		return nil, err
 	}
-	counts, access := b.engine.Counts(now)
+	counts, access := b.cache.Counts(now)
 	page := []any{}
 	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // the first name that comes after it
 	for _, name := range all.Names[begin:] {
 		if len(page) == limit {
 			break
 		}
-		if k, found := b.engine.Cached(name); found {
+		if k, found := b.cache.Cached(name); found {
 			page = append(page, b.reportRow(req.MountPoint, name, k, now))
 		}
 	}
@@ -93,14 +93,14 @@ func (b *backend) report(ctx context.Context, req request) (*logical.Response, e
 		"generated_time": clock.Stamp(now), "revision": all.Token, "full": all.Full, "counts": counts, "access": access, "integrations": page, "signers": b.reportSigners(now),
 		"directories": b.reportDirectories(now), "deleted": all.Deleted, "sweep": b.sweepHealth(now), "version": b.version.Version,
 	}
-	addTimes(data, map[string]time.Time{"password_end_time": b.engine.Settings().PasswordsEnd()})
+	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil
 }
 
 func (b *backend) reportSigners(now time.Time) []any {
 	rows := []any{}
-	for _, name := range b.engine.SignerNames() {
-		if signer, found := b.engine.Signer(name); found {
+	for _, name := range b.cache.SignerNames() {
+		if signer, found := b.cache.Signer(name); found {
 			row := readableSigner(name, signer, now)
 			row["name"] = name
 			rows = append(rows, row)
@@ -109,8 +109,8 @@ func (b *backend) reportSigners(now time.Time) []any {
 	return rows
 }
 
-func (b *backend) reportRow(mount, name string, k rotation.CachedIntegration, now time.Time) map[string]any {
-	snapshot := b.engine.SnapshotOfCached(name, k)
+func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now time.Time) map[string]any {
+	snapshot := b.cache.SnapshotOfCached(name, k)
 	snapshot.Mount = mount
 	integration := snapshot.Integration
 	row := b.status(snapshot, k.Entry, now)
@@ -121,8 +121,8 @@ func (b *backend) reportRow(mount, name string, k rotation.CachedIntegration, no
 
 func (b *backend) reportDirectories(now time.Time) []any {
 	rows := []any{}
-	for _, name := range b.engine.DirectoryNames() {
-		if known, found := b.engine.Directory(name); found {
+	for _, name := range b.cache.DirectoryNames() {
+		if known, found := b.cache.Directory(name); found {
 			row := b.readableDirectory(name, known, now)
 			row["name"] = name
 			rows = append(rows, row)
@@ -132,9 +132,9 @@ func (b *backend) reportDirectories(now time.Time) []any {
 }
 
 func (b *backend) sweepHealth(now time.Time) map[string]any {
-	due, lag := b.engine.Sweeper.Backlog(now)
+	due, lag := b.engine.Sweeper().Backlog(now)
 	health := map[string]any{"due": due, "lag_seconds": seconds(lag)}
-	times := b.engine.Sweeper.Times()
+	times := b.engine.Sweeper().Times()
 	if !times.Started.IsZero() {
 		health["last_started_time"] = clock.Stamp(times.Started)
 	}

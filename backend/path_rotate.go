@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func (b *backend) pathRotate() *framework.Path {
@@ -49,10 +50,10 @@ changed and lost.
 }
 
 func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	snapshot, found := b.engine.Snapshot(req.name)
+	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
@@ -78,7 +79,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}
-	if after, _ := b.engine.Snapshot(req.name); err == nil && after.Integration.Rotation.Phase == account.PhaseIdle {
+	if after, _ := b.cache.Snapshot(req.name); err == nil && after.Integration.Rotation.Phase == account.PhaseIdle {
 		if err := notRotated(after.Integration, outcome); err != nil {
 			return nil, err
 		}
@@ -96,7 +97,7 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil
 	}
-	if rotation.StorageFailed(outcome.Fault) {
+	if store.StorageFailed(outcome.Fault) {
 		return fmt.Errorf("nothing was rotated: %w", outcome.Fault)
 	}
 	words := account.RefusedToRotate(i, outcome.Error)
@@ -111,7 +112,7 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 
 // warnOfRotation says in the answer what the status alone would not make plain.
 func (b *backend) warnOfRotation(answer *logical.Response, name string, before int, outcome rotation.Outcome, err error) {
-	snapshot, _ := b.engine.Snapshot(name)
+	snapshot, _ := b.cache.Snapshot(name)
 	phase, version := snapshot.Integration.Rotation.Phase, snapshot.Integration.CredentialVersion
 	switch {
 	case errors.Is(err, rotation.ErrRunning):

@@ -9,7 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func (b *backend) pathSignerCertificate() *framework.Path {
@@ -56,10 +56,10 @@ func (b *backend) signerCertificate(ctx context.Context, req request) (*logical.
 }
 
 // importSteps are the steps in Oracle's console: all for the first certificate, and the two imports for each later one.
-func importSteps(name string, s rotation.SignerEntry, key rotation.SigningKey) []string {
+func importSteps(name string, s store.SignerEntry, key store.SigningKey) []string {
 	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
 	check := fmt.Sprintf("vault write -f oracle-financials/signers/%s/check", name)
-	if _, trusted := s.Decided().Key(account.KeyCurrent); trusted {
+	if _, trusted := s.ToAccount().Key(account.KeyCurrent); trusted {
 		return []string{
 			partner,
 			fmt.Sprintf("Under Integrated applications, open the application with the client ID %s. In its OAuth configuration, import the same certificate with the same alias. Do this second: the upload may replace the old certificate, and the engine then changes to the new key at once.", s.Signer.ClientID),

@@ -53,7 +53,7 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 	if _, err := b.signerOf(ctx, req.name); err != nil {
 		return nil, err
 	}
-	trial, err := b.engine.TrySigner(ctx, req.name)
+	trial, err := b.engine.Tokens().TrySigner(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +69,7 @@ func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Respo
 	if _, err := b.signerOf(ctx, req.name); err != nil {
 		return nil, err
 	}
-	discarded, err := b.engine.RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))
+	discarded, err := b.engine.Tokens().RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))
 	if err != nil {
 		return nil, err
 	}

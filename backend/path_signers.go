@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // signerContent is what a read returns, and what may be sent back unchanged.
@@ -63,7 +63,7 @@ func (b *backend) pathSigners() *framework.Path {
 		Pattern:        nounSigners + "/" + namePattern + "$",
 		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         fields,
-		ExistenceCheck: existence(b, b.engine.Signer),
+		ExistenceCheck: existence(b, b.cache.Signer),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
@@ -101,10 +101,10 @@ func (b *backend) pathSignersList() *framework.Path {
 }
 
 func (b *backend) signerList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(b.engine.SignerNames()), nil
+	return logical.ListResponse(b.cache.SignerNames()), nil
 }
 
 func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Response, error) {
@@ -116,9 +116,9 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 		delete(sent, field)
 	}
 	var warnings []string
-	err := b.engine.WriteSigner(ctx, req.name, func(old rotation.SignerEntry, found bool) (next rotation.SignerEntry, err error) {
+	err := b.engine.Tokens().WriteSigner(ctx, req.name, func(old store.SignerEntry, found bool) (next store.SignerEntry, err error) {
 		if !found && req.Operation == logical.PatchOperation {
-			return rotation.SignerEntry{}, usererror.UnknownSigner(req.name)
+			return store.SignerEntry{}, usererror.UnknownSigner(req.name)
 		}
 		next, warnings, err = mergeSigner(old, found, sent)
 		return next, err
@@ -134,13 +134,13 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 // signerOf reads a signer that has to be there.
-func (b *backend) signerOf(ctx context.Context, name string) (rotation.SignerEntry, error) {
-	if err := b.engine.Load(ctx); err != nil {
-		return rotation.SignerEntry{}, err
+func (b *backend) signerOf(ctx context.Context, name string) (store.SignerEntry, error) {
+	if err := b.cache.Load(ctx); err != nil {
+		return store.SignerEntry{}, err
 	}
-	signer, found := b.engine.Signer(name)
+	signer, found := b.cache.Signer(name)
 	if !found {
-		return rotation.SignerEntry{}, usererror.UnknownSigner(name)
+		return store.SignerEntry{}, usererror.UnknownSigner(name)
 	}
 	return signer, nil
 }
@@ -154,8 +154,8 @@ func (b *backend) signerRead(ctx context.Context, req request) (*logical.Respons
 }
 
 // readableSigner is a signer as a read returns it: under the names that a write takes, and never a key.
-func readableSigner(name string, e rotation.SignerEntry, now time.Time) map[string]any {
-	s := e.Decided()
+func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]any {
+	s := e.ToAccount()
 	certificates := []any{}
 	for _, k := range s.Keys {
 		certificates = append(certificates, map[string]any{"alias": k.Alias, "sha256": k.SHA256, "not_after": clock.Stamp(k.NotAfter), "phase": string(k.Phase)})
@@ -178,7 +178,7 @@ func readableSigner(name string, e rotation.SignerEntry, now time.Time) map[stri
 }
 
 func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Response, error) {
-	distrust, err := b.engine.DeleteSigner(ctx, req.name)
+	distrust, err := b.engine.Tokens().DeleteSigner(ctx, req.name)
 	if err != nil || len(distrust.Left) == 0 {
 		return nil, err // 204
 	}

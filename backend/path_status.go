@@ -37,7 +37,7 @@ func (b *backend) pathStatusList() *framework.Path {
 }
 
 func (b *backend) statusRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
 	return b.statusOf(req)
@@ -46,24 +46,24 @@ func (b *backend) statusRead(ctx context.Context, req request) (*logical.Respons
 // statusOf is the answer of status and check.
 func (b *backend) statusOf(req request) (*logical.Response, error) {
 	name := req.name
-	snapshot, found := b.engine.Snapshot(name)
+	snapshot, found := b.cache.Snapshot(name)
 	if !found {
 		return nil, usererror.UnknownIntegration(name)
 	}
 	snapshot.Mount = req.MountPoint
-	entry, _ := b.engine.EntryOf(name)
+	entry, _ := b.cache.EntryOf(name)
 	return &logical.Response{Data: b.status(snapshot, entry, time.Now()), Warnings: snapshot.Violations}, nil
 }
 
 func (b *backend) statusList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
 	now := time.Now()
-	names := b.engine.Names()
+	names := b.cache.Names()
 	info := map[string]any{}
 	for _, name := range names {
-		snapshot, found := b.engine.Snapshot(name)
+		snapshot, found := b.cache.Snapshot(name)
 		if !found {
 			continue
 		}

@@ -62,14 +62,14 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	if wait > maxSweepWait {
 		return nil, usererror.BadRequest("wait must be from 0 to %d seconds", seconds(maxSweepWait))
 	}
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
 	plan := b.engine.Plan(time.Now())
 	if get(req.fields, "dry_run", false) {
 		return sweepAnswer(planned(plan, limit)), nil
 	}
-	running := b.engine.Sweeper.Begin(plan, limit)
+	running := b.engine.Sweeper().Begin(plan, limit)
 	select {
 	case <-running.Done():
 	case <-time.After(wait):

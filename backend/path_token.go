@@ -51,10 +51,10 @@ func (b *backend) pathTokenList() *framework.Path {
 }
 
 func (b *backend) tokenList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(b.engine.NamesWithToken()), nil
+	return logical.ListResponse(b.cache.NamesWithToken()), nil
 }
 
 func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response, error) {
@@ -62,7 +62,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if atLeast > maxMinTTL {
 		return nil, usererror.BadRequest("min_ttl must be at most 1h, the longest lifetime of a token")
 	}
-	entry, err := b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
+	entry, err := b.engine.Served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -71,12 +71,12 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s", req.name, req.name)
 	}
 	b.engine.RecordTokenRead(req.name)
-	token, err := b.engine.UserToken(ctx, req.name, entry, atLeast)
+	token, err := b.engine.Tokens().UserToken(ctx, req.name, entry, atLeast)
 	if err != nil {
 		return nil, err
 	}
 	left := token.Left(time.Now())
-	life, warnings := tokenLifetime(entry.Signer, b.engine.TokenLife(entry), token.Life)
+	life, warnings := tokenLifetime(entry.Signer, b.engine.Tokens().TokenLife(entry), token.Life)
 	if left < atLeast {
 		advice := "read again later, because the engine has no newer one now"
 		if atLeast >= life {

@@ -7,7 +7,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // replaceUserField confirms that a write means to put another user in the place of the stored one.
@@ -18,7 +18,7 @@ func replaceUserField() *framework.FieldSchema {
 }
 
 // keepsUsers refuses a write that loses a password, unless replace_user or cas confirms it. Two teams may have chosen one name.
-func keepsUsers(old, next rotation.IntegrationEntry, found bool, f fields) error {
+func keepsUsers(old, next store.IntegrationEntry, found bool, f fields) error {
 	if !found || f.has("cas") { // casAllows has compared it with the stored version
 		return nil
 	}
@@ -32,8 +32,8 @@ func keepsUsers(old, next rotation.IntegrationEntry, found bool, f fields) error
 }
 
 // keepsLogins refuses a write of any kind of entry that loses a password without replace_user.
-func keepsLogins(old, next rotation.Entry, f fields, confirmation string) error {
-	login, lost := rotation.LostLogin(old, next)
+func keepsLogins(old, next store.Entry, f fields, confirmation string) error {
+	login, lost := store.LostLogin(old, next)
 	if !lost || get(f, "replace_user", false) {
 		return nil
 	}

@@ -129,7 +129,7 @@ func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 // existence tells Vault whether a write is a create.
 func existence[T any](b *backend, find func(name string) (T, bool)) framework.ExistenceFunc {
 	return func(ctx context.Context, _ *logical.Request, d *framework.FieldData) (bool, error) {
-		if err := b.engine.Load(ctx); err != nil {
+		if err := b.cache.Load(ctx); err != nil {
 			return false, err
 		}
 		name, _ := d.Get("name").(string)

@@ -110,16 +110,16 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) error {
 	ctx, cancel := context.WithTimeout(ctx, requestLimit)
 	defer cancel()
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return fmt.Errorf("see what is to be rotated: %w", err)
 	}
 	policy := strings.TrimPrefix(req.Path, jobPath(""))
 	due := slices.DeleteFunc(b.engine.Plan(time.Now()), func(r sweep.Result) bool {
-		entry, found := b.engine.EntryOf(r.Name)
+		entry, found := b.cache.EntryOf(r.Name)
 		return r.Action != account.ActionRotate || !found || entry.Policy != policy
 	})
 	if len(due) > 0 {
-		b.engine.Sweeper.Begin(due, 0)
+		b.engine.Sweeper().Begin(due, 0)
 	}
 	return nil
 }

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // Bounds and defaults of a signer's fields.
@@ -29,7 +29,7 @@ const (
 )
 
 // mergeSigner lays what was sent over a signer, and checks every field. It decides only; found is false for a create.
-func mergeSigner(old rotation.SignerEntry, found bool, f fields) (next rotation.SignerEntry, warnings []string, err error) {
+func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.SignerEntry, warnings []string, err error) {
 	next = old.Clone()
 	if !found {
 		next.Timeout = defaultTimeout
@@ -41,7 +41,7 @@ func mergeSigner(old rotation.SignerEntry, found bool, f fields) (next rotation.
 	next.Signer.URL, next.CACert, next.Timeout = e.URL, e.CACert, e.Timeout
 	broad, listErr := allowlist{&next.Signer.AllowedUsernames, &next.Signer.AllowedServerHosts, &next.Signer.AllowedIntegrations}.merge(f)
 	if err := cmp.Or(err, signerApplication(&next, f), listErr, checkSignerLists(next.Signer), signerTimes(&next, f)); err != nil {
-		return rotation.SignerEntry{}, nil, err
+		return store.SignerEntry{}, nil, err
 	}
 	if found && next.Signer.URL != old.Signer.URL {
 		warnings = append(warnings, newKeyWarning(old))
@@ -60,13 +60,13 @@ func mergeSigner(old rotation.SignerEntry, found bool, f fields) (next rotation.
 }
 
 // sameAccess reports whether both signers request the same tokens. The allowlists do not count: each read checks them.
-func sameAccess(old, next rotation.SignerEntry) bool {
+func sameAccess(old, next store.SignerEntry) bool {
 	a, b := old.Signer, next.Signer
 	return old.CACert == next.CACert && a.URL == b.URL && a.ClientID == b.ClientID && a.Scope == b.Scope && a.Audience == b.Audience && a.TokenTTL == b.TokenTTL
 }
 
 // newKeyWarning explains the effect of a new address on a signer's keys.
-func newKeyWarning(old rotation.SignerEntry) string {
+func newKeyWarning(old store.SignerEntry) string {
 	var aliases []string
 	for _, key := range old.Keys {
 		aliases = append(aliases, key.Alias)
@@ -87,7 +87,7 @@ func parseScope(text string) string {
 }
 
 // signerApplication reads the application in the domain, which may come later than the signer: so the certificate can be had first.
-func signerApplication(s *rotation.SignerEntry, f fields) error {
+func signerApplication(s *store.SignerEntry, f fields) error {
 	set(f, "client_id", &s.Signer.ClientID, "")
 	set(f, "scope", &s.Signer.Scope, "")
 	set(f, "audience", &s.Signer.Audience, defaultAudience)
@@ -116,7 +116,7 @@ func checkSignerLists(s account.Signer) error {
 	return nil
 }
 
-func signerTimes(s *rotation.SignerEntry, f fields) error {
+func signerTimes(s *store.SignerEntry, f fields) error {
 	set(f, "token_ttl", &s.Signer.TokenTTL, defaultTokenTTL)
 	set(f, "certificate_ttl", &s.Signer.CertificateTTL, defaultCertificateTTL)
 	set(f, "renew_before", &s.Signer.RenewBefore, defaultRenewBefore)

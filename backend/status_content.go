@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // statusContent is what status answers. Times that are not known are absent, never zero.
@@ -66,7 +66,7 @@ func statusContent() map[string]*framework.FieldSchema {
 }
 
 // status is an integration's status as an answer.
-func (b *backend) status(snapshot account.Snapshot, entry rotation.IntegrationEntry, now time.Time) map[string]any {
+func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
 	shown, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"], data["credential_version"] = shown.Seq, snapshot.Integration.CredentialVersion
@@ -102,7 +102,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	hold := snapshot.Hold(now)
 	set, byDirectory := snapshot.PasswordSet()
 	if byDirectory {
-		source = rotation.SetByDirectory
+		source = store.SetByDirectory
 	}
 	data := map[string]any{
 		"state": string(verdict.State), "severity": string(verdict.Severity),
@@ -193,13 +193,13 @@ func checklistAnswer(list account.Checklist) map[string]any {
 }
 
 func (b *backend) usageAnswer(name string, now time.Time) map[string]any {
-	report := b.engine.Usage.Of(name, now)
+	report := b.cache.Usage(name, now)
 	answer := map[string]any{"reads_24h": report.Reads24h, "readers_24h": report.Readers24h, "since": clock.Stamp(report.Since)}
 	if !report.LastRead.IsZero() {
 		answer["last_read_time"] = clock.Stamp(report.LastRead)
 	}
 	readers := []any{}
-	for _, r := range b.engine.PasswordReaders(name) {
+	for _, r := range b.cache.PasswordReaders(name) {
 		readers = append(readers, map[string]any{"display_name": r.Name, "entity_id": r.Entity, "time": clock.Stamp(r.Time)})
 	}
 	if len(readers) > 0 {
@@ -252,7 +252,7 @@ func rulesAnswer(rules account.Rules) map[string]any {
 		"password_max_age": seconds(rules.MaxAge), "expiry_warning": seconds(rules.Warning), "source": "policy",
 	}
 	if rules.FromDirectory {
-		answer["source"] = rotation.SetByDirectory
+		answer["source"] = store.SetByDirectory
 	}
 	if rules.LockAfter != nil {
 		answer["lock_threshold"] = *rules.LockAfter

@@ -8,17 +8,11 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
-
-// StoredLogin is what a check needs besides the snapshot: where to log in, and the secret.
-type StoredLogin struct {
-	Endpoint    oracle.Endpoint
-	Login       oracle.Login
-	Fingerprint account.Fingerprint
-}
 
 // Surveyor logs in and asks the modules.
 type Surveyor interface {
@@ -30,7 +24,7 @@ type Integrations interface {
 	// AccountOf answers from memory, which may be old.
 	AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error)
 	// LoadIntegration reads an integration with the password of that account.
-	LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, StoredLogin, error)
+	LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, store.StoredLogin, error)
 	// SaveRecord stores what change makes of the integration as it stands now, with the ledger as it is
 	// known to be. When the integration is another one by now, or has another password, nothing is stored:
 	// the result belongs to neither.
@@ -91,6 +85,98 @@ type CheckOptions struct {
 	Permit         sweep.Permit // among those that ask Oracle; nil: the check needs none, or has it
 }
 
+// CheckBoth checks an integration by token and by password, as far as it has them, both accounts of a pair at once, and after a
+// refused login tries what may have been set late.
+func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+	entry, _ := e.cache.EntryOf(name)
+	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
+	byPassword := !byToken || e.checksPassword(name, options)
+	pair := entry.Standby != nil && options.Side == ""
+	if options.Permit != nil && (byToken || pair) {
+		if err := options.Permit.Take(ctx); err != nil {
+			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil //nolint:nilerr // nothing was asked
+		}
+		options.Permit = nil // the first of two answers is not the last
+	}
+	if byToken {
+		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.restsPassword(name, options.By) {
+			return account.Decision{}, err
+		}
+	}
+	if pair {
+		return e.checkPair(ctx, name, options)
+	}
+	decision, err := e.checkOne(ctx, name, options)
+	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
+		err = e.tokenChecker.checkToken(ctx, name, options) // a release covers tokens too
+	}
+	return decision, err
+}
+
+// checksPassword says whether a check logs in with the password, too.
+func (e *Engine) checksPassword(name string, options CheckOptions) bool {
+	snapshot, found := e.cache.Snapshot(name)
+	switch {
+	case !found || snapshot.Token == nil || options.By == account.ByPerson && !snapshot.Integration.NoPassword:
+		return true
+	case snapshot.Integration.NoPassword:
+		return false
+	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // somebody asked
+		return true
+	}
+	now := time.Now()
+	due := snapshot.PasswordDueAt(now)
+	return !due.IsZero() && !due.After(now)
+}
+
+// restsPassword says whether a check by token has just shown that the engine does not try the password now.
+func (e *Engine) restsPassword(name string, by account.Initiator) bool {
+	snapshot, found := e.cache.Snapshot(name)
+	return found && by != account.ByPerson && snapshot.PasswordRests()
+}
+
+// checkPair checks both accounts of a pair at once. The decision is that of the account that applications read.
+func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+	standby := options
+	standby.Side = account.SideStandby
+	own, ownEnded := jobs.WithOwnIndex(ctx)
+	var other error
+	var both sync.WaitGroup
+	both.Go(func() { _, other = e.checkOne(own, name, standby) })
+	decision, err := e.checkOne(ctx, name, options)
+	both.Wait()
+	ownEnded()
+	return decision, errors.Join(err, other)
+}
+
+func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+	limited, cancel := e.jobs.LoginContext(ctx)
+	defer cancel()
+	decision, err := e.checker.Check(limited, name, options)
+	if err != nil || decision.Denial == account.DenyRotating || !e.keptMayBeLive(name, options.Side) {
+		return decision, err
+	}
+	if options.Permit != nil && options.Permit.Take(limited) != nil { // the guard held the check back before it took one
+		return decision, nil
+	}
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+	if _, err := e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.keptMayBeLive(name, options.Side) }); err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
+		return decision, err
+	}
+	return decision, nil
+}
+
+// keptMayBeLive says whether the stored password was refused while there is one that Oracle may have set late.
+func (e *Engine) keptMayBeLive(name string, side account.Side) bool {
+	snapshot, found := e.cache.Snapshot(name)
+	entry, _ := e.cache.EntryOf(name)
+	kept := entry.Kept()
+	if side == account.SideStandby && snapshot.Standby != nil {
+		snapshot, kept = *snapshot.Standby, entry.Standby.Kept()
+	}
+	return found && kept > 0 && snapshot.StoredRefused()
+}
+
 // Check verifies one integration once and stores what it found. The decision says whether a login was
 // spent. An error is about storage; whatever Oracle did is in the record.
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
@@ -110,7 +196,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	if !spent && !verification.Asked {
 		return verification.Decision, nil // nothing was learned
 	}
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	err = c.integrations.SaveRecord(late, seen, verification.Ledger, account.Change{
 		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
@@ -135,7 +221,7 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 		return account.Verification{}, account.Snapshot{}, err
 	}
 	verification, err = c.verifier.Verify(ctx, user, options.By, func(ctx context.Context) (Attempt, error) {
-		var credential StoredLogin
+		var credential store.StoredLogin
 		var err error
 		seen, credential, err = c.integrations.LoadIntegration(ctx, name, options.Side)
 		switch {
@@ -151,7 +237,7 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 }
 
 // attempt is what a check tries.
-func (c *Checker) attempt(s account.Snapshot, credential StoredLogin, options CheckOptions) Attempt {
+func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, options CheckOptions) Attempt {
 	plans := s.Integration.Plans()
 	if options.LeastPrivilege {
 		plans = append(plans, s.Integration.ExcessPlans()...)
@@ -164,28 +250,4 @@ func (c *Checker) attempt(s account.Snapshot, credential StoredLogin, options Ch
 		},
 		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0, Permit: options.Permit, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
 	}
-}
-
-// Plan says whether an integration is due by its schedule, and what a sweep would do with it.
-func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
-	action, at := s.Due(now)
-	slot := s.NextSlot(now)
-	if action == account.ActionRotate {
-		slot = at
-	}
-	runs := !at.IsZero() && !at.After(now)
-	if (slot.IsZero() || slot.After(now)) && !runs {
-		return sweep.Result{}, false
-	}
-	_, verdict := account.StateAt(s, now)
-	result = sweep.Result{
-		Name: s.Integration.Name, Action: action, State: verdict.State, Reason: string(verdict.Reason), DueSince: clock.Earlier(slot, now),
-	}
-	switch {
-	case !runs && now.Before(s.Integration.PausedUntil):
-		result.Action, result.Reason = account.ActionSkip, string(account.ReasonPaused)
-	case !runs:
-		result.Action, result.Reason = account.ActionSkip, string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)
-	}
-	return result, true
 }

@@ -3,97 +3,73 @@ package rotation
 import (
 	"context"
 	"errors"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // DeleteDirectory forgets a directory, also one that cannot be read. Its ledger of refused logins stays.
-func (e *Engine) DeleteDirectory(ctx context.Context, name string, force bool) error {
-	if err := e.Load(ctx); err != nil {
+func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) error {
+	if err := w.cache.Load(ctx); err != nil {
 		return err
 	}
-	unlock, err := e.locks.Lock(ctx, directoryPrefix+name)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	if err := checkUnused(e.Cache, Reference{directoryPrefix, name}); err != nil {
-		return err
-	}
-	if entry, _ := e.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
-		return usererror.New(usererror.RotationOpen, "a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, or delete with force=true, which deletes every password that may be valid", name)
-	}
-	for _, key := range []string{directoryPrefix + name, healthPrefix + name} {
-		if err := e.store.delete(ctx, key); err != nil {
-			e.invalidate()
+	return w.store.Update(ctx, func(tx *store.Tx) error {
+		if err := store.CheckUnused(w.cache, store.DirectoryRef(name)); err != nil {
 			return err
 		}
-	}
-	known, found := e.Directory(name)
-	e.takeDirectory(name, nil)
-	if found {
-		d := known.Entry.decided(name)
-		e.forgetAccount(ctx, d.Account(), name)
-	}
-	return nil
-}
-
-// usersOfDirectory lists the integrations that name a directory.
-func (c *Cache) usersOfDirectory(directory string) []string {
-	return c.namesWith(func(e IntegrationEntry) bool { return e.Directory == directory })
+		if entry, _ := w.cache.Directory(name); entry.Entry.Rotation.Phase() != account.PhaseIdle && !force {
+			return usererror.New(usererror.RotationOpen, "a rotation of the directory's own password is not finished: name the valid password with directories/%s/reconcile first, or delete with force=true, which deletes every password that may be valid", name)
+		}
+		known, found := w.cache.Directory(name)
+		if err := tx.Delete(ctx, store.DirectoryRef(name)); err != nil {
+			return err
+		}
+		if found {
+			d := known.Entry.ToAccount(name)
+			w.forgetAccount(ctx, d.Account(), name)
+		}
+		return nil
+	}, store.DirectoryRef(name))
 }
 
 // DeleteIntegration forgets an integration, also one that cannot be read. Its ledger of refused logins
 // stays: creating it anew must not reset what Oracle still counts.
-func (e *Engine) DeleteIntegration(ctx context.Context, name string, force bool) error {
-	if err := e.Load(ctx); err != nil {
+func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool) error {
+	if err := w.cache.Load(ctx); err != nil {
 		return err
 	}
-	unlock, err := e.locks.Lock(ctx, name)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	entry, found := e.EntryOf(name)
-	if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
-		return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
-	}
-	if err := pinPod(ctx, e, entry.Signer); err != nil {
-		return err
-	}
-	// A record without its integration cannot be taken for another's: it names the integration's ID.
-	for _, key := range []string{integrationPrefix + name, recordPrefix + name, historyPrefix + name} {
-		if err := e.store.delete(ctx, key); err != nil {
-			e.reloadLocked(ctx, name)
+	return w.store.Update(ctx, func(tx *store.Tx) error {
+		entry, found := w.cache.EntryOf(name)
+		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
+			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
+		}
+		if err := w.tokens.PinPod(ctx, entry.Signer); err != nil {
 			return err
 		}
-	}
-	e.remove(name) // also where memory did not know it: a load that is under way, or has just ended, may have read it
-	e.Usage.forget(name)
-	e.Sweeper.Reschedule(name)
-	if !found {
-		return nil // gone is what was asked for
-	}
-	e.sendEvent(ctx, eventDeleted, name, account.ReportedState{})
-	for _, user := range entry.Accounts() {
-		e.forgetAccount(ctx, user, name)
-	}
-	return nil
+		if err := tx.Delete(ctx, store.IntegrationRef(name)); err != nil || !found {
+			return err
+		}
+		for _, user := range entry.Accounts() {
+			w.forgetAccount(ctx, user, name)
+		}
+		return nil
+	}, store.IntegrationRef(name))
 }
 
 // forgetAccount drops the login ledger of a user who is gone, where nothing of it protects the user.
-func (e *Engine) forgetAccount(ctx context.Context, user account.ID, name string) {
-	if e.usesAccount(user) {
+func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string) {
+	if w.cache.UsesAccount(user) {
 		return // a directory may log in as the user of an integration
 	}
-	brief, cancel := context.WithTimeout(ctx, rereadLimit)
+	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
-	err := e.Verifier.Forget(brief, user)
-	if errors.Is(err, errUndecodable) {
-		err = e.DeleteLedger(brief, user)
+	err := w.verifier.Forget(brief, user)
+	if errors.Is(err, store.ErrDamaged) {
+		err = w.store.DeleteLedger(brief, user)
 	}
 	if err != nil {
-		e.vault.Logger().Info("the login ledger of what was deleted stays", "name", name, "error", err)
+		w.vault.Logger().Info("the login ledger of what was deleted stays", "name", name, "error", err)
 	}
 }

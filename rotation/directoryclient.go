@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
 // Directories keeps directories.
@@ -33,40 +34,40 @@ type DirectoryClient struct {
 	lookUps     LookUps
 	verifier    *Verifier
 	detach      func(context.Context) (context.Context, context.CancelFunc)
-	complain    func(text string, facts ...any)
+	logError    func(text string, args ...any)
 }
 
 // NewDirectoryClient gives a client for a mount's directories. detach gives the context of a login, which outlives the check that asked for it:
 // a login called off because a check had no more time would be kept as unanswered, and two of them hold the
 // directory. complain gets what went wrong beside an answer.
 func NewDirectoryClient(directories Directories, lookUps LookUps, verifier *Verifier,
-	detach func(context.Context) (context.Context, context.CancelFunc), complain func(text string, facts ...any),
+	detach func(context.Context) (context.Context, context.CancelFunc), logError func(text string, args ...any),
 ) *DirectoryClient {
-	return &DirectoryClient{directories, lookUps, verifier, detach, complain}
+	return &DirectoryClient{directories, lookUps, verifier, detach, logError}
 }
 
 // Looker gives a way to ask an integration's directory; nil when it has none.
-func (v *DirectoryClient) Looker(i account.Integration) Look {
+func (c *DirectoryClient) Looker(i account.Integration) Look {
 	if i.Directory == "" {
 		return nil
 	}
 	return func(ctx context.Context) (Seen, bool) {
-		look, err := v.lookUp(ctx, i)
+		look, err := c.lookUp(ctx, i)
 		if err != nil {
-			v.complain("a directory could not be asked", "directory", i.Directory, "integration", i.Name, "error", err)
+			c.logError("a directory could not be asked", "directory", i.Directory, "integration", i.Name, "error", err)
 			return Seen{}, false
 		}
 		return look.seen(), look.Answered()
 	}
 }
 
-// looked is what a look-up came to, and when.
-type looked struct {
+// timedLookUp is what a look-up came to, and when.
+type timedLookUp struct {
 	oracle.LookUp
 	at time.Time
 }
 
-func (l looked) seen() Seen { return Seen{l.Status, l.at} }
+func (l timedLookUp) seen() Seen { return Seen{l.Status, l.at} }
 
 // errAnotherDirectory is said of a directory that was deleted and created while an integration was checked.
 var errAnotherDirectory = errors.New("the directory was replaced by another one meanwhile")
@@ -89,33 +90,33 @@ func isPermission(err error) bool {
 
 // lookUp asks a directory about one of its permitted users. The permission is read again each time: it may
 // have been withdrawn since the integration was written.
-func (v *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (looked, error) {
-	d, target, policy, err := v.permitted(ctx, i)
+func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
+	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
-		return looked{}, err
+		return timedLookUp{}, err
 	}
-	if look, answered := v.lookUps.LookUpByToken(ctx, target, i.Username); answered {
+	if look, answered := c.lookUps.LookUpByToken(ctx, target, i.Username); answered {
 		at := clock.Now()
-		v.note(ctx, d, look)
-		return looked{look, at}, nil
+		c.note(ctx, d, look)
+		return timedLookUp{look, at}, nil
 	}
 	answered, noted := make(chan answer, 1), make(chan struct{})
-	own, _ := withOwnIndex(ctx)
+	own, _ := jobs.WithOwnIndex(ctx)
 	go func() {
 		defer close(noted)
-		detached, cancel := v.detach(own)
+		detached, cancel := c.detach(own)
 		defer cancel()
-		look, _, err := v.verify(detached, d.Account(), account.ByEngine, i.Username, func(late context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
+		look, _, err := c.verify(detached, d.Account(), account.ByEngine, i.Username, func(late context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 			if err := ctx.Err(); err != nil { // nobody waits for the answer any more
 				return d, target, policy, err
 			}
 			var err error
-			d, target, policy, err = v.permitted(late, i) // its own password may have changed while this waited
+			d, target, policy, err = c.permitted(late, i) // its own password may have changed while this waited
 			return d, target, policy, err
 		})
 		answered <- answer{look, err}
 		if err == nil && look.Answer.Outcome != "" { // empty: the guard let no login leave, so nothing was learned
-			v.note(detached, d, look.LookUp)
+			c.note(detached, d, look.LookUp)
 		}
 	}()
 	select {
@@ -126,13 +127,13 @@ func (v *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (lo
 		}
 		return a.look, a.err
 	case <-ctx.Done():
-		return looked{}, fmt.Errorf("wait for the directory: %w", context.Cause(ctx))
+		return timedLookUp{}, fmt.Errorf("wait for the directory: %w", context.Cause(ctx))
 	}
 }
 
 // permitted reads an integration's directory, and whether it may be asked about this user now.
-func (v *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
-	d, target, policy, err := v.directories.LoadDirectory(ctx, i.Directory)
+func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
+	d, target, policy, err := c.directories.LoadDirectory(ctx, i.Directory)
 	switch {
 	case err != nil:
 		err = fmt.Errorf("load directory %q: %w", i.Directory, err)
@@ -148,56 +149,56 @@ func (v *DirectoryClient) permitted(ctx context.Context, i account.Integration) 
 
 // answer is what a look-up came to.
 type answer struct {
-	look looked
+	look timedLookUp
 	err  error
 }
 
 // note remembers how the directory answered. The answer itself holds whether or not that can be stored.
-func (v *DirectoryClient) note(ctx context.Context, d account.Directory, look oracle.LookUp) {
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime) // a look-up that hung took all of ctx
+func (c *DirectoryClient) note(ctx context.Context, d account.Directory, look oracle.LookUp) {
+	late, cancel := jobs.SaveContext(ctx) // a look-up that hung took all of ctx
 	defer cancel()
-	if err := v.directories.SaveHealth(late, d, look, clock.Now()); err != nil {
-		v.complain("the health of a directory could not be stored", "directory", d.Name, "error", err)
+	if err := c.directories.SaveHealth(late, d, look, clock.Now()); err != nil {
+		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
 	}
 }
 
 // LogIn gives an identity domain's client a token, under the guard, by looking up a user that the directory permits. The answer says
 // what that came to.
-func (v *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
+func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
 	load := func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-		return v.directories.LoadDirectory(ctx, name)
+		return c.directories.LoadDirectory(ctx, name)
 	}
 	d, _, _, err := load(ctx)
 	if err != nil {
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
 	}
-	look, decision, err := v.verify(ctx, d.Account(), account.ByEngine, d.ProbeUser, load)
+	look, decision, err := c.verify(ctx, d.Account(), account.ByEngine, d.ProbeUser, load)
 	switch {
 	case err != nil:
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
 	case decision.Denial != account.Allowed:
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: errDirectoryHeld.Error()}
 	}
-	v.note(ctx, d, look.LookUp)
+	c.note(ctx, d, look.LookUp)
 	return look.Answer
 }
 
 // Verify spends one login of a directory that is about to be stored, by looking a user up. A token in hand
 // would say nothing about the secret.
-func (v *DirectoryClient) Verify(ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string) (oracle.LookUp, account.Decision, error) {
-	v.lookUps.ForgetToken(target)
-	look, decision, err := v.verify(ctx, d.Account(), account.ByPerson, username, func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
+func (c *DirectoryClient) Verify(ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string) (oracle.LookUp, account.Decision, error) {
+	c.lookUps.ForgetToken(target)
+	look, decision, err := c.verify(ctx, d.Account(), account.ByPerson, username, func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 		return d, target, policy, ctx.Err()
 	})
 	return look.LookUp, decision, err
 }
 
 // verify looks a user up with one login of a directory, which load gives when its turn has come.
-func (v *DirectoryClient) verify(ctx context.Context, user account.ID, by account.Initiator, username string,
+func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by account.Initiator, username string,
 	load func(context.Context) (account.Directory, oracle.Directory, account.Policy, error),
-) (looked, account.Decision, error) {
-	var look looked
-	verification, err := v.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
+) (timedLookUp, account.Decision, error) {
+	var look timedLookUp
+	verification, err := c.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
 		d, target, policy, err := load(ctx)
 		subject := account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
 		if d.Written { // a refusal says nothing of the stored one
@@ -207,7 +208,7 @@ func (v *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 			Subject: subject, Owner: d.ID, Endpoint: target.Endpoint, Policy: policy,
 			Fingerprint: d.Fingerprint, NotIfRejected: by == account.ByPerson, NotIfReplaced: d.Written, Directory: d.WatchedBy,
 			Login: func(ctx context.Context) oracle.Findings {
-				look.LookUp = v.lookUps.LookUp(ctx, target, username)
+				look.LookUp = c.lookUps.LookUp(ctx, target, username)
 				look.at = clock.Now()
 				return oracle.Findings{Login: look.Login, Cause: look.Answer}
 			},
@@ -217,4 +218,27 @@ func (v *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 		look.Answer = verification.Findings.Cause // a ping that was not answered
 	}
 	return look, verification.Decision, err
+}
+
+// checkClient logs an identity domain's client in with its secret, even if it is held.
+func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
+	ctx, cancel := c.detach(ctx)
+	defer cancel()
+	d, target, _, err := c.directories.LoadDirectory(ctx, name)
+	if err != nil {
+		return err
+	}
+	unlock, err := c.verifier.locks.Lock(ctx, d.Account())
+	if err != nil {
+		return err
+	}
+	err = c.verifier.amend(ctx, d.Account(), func(l account.Ledger) account.Ledger {
+		l.Charges = nil
+		return l
+	})
+	if unlock(); err == nil {
+		c.lookUps.ForgetToken(target)
+		c.LogIn(ctx, name)
+	}
+	return err
 }

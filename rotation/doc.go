@@ -1,17 +1,16 @@
-// Package rotation is the job: it checks, rotates, settles and remembers. It is the only package that spends a login or writes
-// storage. What it does is decided by package account, and how Oracle is asked is for package oracle.
+// Package rotation checks and rotates the credentials of one mount. It is the only package that starts a login to Oracle.
+// Package account makes its decisions, and package oracle sends its requests.
 //
-// An Engine does the job for one mount. A due check passes through it like this:
+// Engine is the entry point. Calls go downwards, and only the scheduler (package sweep) calls the Engine back:
 //
-//	sweep: due -> Engine.Do (due.go) -> Checker.Check (check.go) -> Verifier.Verify (login.go):
-//	    lock the account, load, ask the directory, ask the guard, store the charge, log in, settle the charge
-//	-> Engine.SaveRecord (integrations.go): judge, store the record with its events, tell memory and the sweep
+//	Engine                      engine.go; schedule.go runs due work
+//	Checker, Writer, Rotator    check.go, write.go, rotate.go; settle.go continues an interrupted rotation
+//	tokens.Manager              signers, key renewal and the token cache
+//	DirectoryClient, Verifier   directoryclient.go, login.go: every login, under the lockout guard
+//	store.Store                 entries, caches and locks; every change is a Store.Update
+//	jobs.Group                  background goroutines and their deadlines
 //
-// And a rotation:
+// Storage is written before memory, and before any request to Oracle. So another process can always continue from storage.
 //
-//	Engine.Do, or a person's rotate -> Rotator.Rotate (rotate.go): draw, store prepared, store sent, set, verify, store the promotion
-//	interrupted, or without an answer -> Rotator.Resume (settle.go)
-//
-// Invariant: storage first, memory second. What is acted on was stored before; what memory holds can be read from storage again
-// at any time, and is when Vault says that storage changed.
+// CONTRIBUTING.md explains where to add a field, a reason or a kind of entry.
 package rotation

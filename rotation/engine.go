@@ -2,14 +2,21 @@ package rotation
 
 import (
 	"context"
+	"errors"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
+	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
 // Oracle is what the engine asks of Oracle.
@@ -18,9 +25,9 @@ type Oracle interface {
 	Surveyor
 	LookUps
 	Setter
-	TokenGiver
+	tokens.Issuer
 	TokenSurveyor
-	CertificateKeeper
+	tokens.CertificateKeeper
 }
 
 // Host is what the engine needs of Vault besides storage.
@@ -31,54 +38,209 @@ type Host interface {
 	WriteSafeReplicationState() bool
 }
 
-// Engine is the job of one mount: it checks, rotates, settles and remembers.
+// Engine offers the operations of one mount.
 type Engine struct {
-	vault           Host
-	jitter          func() float64
-	store           store
-	Creds           *credsCache
-	*Cache                                // the mount in memory
-	locks           keylock.Locks[string] // of names, for one write of each at a time
-	oracle          Oracle
-	Verifier        *Verifier
-	DirectoryClient *DirectoryClient
-	fingerprints    fingerprinter
-	tokens          userTokens
-	checker         *Checker
-	Rotator         *Rotator
-	Sweeper         *sweep.Sweeper
-	placing         sync.Mutex
-	placed          int64 // the load of the cache that the sweeper was told of
-	tally           tally
-	life            lifecycle
-	close           func()
+	vault        Host
+	store        *store.Store
+	cache        *store.Cache
+	jobs         *jobs.Group
+	verifier     *Verifier
+	directories  *DirectoryClient
+	tokens       *tokens.Manager
+	checker      *Checker
+	tokenChecker *tokenChecker
+	rotator      *Rotator
+	writer       *Writer
+	sweeper      *sweep.Sweeper
+	locks        keylock.Locks[string] // serializes rechecks, and calls to Vault's rotation manager
+	close        func()
+
+	placing sync.Mutex
+	placed  int64 // the cache's load count when all entries were last scheduled
 }
 
-// NewEngine gives the engine of a mount, which does nothing before start. Without an oracle it asks Oracle itself, and
-// without a jitter it draws one.
-func NewEngine(vault Host, storage logical.Storage, asked Oracle, jitter func() float64) *Engine {
-	kept := &credsCache{doubts: make(chan struct{}, 1)}
-	b := &Engine{vault: vault, jitter: jitter, store: store{storage, kept}, Creds: kept, oracle: asked, close: func() {}}
-	if b.jitter == nil {
-		b.jitter = randomJitter
+// NewEngine returns an Engine that is idle until Start. If client or jitter is nil, it uses a real client or random jitter.
+func NewEngine(vault Host, storage logical.Storage, client Oracle, jitter func() float64) *Engine {
+	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}}
+	if jitter == nil {
+		jitter = randomJitter
 	}
-	b.Cache = &Cache{store: b.store, loading: make(chan struct{}, 1), dropped: make(chan struct{}, 1)}
-	b.complain = func(text string, facts ...any) { b.vault.Logger().Error(text, facts...) }
-	b.life.work, b.life.abort = context.WithCancel(context.Background())
-	if b.oracle == nil {
-		client := oracle.NewClient()
-		b.oracle, b.close = client, client.Close
+	if client == nil {
+		own := oracle.NewClient()
+		client, e.close = own, own.Close
 	}
-	b.fingerprints.store, b.fingerprints.reading = b.store, make(chan struct{}, 1)
-	b.Verifier = NewVerifier(b.oracle, b)
-	b.DirectoryClient = NewDirectoryClient(b, b.oracle, b.Verifier, b.LoginContext, b.complain)
-	b.checker = NewChecker(b, b.Verifier, b.oracle, b.DirectoryClient)
-	b.Rotator = NewRotator(b, b.Verifier, b.oracle, b.DirectoryClient, b.oracle, b)
-	b.Sweeper = sweep.NewSweeper(b)
-	return b
+	sweeper := sweep.NewSweeper(e)
+	e.store = store.New(vault, storage, func(ref store.Reference) { sweeper.Reschedule(ref.Label()) })
+	e.sweeper, e.cache = sweeper, e.store.Cache()
+	e.verifier = NewVerifier(client, e.store)
+	logError := func(text string, args ...any) { vault.Logger().Error(text, args...) }
+	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
+	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
+	e.checker = NewChecker(e.store, e.verifier, client, e.directories)
+	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.store, e.cache, jitter})
+	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
+	e.tokenChecker = &tokenChecker{shared}
+	e.writer = &Writer{shared, e.tokenChecker}
+	return e
 }
 
-// SealWrapped are the keys of storage that hold passwords or signing keys.
-func SealWrapped() []string {
-	return []string{integrationPrefix, directoryPrefix, signerPrefix, fingerprintKey}
+// services holds the lower layers that Writer and tokenChecker call.
+type services struct {
+	vault       Host
+	store       *store.Store
+	cache       *store.Cache
+	jobs        *jobs.Group
+	oracle      Oracle
+	verifier    *Verifier
+	directories *DirectoryClient
+	tokens      *tokens.Manager
+}
+
+// Start starts the scheduler on the node that may write. Vault calls it again after it restarts a crashed plugin. Unsealing
+// waits for Start, so it does not wait for storage or the network.
+func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) error {
+	if !e.vault.WriteSafeReplicationState() {
+		return nil
+	}
+	e.jobs.Loop(ctx, e.store.StartCaching, func(running, work context.Context) {
+		if e.loadForSweep(running) {
+			var reloading sync.WaitGroup
+			reloading.Go(func() {
+				for e.store.WaitForInvalidation(running) {
+					e.loadForSweep(running)
+				}
+			})
+			reloading.Go(func() { e.store.RereadFailedWrites(running) })
+			e.sweeper.Run(running, work)
+			reloading.Wait()
+		}
+	})
+	return nil
+}
+
+// Stop refuses new work, waits briefly for running work, and then cancels it.
+func (e *Engine) Stop(context.Context) {
+	e.jobs.Stop(e.store.StopCaching) //nolint:contextcheck // the grace period applies even if Vault's context has ended
+	e.close()
+}
+
+// Forget invalidates a storage key that another node wrote.
+func (e *Engine) Forget(_ context.Context, key string) { e.store.Forget(key) }
+
+// Cache returns the in-memory copy of the mount, which contains no secrets.
+func (e *Engine) Cache() *store.Cache { return e.cache }
+
+// Writer returns the operations that write and delete integrations and directories.
+func (e *Engine) Writer() *Writer { return e.writer }
+
+// Tokens returns the operations on signers and tokens.
+func (e *Engine) Tokens() *tokens.Manager { return e.tokens }
+
+// Sweeper returns the scheduler.
+func (e *Engine) Sweeper() *sweep.Sweeper { return e.sweeper }
+
+// Served returns an integration with the passwords that applications read. The caller must not modify the entry.
+func (e *Engine) Served(ctx context.Context, name string) (store.IntegrationEntry, error) {
+	return e.store.Served(ctx, name)
+}
+
+// RecordPasswordRead records that a Vault entity read a password.
+func (e *Engine) RecordPasswordRead(name string, entry store.IntegrationEntry, entity, displayName string) {
+	e.store.RecordPasswordRead(name, entry, entity, displayName)
+}
+
+// RecordTokenRead records that an application asked for a token.
+func (e *Engine) RecordTokenRead(name string) { e.store.RecordTokenRead(name) }
+
+// History returns the events that no longer fit into an integration's record.
+func (e *Engine) History(ctx context.Context, name string) (account.History, error) {
+	return e.store.History(ctx, name)
+}
+
+// ChangeSettings applies change to the settings and stores the result.
+func (e *Engine) ChangeSettings(ctx context.Context, change func(store.Settings) (store.Settings, error)) error {
+	return e.store.ChangeSettings(ctx, change)
+}
+
+// ResetSettings restores the default settings.
+func (e *Engine) ResetSettings(ctx context.Context) error { return e.store.ResetSettings(ctx) }
+
+// ChangePolicy applies change to a policy and stores the result.
+func (e *Engine) ChangePolicy(ctx context.Context, name string, change func(old account.Policy, found bool) (account.Policy, error)) error {
+	return e.store.ChangePolicy(ctx, name, change)
+}
+
+// RemovePolicy deletes an unused policy, or resets the default policy.
+func (e *Engine) RemovePolicy(ctx context.Context, name string) error {
+	return e.store.RemovePolicy(ctx, name)
+}
+
+// CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
+func (e *Engine) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+	return e.verifier.CountReset(ctx, user, policy)
+}
+
+// Reconcile uses one login to verify the password that an operator says is valid.
+func (e *Engine) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
+	ctx, cancel := e.jobs.LoginContext(ctx)
+	defer cancel()
+	return e.rotator.Reconcile(ctx, owner, o)
+}
+
+// Resume continues an unfinished rotation, and waits for it as long as a request may.
+func (e *Engine) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
+	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Resume(ctx, owner, o) })
+}
+
+// rotateWait is how long a request waits for its rotation; with reading the status it stays within requestLimit.
+const rotateWait = 40 * time.Second
+
+// RotateNow rotates for a person, and waits for it as long as a request may.
+func (e *Engine) RotateNow(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
+	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Rotate(ctx, owner, o) })
+}
+
+// runDetached does work that goes on when its request has no more time.
+func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Outcome, error)) (Outcome, error) {
+	type ended struct {
+		outcome Outcome
+		err     error
+	}
+	done := make(chan ended, 1)
+	own, ownEnded := jobs.WithOwnIndex(ctx)
+	err := e.jobs.Go(func() {
+		detached, cancel := e.jobs.RotationContext(own)
+		defer cancel()
+		outcome, err := work(detached)
+		if err != nil && !errors.Is(err, ErrRunning) && !usererror.Is(err) {
+			e.vault.Logger().Error("a rotation or check could not go on", "error", err)
+		}
+		done <- ended{outcome, err}
+	})
+	if err != nil {
+		return Outcome{}, err
+	}
+	waiting, cancel := context.WithTimeout(ctx, rotateWait)
+	defer cancel()
+	select {
+	case end := <-done:
+		ownEnded()
+		return end.outcome, end.err
+	case <-waiting.Done():
+		return Outcome{}, nil
+	}
+}
+
+// PolicyInTurn does something with a policy as it is stored when its turn has come.
+func (e *Engine) PolicyInTurn(ctx context.Context, turn, name string, do func(account.Policy) error) error {
+	unlock, err := e.locks.Lock(ctx, turn)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if err := e.cache.Load(ctx); err != nil {
+		return err
+	}
+	p, _ := e.cache.Policy(name)
+	return do(p)
 }

@@ -9,18 +9,27 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/generator"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Draw implements rotation.Surroundings: by the Vault password policy that the owner's policy names, else by the
+// passwordSource implements PasswordSource with Vault's password policies and the built-in generator.
+type passwordSource struct {
+	vault  Host
+	store  *store.Store
+	cache  *store.Cache
+	jitter func() float64
+}
+
+// Draw implements rotation.PasswordSource: by the Vault password policy that the owner's policy names, else by the
 // built-in generator and what the identity domain's rules ask beside.
-func (e *Engine) Draw(ctx context.Context, h account.Credential, username string) (secret.Value, error) {
-	rules, policy := e.passwordRules(h, username), h.Policy.PasswordPolicy
+func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error) {
+	rules, policy := p.passwordRules(cred, username), cred.Policy.PasswordPolicy
 	if policy == "" {
 		return generator.Password(rules)
 	}
 	made := true
 	password, err := generator.Choose(func() (secret.Value, error) {
-		text, err := e.vault.System().GeneratePasswordFromPolicy(ctx, policy)
+		text, err := p.vault.System().GeneratePasswordFromPolicy(ctx, policy)
 		made = err == nil
 		return secret.New(text), err
 	}, rules)
@@ -35,11 +44,11 @@ func (e *Engine) Draw(ctx context.Context, h account.Credential, username string
 
 // passwordRules are those of the policy, and of the identity domain where it shows them: what it said to this rotation, else
 // what it said last.
-func (e *Engine) passwordRules(h account.Credential, username string) generator.Rules {
-	rules := generator.Rules{Length: h.Policy.PasswordLength, Username: username}
-	d := h.PasswordRules
+func (p *passwordSource) passwordRules(cred account.Credential, username string) generator.Rules {
+	rules := generator.Rules{Length: cred.Policy.PasswordLength, Username: username}
+	d := cred.PasswordRules
 	if d == nil {
-		d = e.ledgerOf(account.IDOf(username, h.ServerURL)).PasswordRules()
+		d = p.cache.LedgerOf(account.IDOf(username, cred.ServerURL)).PasswordRules()
 	}
 	if d == nil {
 		return rules
@@ -50,18 +59,18 @@ func (e *Engine) passwordRules(h account.Credential, username string) generator.
 	rules.MinUnique, rules.MaxRepeated, rules.StartsWithLetter = d.MinUnique, d.MaxRepeated, d.StartsWithLetter
 	rules.Allowed, rules.Forbidden, rules.Required = d.Allowed, d.Forbidden, d.Required
 	if d.MinNew > 0 {
-		rules.MinNew, rules.Previous = d.MinNew, h.Served(username)
+		rules.MinNew, rules.Previous = d.MinNew, cred.Served(username)
 	}
 	return rules
 }
 
-// Fingerprint implements rotation.Surroundings.
-func (e *Engine) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
-	return e.fingerprints.of(ctx, user, password.Reveal())
+// Fingerprint implements rotation.PasswordSource.
+func (p *passwordSource) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
+	return p.store.Fingerprint(ctx, user, password)
 }
 
-// Jitter implements rotation.Surroundings.
-func (e *Engine) Jitter() float64 { return e.jitter() }
+// Jitter implements rotation.PasswordSource.
+func (p *passwordSource) Jitter() float64 { return p.jitter() }
 
 func randomJitter() float64 {
 	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter) //nolint:gosec // G404: it spreads retries and keeps no secret
@@ -69,36 +78,36 @@ func randomJitter() float64 {
 
 // draw makes a new password by the rules that the directory showed last. Where none can be made by those, it asks whether they
 // are still in force: without that, rules that were mended would hold until the next check.
-func (r *Rotator) draw(ctx context.Context, h account.Credential) (secret.Value, error) {
-	username := h.Rotating().Username
-	password, err := r.around.Draw(ctx, h, username)
-	if err == nil || h.Method != account.MethodDirectory {
+func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Value, error) {
+	username := cred.Rotating().Username
+	password, err := r.source.Draw(ctx, cred, username)
+	if err == nil || cred.Method != account.MethodDirectory {
 		return password, err
 	}
-	before, failed := r.ledger(ctx, h)
+	before, failed := r.ledger(ctx, cred)
 	if failed != nil || before.PasswordRules() == nil {
 		return password, err
 	}
-	seen, outcome, failed := r.find(ctx, h)
+	seen, outcome, failed := r.find(ctx, cred)
 	if failed != nil || outcome.Error != account.NoFailure || !account.ChangedRules(before, seen.Status) {
 		return password, err
 	}
-	h.PasswordRules = account.PasswordRules(seen.Status)
-	return r.around.Draw(ctx, h, username)
+	cred.PasswordRules = account.PasswordRules(seen.Status)
+	return r.source.Draw(ctx, cred, username)
 }
 
 // redrawn gives a rotation another password where the directory has changed its rules since they were read to draw the one
 // that is prepared. Nothing of that was sent, and the new one is stored with the step that sends it. One that an earlier
 // rotation sent stays: it may be live already.
-func (r *Rotator) redrawn(ctx context.Context, h account.Credential, before account.Ledger, view oracle.UserStatus) (account.Credential, error) {
-	if !account.ChangedRules(before, view) || h.Progress.Sends > 0 || h.Rotating().IsOwn(h.Progress.Password) {
-		return h, nil
+func (r *Rotator) redrawn(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
+	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
+		return cred, nil
 	}
-	h.PasswordRules = account.PasswordRules(view)
-	password, err := r.around.Draw(ctx, h, h.Rotating().Username)
+	cred.PasswordRules = account.PasswordRules(status)
+	password, err := r.source.Draw(ctx, cred, cred.Rotating().Username)
 	if err != nil {
-		return h, err
+		return cred, err
 	}
-	h.Progress.Password = password
-	return h, nil
+	cred.Progress.Password = password
+	return cred, nil
 }

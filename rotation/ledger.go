@@ -17,15 +17,15 @@ type Ledgers interface {
 
 // open reads the ledger. What a clock wrote that was ahead is corrected
 // in storage before it is used: corrected in memory only, the hold would begin anew with each look.
-func (p *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
-	ledger, err := p.ledgers.LoadLedger(ctx, user)
+func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
+	ledger, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
 	now := clock.Now()
 	if ledger.Ahead(now) {
 		ledger = ledger.Rebased(now)
-		if err := p.ledgers.StoreLedger(ctx, user, ledger); err != nil {
+		if err := v.ledgers.StoreLedger(ctx, user, ledger); err != nil {
 			return account.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)
 		}
 	}
@@ -33,12 +33,12 @@ func (p *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, e
 }
 
 // amend changes the login ledger beside a login. The caller holds the account's lock.
-func (p *Verifier) amend(ctx context.Context, user account.ID, by func(account.Ledger) account.Ledger) error {
-	ledger, err := p.ledgers.LoadLedger(ctx, user)
+func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.Ledger) account.Ledger) error {
+	ledger, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
 	}
-	if err := p.ledgers.StoreLedger(ctx, user, by(ledger)); err != nil {
+	if err := v.ledgers.StoreLedger(ctx, user, by(ledger)); err != nil {
 		return fmt.Errorf("note on the login ledger what was asked: %w", err)
 	}
 	return nil
@@ -47,13 +47,13 @@ func (p *Verifier) amend(ctx context.Context, user account.ID, by func(account.L
 // PasswordWritten notes on the account that a person wrote a password without verifying it: where the guard
 // holds the engine back, one login of that person's budget may try it by schedule. It returns false when
 // Oracle has refused this very password lately, so that nothing tries it.
-func (p *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
-	unlock, err := p.locks.Lock(ctx, user)
+func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
+	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
 		return false, err
 	}
 	defer unlock()
-	ledger, err := p.ledgers.LoadLedger(ctx, user)
+	ledger, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
 		return false, fmt.Errorf("read the login ledger: %w", err)
 	}
@@ -62,38 +62,38 @@ func (p *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	if ledger.Empty() && ledger.Observation == nil {
 		return true, nil
 	}
-	if err := p.ledgers.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy, now)); err != nil {
+	if err := v.ledgers.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy, now)); err != nil {
 		return false, fmt.Errorf("note the new password on the login ledger: %w", err)
 	}
 	return !known, nil
 }
 
 // CountReset notes on the account that a person says that Oracle counts its refused logins from 0 again.
-func (p *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
-	unlock, err := p.locks.Lock(ctx, user)
+func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
+	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	return p.amend(ctx, user, func(l account.Ledger) account.Ledger { return l.CountReset(policy, clock.Now()) })
+	return v.amend(ctx, user, func(l account.Ledger) account.Ledger { return l.CountReset(policy, clock.Now()) })
 }
 
 // Forget drops the account of a user whose integration is gone, unless it holds a login that Oracle may
 // still count.
-func (p *Verifier) Forget(ctx context.Context, user account.ID) error {
-	unlock, err := p.locks.Lock(ctx, user)
+func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
+	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	ledger, err := p.ledgers.LoadLedger(ctx, user)
+	ledger, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
 	}
 	if !ledger.Empty() {
 		return nil
 	}
-	if err := p.ledgers.DeleteLedger(ctx, user); err != nil {
+	if err := v.ledgers.DeleteLedger(ctx, user); err != nil {
 		return fmt.Errorf("delete an empty login ledger: %w", err)
 	}
 	return nil

@@ -13,12 +13,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
-
-// settleTime is how long storing the outcome of a login may take, even when the time of the check itself
-// is over: what Oracle counted has to be remembered.
-const settleTime = 4 * time.Second
 
 // Pinger asks whether a server answers at all, without a password.
 type Pinger interface {
@@ -65,7 +62,7 @@ type Attempt struct {
 	// Still is asked once the login is charged, before anything leaves: an error says that another process went on
 	// meanwhile, and then nothing does. Whoever goes on reads the login ledger after it has stored that it does,
 	// so that one of the two always sees the other. nil: nobody else carries this on.
-	Still func(ctx context.Context) error
+	BeforeSend func(ctx context.Context) error
 }
 
 // minLoginTime is what a login gets to be answered, where its timeout is not shorter. One that begins with less,
@@ -76,12 +73,12 @@ const minLoginTime = 20 * time.Second
 // asks prepare what to try, and the directory, if there is one, what it knows of the user. The deadline of
 // ctx is the deadline of the login's charge. An error says that the guard's ledger, or what to try, could
 // not be read or written; what Oracle said is then not to be used.
-func (p *Verifier) Verify(ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error)) (account.Verification, error) {
+func (v *Verifier) Verify(ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error)) (account.Verification, error) {
 	deadline, bounded := ctx.Deadline()
 	if !bounded {
 		return account.Verification{}, errors.New("verify a login: the context has no deadline to charge it with")
 	}
-	unlock, err := p.locks.Lock(ctx, user)
+	unlock, err := v.locks.Lock(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return notNow(), nil
 	}
@@ -89,14 +86,14 @@ func (p *Verifier) Verify(ctx context.Context, user account.ID, by account.Initi
 		return account.Verification{}, err
 	}
 	defer unlock()
-	if time.Until(deadline) < settleTime {
+	if time.Until(deadline) < jobs.SaveTimeout {
 		return notNow(), nil
 	}
 	a, err := prepare(ctx)
 	if err != nil {
 		return account.Verification{}, err
 	}
-	return p.attempt(ctx, user, by, a)
+	return v.attempt(ctx, user, by, a)
 }
 
 // notNow is an attempt whose turn did not come in time.
@@ -105,18 +102,18 @@ func notNow() account.Verification {
 }
 
 // attempt asks the directory, then the guard, then Oracle, and the directory again where that can tell more.
-func (p *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
-	stored, err := p.open(ctx, user)
+func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
+	stored, err := v.open(ctx, user)
 	if err != nil {
 		return account.Verification{}, err
 	}
-	ledger := a.sees(stored)
+	ledger := a.applicable(stored)
 	verification := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
 	if verification.Decision.Denial != account.DenyInFlight && a.Look != nil {
 		if err := a.takePermit(ctx); err != nil {
 			return notNow(), nil //nolint:nilerr // nothing was asked
 		}
-		if verification.Ledger, verification.Looked, err = p.firstLook(ctx, user, a, stored); err != nil {
+		if verification.Ledger, verification.Looked, err = v.firstLook(ctx, user, a, stored); err != nil {
 			return account.Verification{}, err
 		}
 		verification.Asked = true
@@ -126,18 +123,18 @@ func (p *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	switch {
 	case verification.Decision.Denial == account.Allowed: // the charge stores what the directory said
 	case verification.Asked:
-		return verification, p.note(ctx, user, verification.Ledger)
+		return verification, v.note(ctx, user, verification.Ledger)
 	default:
 		return verification, nil
 	}
 	before, fresh := verification.Ledger.Evidence()
-	if err := p.login(ctx, user, a, &verification); errors.Is(err, sweep.ErrNoPermit) {
+	if err := v.login(ctx, user, a, &verification); errors.Is(err, sweep.ErrNoPermit) {
 		return notNow(), nil
 	} else if err != nil {
 		return account.Verification{}, err
 	}
 	if verification.Looked && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.WantsSecondLook() {
-		p.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
+		v.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
 			if !fresh {
 				return l
 			}
@@ -152,8 +149,8 @@ var errAnotherLogin = errors.New("another process is logging in as this user: tr
 
 // change spends a login that sets a password. The guard is not asked: the password that it carries has logged in
 // right before, under the same lock. What is charged all the same is another process's login.
-func (p *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := p.open(ctx, user)
+func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
+	stored, err := v.open(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -161,7 +158,7 @@ func (p *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 		return errAnotherLogin
 	}
 	a.Change = true
-	return p.login(ctx, user, a, &account.Verification{Ledger: a.sees(stored), Decision: account.Decision{By: account.ByEngine}})
+	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: account.Decision{By: account.ByEngine}})
 }
 
 // allow asks the guard, and whether enough time is left for a login.
@@ -185,36 +182,36 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 }
 
 // login charges, asks and settles.
-func (p *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
+func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
 		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Change, Time: clock.Now(), Deadline: deadline.UTC().Round(0),
 	}
-	if err := p.ledgers.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
+	if err := v.ledgers.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
-	if err := a.mayLeave(ctx); err != nil {
-		_, settleErr := p.settle(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
+	if err := a.beforeSend(ctx); err != nil {
+		_, settleErr := v.settle(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
 		return cmp.Or(settleErr, err)
 	}
-	findings, pinged := p.ask(ctx, a, verification.Decision.Ping)
+	findings, pinged := v.ask(ctx, a, verification.Decision.Ping)
 	if a.Permit != nil && a.Look == nil && findings.Login == oracle.LoginAccepted {
 		a.Permit.Leave()
 	}
-	ledger, err := p.settle(ctx, user, a, charge, findings, pinged)
+	ledger, err := v.settle(ctx, user, a, charge, findings, pinged)
 	verification.Findings, verification.Ledger = findings, ledger
 	return err
 }
 
-// mayLeave waits for the attempt's permit, and asks whether it still holds.
-func (a Attempt) mayLeave(ctx context.Context) error {
+// beforeSend waits for the attempt's permit, and asks whether it still holds.
+func (a Attempt) beforeSend(ctx context.Context) error {
 	if err := a.takePermit(ctx); err != nil {
 		return err
 	}
-	if a.Still == nil {
+	if a.BeforeSend == nil {
 		return nil
 	}
-	return a.Still(ctx)
+	return a.BeforeSend(ctx)
 }
 
 func (a Attempt) takePermit(ctx context.Context) error {
@@ -226,12 +223,12 @@ func (a Attempt) takePermit(ctx context.Context) error {
 
 // ask pings where it has to, then surveys. pinged says whether the pod answered a ping. A ping takes
 // half of the time at most, so that the login has the rest.
-func (p *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
+func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
 	if ping {
 		deadline, _ := ctx.Deadline()
 		half, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
-		answer := p.pinger.Ping(half, a.Endpoint)
+		answer := v.pinger.Ping(half, a.Endpoint)
 		if answer.Delivery != oracle.Answered {
 			return oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, false
 		}
@@ -240,10 +237,10 @@ func (p *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 }
 
 // settle applies what a login came to to the ledger as it is stored by then.
-func (p *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
+	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	stored, err := p.ledgers.LoadLedger(late, user)
+	stored, err := v.ledgers.LoadLedger(late, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger to settle a charge: %w", err)
 	}
@@ -256,8 +253,45 @@ func (p *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now)
 	}
-	if err := p.ledgers.StoreLedger(late, user, ledger); err != nil {
+	if err := v.ledgers.StoreLedger(late, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("settle the login's charge: %w", err)
 	}
 	return ledger, nil
+}
+
+// VerifyToken asks a pod with a token, and charges what it refuses like a login. Where too many were refused, it asks the attempt's
+// directory first whether another one could lock the account.
+func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings) (oracle.Findings, account.Decision, error) {
+	unlock, err := v.locks.Lock(ctx, user)
+	if err != nil {
+		return oracle.Findings{}, account.Decision{}, err
+	}
+	defer unlock()
+	ledger, err := v.open(ctx, user)
+	if err != nil {
+		return oracle.Findings{}, account.Decision{}, err
+	}
+	flies := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a directory says nothing of a login that may still arrive
+	if ledger = a.applicable(ledger); a.Look != nil && !flies && ledger.TokenNeedsLook() {
+		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
+			return oracle.Findings{}, account.Decision{}, err
+		}
+		if err := v.note(ctx, user, ledger); err != nil {
+			return oracle.Findings{}, account.Decision{}, err
+		}
+	}
+	now := clock.Now()
+	if decision := account.AllowToken(ledger, now); decision.Denial != account.Allowed {
+		return oracle.Findings{}, decision, nil
+	}
+	deadline, _ := ctx.Deadline()
+	charge := account.Charge{ID: rand.Text(), Other: true, Token: true, By: account.ByEngine, Time: now, Deadline: deadline.UTC().Round(0)}
+	if err := v.ledgers.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
+		return oracle.Findings{}, account.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
+	}
+	findings := survey(ctx)
+	late, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	err = v.amend(late, user, func(l account.Ledger) account.Ledger { return l.TokenSettled(charge, findings.Login, clock.Now()) })
+	return findings, account.Decision{}, err
 }

@@ -28,41 +28,41 @@ type Seen struct {
 }
 
 // lookOnly asks the directory and takes over what it says. The caller holds the account's lock.
-func (p *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := p.open(ctx, user)
+func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) error {
+	stored, err := v.open(ctx, user)
 	if err != nil {
 		return err
 	}
-	ledger, _, err := p.firstLook(ctx, user, a, stored)
+	ledger, _, err := v.firstLook(ctx, user, a, stored)
 	if err != nil {
 		return err
 	}
-	return p.note(ctx, user, ledger)
+	return v.note(ctx, user, ledger)
 }
 
 // firstLook asks the directory before a login. Like any request it leaves only after a write of storage, so that a
 // backend that may not write any more falls silent. What it gives is not stored yet.
-func (p *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
+func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	if clock.Now().Sub(a.Stored) > justStored {
-		if err := p.ledgers.StoreLedger(ctx, user, stored); err != nil {
+		if err := v.ledgers.StoreLedger(ctx, user, stored); err != nil {
 			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
 		}
 	}
-	return p.look(ctx, user, a, a.sees(stored), nil)
+	return v.look(ctx, user, a, a.applicable(stored), nil)
 }
 
 // secondLook asks the directory after a login, right after that was settled. Without it, what the login said still holds.
-func (p *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger) {
+func (v *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger) {
 	a.PasswordSet = false // noted with the charge
-	after, _, err := p.look(ctx, user, a, verification.Ledger, saw)
-	if err == nil && p.note(ctx, user, after) == nil {
+	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
+	if err == nil && v.note(ctx, user, after) == nil {
 		verification.Ledger = after
 	}
 }
 
 // note stores what a directory said.
-func (p *Verifier) note(ctx context.Context, user account.ID, ledger account.Ledger) error {
-	if err := p.ledgers.StoreLedger(ctx, user, ledger); err != nil {
+func (v *Verifier) note(ctx context.Context, user account.ID, ledger account.Ledger) error {
+	if err := v.ledgers.StoreLedger(ctx, user, ledger); err != nil {
 		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
 	}
 	return nil
@@ -71,15 +71,15 @@ func (p *Verifier) note(ctx context.Context, user account.ID, ledger account.Led
 // look asks the directory and takes over what it says; saw, where there is one, notes whether it saw the login
 // before it. Without an answer its last word holds no more. seen is the ledger from before; what is stored by then
 // is what counts.
-func (p *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger) (ledger account.Ledger, answered bool, err error) {
+func (v *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	found, answered := a.Look(limited)
-	stored, err := p.ledgers.LoadLedger(ctx, user)
+	stored, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
 		return seen, false, fmt.Errorf("read the login ledger: %w", err)
 	}
-	ledger = a.sees(stored)
+	ledger = a.applicable(stored)
 	if answered {
 		if saw != nil {
 			ledger = saw(ledger, found.Status)
@@ -94,8 +94,8 @@ func (p *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen ac
 	return ledger, answered, nil
 }
 
-// sees is a ledger as far as it holds for this attempt.
-func (a Attempt) sees(l account.Ledger) account.Ledger {
+// applicable is a ledger as far as it holds for this attempt.
+func (a Attempt) applicable(l account.Ledger) account.Ledger {
 	if a.PasswordSet {
 		l = l.PasswordSet()
 	}

@@ -7,6 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // Reconciled is what a statement came to.
@@ -22,30 +23,30 @@ type Reconciled struct {
 // way. Refused, nothing changes.
 func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
 	var result Reconciled
-	outcome, err := r.with(ctx, owner, o.Side, func(h account.Credential) (Outcome, error) {
+	outcome, err := r.with(ctx, owner, o.Side, func(cred account.Credential) (Outcome, error) {
 		now := clock.Now()
-		if at := h.Progress.SettlesAt(); h.Progress.InPhase() == account.PhaseSent && now.Before(at) {
+		if at := cred.Progress.SettlesAt(); cred.Progress.InPhase() == account.PhaseSent && now.Before(at) {
 			result.Decision = account.Decision{Denial: account.DenyRotating, Until: at}
 			return Outcome{}, nil
 		}
-		password := h.Stateable(o)
+		password := cred.Stateable(o)
 		if password.IsZero() {
 			result.Missing = true
 			return Outcome{}, nil
 		}
-		passwords := *h.Side(o.Side)
+		passwords := *cred.Side(o.Side)
 		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
 		if password.Equal(passwords.Stored) {
-			p.subject = h.Subject(passwords)
+			p.subject = cred.Subject(passwords)
 			// Who sends a password does not say that the account was unlocked: refused, it is held like one that is written.
-			p.released = !p.fresh && h.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
+			p.released = !p.fresh && cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
-		verified, err := r.verify(ctx, h, p)
+		verified, err := r.verify(ctx, cred, p)
 		result.Decision, result.Findings = verified.Decision, verified.Findings
 		if err != nil || verified.Decision.Denial != account.Allowed || verified.Findings.Login != oracle.LoginAccepted {
 			return Outcome{}, err
 		}
-		return Outcome{}, r.takeOver(ctx, h, o, password, &verified)
+		return Outcome{}, r.takeOver(ctx, cred, o, password, &verified)
 	})
 	if outcome.Denial != account.Allowed { // its turn did not come
 		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
@@ -54,26 +55,26 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 }
 
 // takeOver stores a verified statement. That the new password of a rotation logs in is its promotion.
-func (r *Rotator) takeOver(ctx context.Context, h account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification) error {
-	moved := Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(h.Side(o.Side).Stored)}
-	ofTurn := h.Rotating() == h.Side(o.Side) && h.Progress.InPhase() != account.PhaseIdle && h.Progress.InPhase() != account.PhasePrepared
-	newOne := password.Equal(h.Progress.Password) || h.Progress.Served && password.Equal(h.Rotating().Stored)
-	next := h
-	moved.At = clock.Now()
-	if ofTurn && newOne {
-		next, moved.Side = h.Promoted(password, result.Began, moved.At), account.SideCurrent
+func (r *Rotator) takeOver(ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification) error {
+	step := store.Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(cred.Side(o.Side).Stored)}
+	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared
+	newOne := password.Equal(cred.Progress.Password) || cred.Progress.Served && password.Equal(cred.Rotating().Stored)
+	next := cred
+	step.At = clock.Now()
+	if inRotation && newOne {
+		next, step.Side = cred.Promoted(password, result.Began, step.At), account.SideCurrent
 	} else {
-		next = h.Stated(o.Side, password, password.Equal(h.Progress.Password) || h.Side(o.Side).IsOwn(password), h.DateOf(o, password, moved.At), result.Began, moved.At)
-		if h.Rotating() == h.Side(o.Side) {
+		next = cred.Stated(o.Side, password, password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password), cred.DateOf(o, password, step.At), result.Began, step.At)
+		if cred.Rotating() == cred.Side(o.Side) {
 			next.Retry, next.LastError, next.LastErrorDetail = account.Retry{}, account.NoFailure, ""
 		}
 		if o.Statement == account.Adopt || o.Statement == account.UsePrevious {
 			next.Side(o.Side).SetByUs = false
 		}
-		if ofTurn {
+		if inRotation {
 			next.LastError, next.LastErrorDetail = account.StoppedByPerson, ""
 		}
 	}
-	_, err := r.save(ctx, h, next, moved)
+	_, err := r.save(ctx, cred, next, step)
 	return err
 }

@@ -7,6 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
 // Setter asks directories to set passwords.
@@ -17,12 +18,12 @@ type Setter interface {
 
 // find asks who sets the password for its own name of the user, and when the password was last set. A user who sets
 // it by itself verifies its password with this: it is a login.
-func (r *Rotator) find(ctx context.Context, h account.Credential) (Seen, Outcome, error) {
-	if h.Method == account.MethodSelf {
-		return r.findSelf(ctx, h)
+func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
+	if cred.Method == account.MethodSelf {
+		return r.findSelf(ctx, cred)
 	}
-	of := h.Integration
-	of.Username = h.Rotating().Username
+	of := cred.Integration
+	of.Username = cred.Rotating().Username
 	look, err := r.directories.lookUp(ctx, of)
 	switch {
 	case err != nil:
@@ -33,7 +34,7 @@ func (r *Rotator) find(ctx context.Context, h account.Credential) (Seen, Outcome
 	return found(look)
 }
 
-func found(look looked) (Seen, Outcome, error) {
+func found(look timedLookUp) (Seen, Outcome, error) {
 	switch {
 	case !look.Answered():
 		return Seen{}, Outcome{Error: account.DirectorySilent, Detail: account.AnswerWords(look.Answer)}, nil
@@ -51,21 +52,21 @@ func directoryError(err error) account.Failure {
 	return account.DirectorySilent
 }
 
-func (r *Rotator) findSelf(ctx context.Context, h account.Credential) (Seen, Outcome, error) {
-	limited, cancel := context.WithTimeout(ctx, verifyTime)
+func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
+	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
-	passwords := *h.Rotating()
-	user := h.Account(passwords)
-	mark, err := r.around.Fingerprint(limited, user, passwords.Stored)
+	passwords := *cred.Rotating()
+	user := cred.Account(passwords)
+	mark, err := r.source.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
 		return Seen{}, Outcome{}, err
 	}
-	var look looked
+	var look timedLookUp
 	verification, err := r.verifier.attempt(limited, user, account.ByEngine, Attempt{
-		Subject: h.Subject(passwords), IntegrationID: h.ID, Endpoint: h.Endpoint, Fingerprint: mark, Policy: h.Policy,
-		Still: func(ctx context.Context) error { return r.still(ctx, h) },
+		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: mark, Policy: cred.Policy,
+		BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
-			look.LookUp = r.directories.lookUps.LookUp(ctx, h.OwnDirectoryLogin(), passwords.Username)
+			look.LookUp = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
 			look.at = clock.Now()
 			return oracle.Findings{Login: look.Login, Cause: look.Answer}
 		},
@@ -86,29 +87,29 @@ func (r *Rotator) findSelf(ctx context.Context, h account.Credential) (Seen, Out
 }
 
 // set sends the new password, once. What it returns is certain: whatever is not is unknown.
-func (r *Rotator) set(ctx context.Context, h account.Credential) (oracle.Setting, error) {
-	limited, cancel := context.WithDeadline(ctx, h.Progress.Deadline)
+func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
+	limited, cancel := context.WithDeadline(ctx, cred.Progress.Deadline)
 	defer cancel()
-	if h.Method == account.MethodSelf {
-		return r.setSelf(limited, h)
+	if cred.Method == account.MethodSelf {
+		return r.setSelf(limited, cred)
 	}
-	of := h.Integration
-	of.Username = h.Rotating().Username
-	return r.directories.setPassword(limited, r.setter, of, h.Progress.UserID, h.Progress.Password)
+	of := cred.Integration
+	of.Username = cred.Rotating().Username
+	return r.directories.setPassword(limited, r.setter, of, cred.Progress.UserID, cred.Progress.Password)
 }
 
-func (r *Rotator) setSelf(ctx context.Context, h account.Credential) (oracle.Setting, error) {
-	passwords := *h.Rotating()
-	user := h.Account(passwords)
-	mark, err := r.around.Fingerprint(ctx, user, passwords.Stored)
+func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
+	passwords := *cred.Rotating()
+	user := cred.Account(passwords)
+	mark, err := r.source.Fingerprint(ctx, user, passwords.Stored)
 	if err != nil {
 		return oracle.Setting{}, err
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	err = r.verifier.change(ctx, user, Attempt{
-		Subject: h.Subject(passwords), IntegrationID: h.ID, Endpoint: h.Endpoint, Fingerprint: mark, Policy: h.Policy,
+		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: mark, Policy: cred.Policy,
 		Login: func(ctx context.Context) oracle.Findings {
-			setting = r.setter.SetPassword(ctx, h.OwnDirectoryLogin(), h.Progress.UserID, passwords.Username, h.Progress.Password)
+			setting = r.setter.SetPassword(ctx, cred.OwnDirectoryLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
 			return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
 		},
 	})
@@ -120,20 +121,20 @@ func (r *Rotator) setSelf(ctx context.Context, h account.Credential) (oracle.Set
 
 // setPassword sends a password through an integration's directory. The permission is asked once more: it may have
 // been withdrawn since. An error is one before anything was sent.
-func (v *DirectoryClient) setPassword(ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value) (oracle.Setting, error) {
-	d, target, policy, err := v.permitted(ctx, i)
+func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value) (oracle.Setting, error) {
+	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
 		return oracle.Setting{Result: oracle.SetNotDone}, err
 	}
 	if setting, done := setter.SetPasswordByToken(ctx, target, userID, i.Username, password); done {
 		if setting.Result == oracle.SetDenied {
-			v.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+			c.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		}
 		return setting, nil
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
-	verification, err := v.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
-		if d, target, policy, err = v.permitted(ctx, i); err != nil { // its own password may have changed meanwhile
+	verification, err := c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
+		if d, target, policy, err = c.permitted(ctx, i); err != nil { // its own password may have changed meanwhile
 			return Attempt{}, err
 		}
 		return Attempt{
@@ -147,7 +148,7 @@ func (v *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	})
 	switch {
 	case setting.Answer.Outcome != "": // it was sent, or tried: what that came to counts, whatever could be stored
-		v.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+		c.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		return setting, nil
 	case err != nil:
 		return setting, err

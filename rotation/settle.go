@@ -8,33 +8,34 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // Resume carries on with a rotation that is under way, by whatever process it was begun.
 func (r *Rotator) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
-	return r.with(ctx, owner, account.SideStandby, func(h account.Credential) (Outcome, error) { return r.resume(ctx, h, o) })
+	return r.with(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) { return r.resume(ctx, cred, o) })
 }
 
-func (r *Rotator) resume(ctx context.Context, h account.Credential, o RotateOptions) (Outcome, error) {
+func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateOptions) (Outcome, error) {
 	now := clock.Now()
-	switch h.Progress.InPhase() {
+	switch cred.Progress.InPhase() {
 	case account.PhaseIdle:
 		return Outcome{}, nil
 	case account.PhasePrepared:
-		return r.resumePrepared(ctx, h, now)
+		return r.resumePrepared(ctx, cred, now)
 	case account.PhaseSent, account.PhaseUnresolved:
-		if at := h.Progress.SettlesAt(); now.Before(at) {
+		if at := cred.Progress.SettlesAt(); now.Before(at) {
 			return Outcome{Error: account.AnswerLost, Until: at}, nil // it may still be carried out, by a process that lives
 		}
-		if h.Progress.InPhase() == account.PhaseSent {
-			return r.settle(ctx, h)
+		if cred.Progress.InPhase() == account.PhaseSent {
+			return r.settle(ctx, cred)
 		}
-		return r.settleBy(ctx, h, o.By)
+		return r.settleBy(ctx, cred, o.By)
 	case account.PhaseUnverified:
-		if at := h.Progress.RefusedAt.Add(h.Policy.UnlockDelay); h.Progress.Refusals > 0 && o.By != account.ByPerson && now.Before(at) {
+		if at := cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay); cred.Progress.Refusals > 0 && o.By != account.ByPerson && now.Before(at) {
 			return Outcome{Error: account.NotProved, Denial: account.DenyRotating, Until: at}, nil
 		}
-		return r.verifySet(ctx, h, verification{by: settling(o.By)})
+		return r.verifySet(ctx, cred, verification{by: settling(o.By)})
 	}
 	return Outcome{}, nil
 }
@@ -47,176 +48,176 @@ func settling(by account.Initiator) account.Initiator {
 }
 
 // resumePrepared sends what another process prepared, if that is still wanted: nothing of it was sent.
-func (r *Rotator) resumePrepared(ctx context.Context, h account.Credential, now time.Time) (Outcome, error) {
-	ledger, err := r.ledger(ctx, h)
+func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, now time.Time) (Outcome, error) {
+	ledger, err := r.ledger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
-	why := h.MayBegin(ledger, h.Progress.By, now)
-	if h.Progress.By != account.ByPerson && now.Before(h.Integration.PausedUntil) {
+	why := cred.MayBegin(ledger, cred.Progress.By, now)
+	if cred.Progress.By != account.ByPerson && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
 	}
 	if why != account.NoFailure {
-		return r.fail(ctx, h, h.Settled(), Outcome{Error: why}, nil)
+		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: why}, nil)
 	}
-	return r.send(ctx, h)
+	return r.send(ctx, cred)
 }
 
 // settle finds out whether a password was set whose request was not answered, at the least price (protocol B5).
-func (r *Rotator) settle(ctx context.Context, h account.Credential) (Outcome, error) {
-	h.Progress.Lost = true // whoever sent it, nobody knows of an answer
-	if h.Method != account.MethodDirectory {
-		return r.byLogin(ctx, h)
+func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
+	cred.Progress.Lost = true // whoever sent it, nobody knows of an answer
+	if cred.Method != account.MethodDirectory {
+		return r.byLogin(ctx, cred)
 	}
-	before, err := r.ledger(ctx, h)
+	before, err := r.ledger(ctx, cred)
 	if err != nil {
 		return Outcome{}, err
 	}
-	seen, outcome, err := r.find(ctx, h)
+	seen, outcome, err := r.find(ctx, cred)
 	switch {
 	case err != nil:
 		return Outcome{}, err
 	case outcome.Error != account.NoFailure: // without the directory, logins tell
-		return r.byLogin(ctx, h)
+		return r.byLogin(ctx, cred)
 	}
-	if err := r.sighted(ctx, h, before, seen); err != nil {
+	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
 		return Outcome{}, err
 	}
 	switch {
-	case h.Integration.DirectoryKind == oracle.FusionDirectory && h.Progress.Sends == 1:
-		return r.sendOnce(ctx, h, seen.Status)
-	case !h.Progress.SetBefore.IsZero() && seen.Status.PasswordSet.Equal(h.Progress.SetBefore):
-		return r.fail(ctx, h, h.Settled(), Outcome{Error: account.NotApplied}, nil)
+	case cred.Integration.DirectoryKind == oracle.FusionDirectory && cred.Progress.Sends == 1:
+		return r.sendOnce(ctx, cred, seen.Status)
+	case !cred.Progress.SetBefore.IsZero() && seen.Status.PasswordSet.Equal(cred.Progress.SetBefore):
+		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.NotApplied}, nil)
 	}
-	return r.byLogin(ctx, h)
+	return r.byLogin(ctx, cred)
 }
 
-func (r *Rotator) byLogin(ctx context.Context, h account.Credential) (Outcome, error) {
-	return r.settleBy(ctx, h, account.BySettling)
+func (r *Rotator) byLogin(ctx context.Context, cred account.Credential) (Outcome, error) {
+	return r.settleBy(ctx, cred, account.BySettling)
 }
 
 // settleBy tries the new password, then the stored one, each until Oracle has refused it in this rotation.
-func (r *Rotator) settleBy(ctx context.Context, h account.Credential, by account.Initiator) (Outcome, error) {
-	user := h.Account(*h.Rotating())
+func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
+	user := cred.Account(*cred.Rotating())
 	if err := r.verifier.amend(ctx, user, account.Ledger.ChangeSettled); err != nil {
 		return Outcome{}, err
 	}
-	passwords, tried := *h.Rotating(), false
-	for _, password := range []secret.Value{h.Progress.Password, passwords.Stored} {
-		refused, err := r.refusedSince(ctx, h, passwords, password, h.Progress.Began)
+	passwords, tried := *cred.Rotating(), false
+	for _, password := range []secret.Value{cred.Progress.Password, passwords.Stored} {
+		refused, err := r.refusedSince(ctx, cred, passwords, password, cred.Progress.Began)
 		if err != nil {
 			return Outcome{}, err
 		}
 		if refused {
 			continue
 		}
-		outcome, next, err := r.tryOne(ctx, h, password, settling(by))
+		outcome, next, err := r.tryOne(ctx, cred, password, settling(by))
 		if err != nil || !next {
 			return outcome, err
 		}
 		if tried = true; by == account.ByPerson { // who releases spends one login
-			return r.later(ctx, h, Outcome{Error: account.OutcomeUnknown})
+			return r.later(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
 	if !tried {
-		if err := r.look(ctx, h); err != nil { // the directory may show that the account was unlocked
+		if err := r.look(ctx, cred); err != nil { // the directory may show that the account was unlocked
 			return Outcome{}, err
 		}
 	}
-	return r.unresolved(ctx, h, Outcome{Error: account.OutcomeUnknown})
+	return r.unresolved(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 }
 
 // look asks the directory about the account that rotates, without a login of that.
-func (r *Rotator) look(ctx context.Context, h account.Credential) error {
-	if h.Owner.Kind != account.OwnerIntegration || h.Integration.Directory == "" {
+func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
+	if cred.Owner.Kind != account.OwnerIntegration || cred.Integration.Directory == "" {
 		return nil
 	}
-	of := h.Integration
-	of.Username = h.Rotating().Username
-	return r.verifier.lookOnly(ctx, h.Account(*h.Rotating()), Attempt{
-		IntegrationID: h.ID, CredentialVersion: of.CredentialVersion, Policy: h.Policy, Directory: of.DirectoryID, Look: r.directories.Looker(of),
+	of := cred.Integration
+	of.Username = cred.Rotating().Username
+	return r.verifier.lookOnly(ctx, cred.Account(*cred.Rotating()), Attempt{
+		IntegrationID: cred.ID, CredentialVersion: of.CredentialVersion, Policy: cred.Policy, Directory: of.DirectoryID, Look: r.directories.Looker(of),
 	})
 }
 
 // tryOne spends one login on a password that may be the live one. next says that Oracle refused it.
-func (r *Rotator) tryOne(ctx context.Context, h account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
-	passwords := *h.Rotating()
+func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
+	passwords := *cred.Rotating()
 	p := verification{passwords: passwords, password: password, by: by}
 	stored := password.Equal(passwords.Stored)
 	if stored {
-		p.subject = h.Subject(passwords)
+		p.subject = cred.Subject(passwords)
 	}
-	result, err := r.verify(ctx, h, p)
+	result, err := r.verify(ctx, cred, p)
 	if err != nil {
 		return Outcome{}, false, err
 	}
 	if denial := result.Decision.Denial; denial != account.Allowed {
 		outcome = Outcome{Error: account.OutcomeUnknown, Denial: denial, Until: result.Decision.Until}
 		if denial.NeedsPerson() {
-			outcome, err = r.unresolved(ctx, h, outcome)
+			outcome, err = r.unresolved(ctx, cred, outcome)
 			return outcome, false, err
 		}
-		outcome, err = r.later(ctx, h, outcome)
+		outcome, err = r.later(ctx, cred, outcome)
 		return outcome, false, err
 	}
 	switch result.Findings.Login {
 	case oracle.LoginAccepted:
 		if !stored {
-			outcome, err = r.promote(ctx, h, password, &result)
+			outcome, err = r.promote(ctx, cred, password, &result)
 			return outcome, false, err
 		}
-		done := h.Settled()
+		done := cred.Settled()
 		*done.Rotating() = done.Rotating().Verified(result.Began)
 		done.Rotating().LoginRevision = done.NextLoginRevision() // what was said of it before is over
-		outcome, err = r.fail(ctx, h, done, Outcome{Error: account.NotApplied}, &result)
+		outcome, err = r.fail(ctx, cred, done, Outcome{Error: account.NotApplied}, &result)
 		return outcome, false, err
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
 	outcome = Outcome{Error: account.OutcomeUnknown, Detail: account.AnswerWords(result.Findings.Cause)}
-	if account.Allow(result.Ledger, h.Policy, by, clock.Now()).Denial.NeedsPerson() {
-		outcome, err = r.unresolved(ctx, h, outcome)
+	if account.Allow(result.Ledger, cred.Policy, by, clock.Now()).Denial.NeedsPerson() {
+		outcome, err = r.unresolved(ctx, cred, outcome)
 		return outcome, false, err
 	}
-	outcome, err = r.later(ctx, h, outcome)
+	outcome, err = r.later(ctx, cred, outcome)
 	return outcome, false, err
 }
 
 // later leaves a rotation as it is, and says when it is looked at again.
-func (r *Rotator) later(ctx context.Context, h account.Credential, outcome Outcome) (Outcome, error) {
+func (r *Rotator) later(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
-	next := h.Waits(r.around.Jitter(), now)
+	next := cred.Waits(r.source.Jitter(), now)
 	next.LastError, next.LastErrorDetail = outcome.Error, outcome.Detail
 	if outcome.Until.IsZero() {
 		outcome.Until = next.Progress.Wait.NotBefore
 	}
-	_, err := r.save(ctx, h, next, Step{})
+	_, err := r.save(ctx, cred, next, store.Step{})
 	return outcome, err
 }
 
 // unresolved leaves the rest to a person: everything is kept.
-func (r *Rotator) unresolved(ctx context.Context, h account.Credential, outcome Outcome) (Outcome, error) {
-	if h.Progress.InPhase() == account.PhaseUnresolved {
-		return r.later(ctx, h, outcome)
+func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+	if cred.Progress.InPhase() == account.PhaseUnresolved {
+		return r.later(ctx, cred, outcome)
 	}
-	next := h.Waits(r.around.Jitter(), clock.Now())
+	next := cred.Waits(r.source.Jitter(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved
 	next.LastError, next.LastErrorDetail = outcome.Error, outcome.Detail
-	_, err := r.save(ctx, h, next, r.moved(h, nil, true))
+	_, err := r.save(ctx, cred, next, r.step(cred, nil, true))
 	return outcome, err
 }
 
 // TryKept tries what may have been set late, when the stored password was refused: the newest first, as far as the
 // engine's budget goes. stillRefused is asked once the turn has come: meanwhile a person may have verified another one.
 func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
-	return r.with(ctx, owner, side, func(h account.Credential) (Outcome, error) {
-		passwords := *h.Side(side)
-		if h.Progress.InPhase() != account.PhaseIdle || !stillRefused() {
+	return r.with(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
+		passwords := *cred.Side(side)
+		if cred.Progress.InPhase() != account.PhaseIdle || !stillRefused() {
 			return Outcome{}, nil
 		}
 		for _, candidate := range passwords.Others() {
-			outcome, next, err := r.tryKept(ctx, h, side, candidate)
+			outcome, next, err := r.tryKept(ctx, cred, side, candidate)
 			if err != nil || !next {
 				return outcome, err
 			}
@@ -225,13 +226,13 @@ func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account
 	})
 }
 
-func (r *Rotator) tryKept(ctx context.Context, h account.Credential, side account.Side, candidate account.Candidate) (outcome Outcome, next bool, err error) {
-	passwords := *h.Side(side)
-	refused, err := r.refusedSince(ctx, h, passwords, candidate.Password, time.Time{})
+func (r *Rotator) tryKept(ctx context.Context, cred account.Credential, side account.Side, candidate account.Candidate) (outcome Outcome, next bool, err error) {
+	passwords := *cred.Side(side)
+	refused, err := r.refusedSince(ctx, cred, passwords, candidate.Password, time.Time{})
 	if err != nil || refused {
 		return Outcome{}, refused, err
 	}
-	result, err := r.verify(ctx, h, verification{passwords: passwords, password: candidate.Password, by: account.BySettling})
+	result, err := r.verify(ctx, cred, verification{passwords: passwords, password: candidate.Password, by: account.BySettling})
 	if err != nil || result.Decision.Denial != account.Allowed {
 		return Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}, false, err
 	}
@@ -241,10 +242,10 @@ func (r *Rotator) tryKept(ctx context.Context, h account.Credential, side accoun
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
-		_, err = r.save(ctx, h, h.KeptLater(r.around.Jitter(), now), Step{})
+		_, err = r.save(ctx, cred, cred.KeptLater(r.source.Jitter(), now), store.Step{})
 		return Outcome{}, false, err
 	}
-	_, err = r.save(ctx, h, h.Stated(side, candidate.Password, candidate.Own, clock.Earlier(candidate.Deadline, now), result.Began, now), Step{
+	_, err = r.save(ctx, cred, cred.Stated(side, candidate.Password, candidate.Own, clock.Earlier(candidate.Deadline, now), result.Began, now), store.Step{
 		Kind: account.EventRotation, Actor: account.ActorEngine, At: now, Side: side, Verification: &result, Done: true,
 	})
 	return Outcome{}, false, err

@@ -8,23 +8,29 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Where a password_set_time came from. The list is closed.
-const (
-	SetByOperator = "operator" // somebody stated it
-	SetAssumed    = "assumed"  // nobody did, so the time of the write stands in
-	setByEngine   = "engine"   // the engine set it
+// Writer verifies and stores an operator's changes to integrations and directories.
+type Writer struct {
+	services
+	tokenChecker *tokenChecker
+}
 
-	SetByDirectory = "directory" // only status says so: it is not stored
-)
+// Write says who writes what, and how.
+type Write struct {
+	Name, Actor string
+	Verify      bool // by a login, before anything is stored
+	HasCAS      bool // the writer has seen what is replaced
+}
 
 // IntegrationChange is an integration as a write would have it.
 type IntegrationChange struct {
 	// Unconfirmed says that another user takes the place of the stored one, and that nobody confirmed it; nil: none does.
 	Unconfirmed  error
-	Entry        IntegrationEntry
+	Entry        store.IntegrationEntry
 	NewPassword  bool // a password that was not stored before
 	NewStandby   bool // the same of the standby account
 	Verification bool // something that a login depends on has changed
@@ -36,29 +42,156 @@ type IntegrationChange struct {
 	Warnings            []string
 }
 
+// WriteIntegration verifies what change makes of an integration, then stores it. Whatever goes wrong before the store leaves
+// everything as it was, but for the login ledger, which remembers what Oracle counted.
+func (w *Writer) WriteIntegration(ctx context.Context, req Write, change func(old store.IntegrationEntry, found bool) (IntegrationChange, error)) (IntegrationChange, error) {
+	if err := w.cache.Load(ctx); err != nil {
+		return IntegrationChange{}, err
+	}
+	old, found, err := store.Optional(w.store.Integration(ctx, req.Name))
+	if err != nil {
+		return IntegrationChange{}, err
+	}
+	m, err := change(old, found)
+	if err != nil {
+		return IntegrationChange{}, err
+	}
+	if err := cmp.Or(w.tokens.PinPod(ctx, old.Signer), w.tokens.PinPod(ctx, m.Entry.Signer)); err != nil {
+		return IntegrationChange{}, err
+	}
+	m.Entry.StrictAddress = m.Entry.Signer != "" && old.StrictAddress ||
+		slices.ContainsFunc(m.Entry.Logins(), func(l store.Login) bool { return store.AddsSignedUser(old, m.Entry, l.Username) })
+	if err := cmp.Or(store.CheckIntegration(w.cache, req.Name, old, m.Entry), m.Unconfirmed); err != nil {
+		return IntegrationChange{}, err
+	}
+	defer func() { w.cache.Release(req.Name, old, m.Entry) }()
+	if err := w.claimAll(m.Entry, req.Name); err != nil {
+		return IntegrationChange{}, err
+	}
+	if m.Entry.ID == "" {
+		m.Entry.ID = rand.Text()
+	}
+	verifications, err := w.verifyWrite(ctx, req, old, &m)
+	if err == nil {
+		verifications.token, err = w.verifyTokens(ctx, req, old, &m)
+	}
+	if err != nil {
+		return IntegrationChange{}, err
+	}
+	if err := w.commit(ctx, req, old, &m, verifications); err != nil {
+		return IntegrationChange{}, err
+	}
+	return m, nil
+}
+
+// verifications are the logins of a write; nil where none was needed or wanted.
+type verifications struct {
+	current, standby *account.Verification
+	token            *tokenVerification
+}
+
+// verifyWrite spends the logins that a write needs.
+func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verifications, error) {
+	if !m.Verification && !m.StandbyVerification {
+		return verifications{}, nil // nothing that a login depends on has changed
+	}
+	if err := w.notReplaced(ctx, req, old, m); err != nil {
+		return verifications{}, err
+	}
+	if !req.Verify {
+		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until a check verifies it")
+		return verifications{}, nil // as asked
+	}
+	ctx, cancel := w.jobs.LoginContext(ctx)
+	defer cancel()
+	var made verifications
+	var err error
+	if m.Verification {
+		if made.current, err = w.verifyCurrent(ctx, req, old, m); err != nil {
+			return verifications{}, err
+		}
+	}
+	if m.StandbyVerification {
+		if made.standby, err = w.verifyStandby(ctx, req, m); err != nil {
+			return verifications{}, err
+		}
+	}
+	return made, nil
+}
+
+// commit stores the entry and then its record. A process that dies between the two leaves a record of
+// another revision, which is not believed: the integration shows as unchecked, and the next check verifies it.
+func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
+	name := req.Name
+	// The locks of the references keep them from being deleted, and two integrations from taking one user of a signer.
+	return w.store.Update(ctx, func(tx *store.Tx) error {
+		if err := w.checkUnchanged(ctx, name, seen, m.Entry); err != nil {
+			return err
+		}
+		now := time.Now().UTC()
+		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
+		m.giveRevisions(verifications)
+		before, _ := w.cache.Snapshot(name)
+		after := w.after(name, before, m, verifications, now)
+		if err := tx.PutIntegration(ctx, m.Entry, after); err != nil {
+			return err
+		}
+		tx.AfterUnlock(func() {
+			w.tokens.TryPinPod(ctx, m.Entry.Signer)
+			if m.NewPassword && verifications.current == nil {
+				w.permitTry(ctx, m.Entry.PasswordsEntry, m)
+			}
+			if m.NewStandby && verifications.standby == nil {
+				w.permitTry(ctx, *m.Entry.Standby, m)
+			}
+		})
+		change := account.Change{At: now, Kind: account.EventWrite, Actor: req.Actor}
+		if err := tx.PutRecords(ctx, before, after, change); err != nil {
+			m.Warnings = append(m.Warnings, "the integration was stored, but not the result of its check, so it may show as unchecked until the next one")
+			w.vault.Logger().Error("the record of a written integration could not be stored", "integration", name, "error", err)
+		}
+		return nil
+	}, append([]store.Reference{store.IntegrationRef(name)}, m.Entry.References()...)...)
+}
+
+// checkUnchanged holds what a write was decided on against what is the case when it is stored.
+func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next store.IntegrationEntry) error {
+	stored, _, err := store.Optional(w.store.Integration(ctx, name))
+	if err != nil {
+		return err
+	}
+	if stored.ID != seen.ID || stored.Revision != seen.Revision {
+		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
+	}
+	if err := store.CheckIntegration(w.cache, name, seen, next); err != nil {
+		return err
+	}
+	return w.claimAll(next, name)
+}
+
 // permitTry lets the schedule try a password that was stored without a login, where the guard holds the
 // engine back: on the budget of the person who wrote it.
-func (e *Engine) permitTry(ctx context.Context, passwords PasswordsEntry, m *IntegrationChange) {
-	policy, _ := e.Policy(m.Entry.Policy)
+func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange) {
+	policy, _ := w.cache.Policy(m.Entry.Policy)
 	user := account.IDOf(passwords.Username, m.Entry.ServerURL)
-	fingerprint, err := e.fingerprints.of(ctx, user, passwords.Password)
+	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(passwords.Password))
 	tried := false
 	if err == nil {
-		tried, err = e.Verifier.PasswordWritten(ctx, user, fingerprint, policy)
+		tried, err = w.verifier.PasswordWritten(ctx, user, fingerprint, policy)
 	}
 	switch {
 	case err != nil:
 		m.Warnings = append(m.Warnings, "the lockout guard could not store the new password: if status shows a hold, use reconcile with action=release")
-		e.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
+		w.vault.Logger().Error("a new password could not be noted on its login ledger", "error", err)
 	case !tried:
 		m.Warnings = append(m.Warnings, "Oracle refused this password before, so the engine does not try it by itself: if it is right and the account was unlocked since, use reconcile with action=release")
 	}
 }
 
 // claimAll reserves the accounts of an entry while it is written.
-func (e *Engine) claimAll(entry IntegrationEntry, name string) error {
+func (w *Writer) claimAll(entry store.IntegrationEntry, name string) error {
 	for _, user := range entry.Accounts() {
-		if owner, claimed := e.claim(user, name); !claimed {
+		if owner, claimed := w.cache.Claim(user, name); !claimed {
 			return errHeldBy(owner)
 		}
 	}
@@ -68,81 +201,6 @@ func (e *Engine) claimAll(entry IntegrationEntry, name string) error {
 // errHeldBy keeps one integration per user and pod: two would spend each other's logins.
 func errHeldBy(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
-}
-
-// commit stores the entry and then its record. A process that dies between the two leaves a record of
-// another revision, which is not believed: the integration shows as unchecked, and the next check verifies it.
-func (e *Engine) commit(ctx context.Context, req Write, seen IntegrationEntry, m *IntegrationChange, verifications verifications) error {
-	name := req.Name
-	// The locks of the references keep them from being deleted, and two integrations from taking one user of a signer.
-	unlock, err := e.lockAll(ctx, append([]string{name}, labels(m.Entry.References())...)...)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	if err := e.stillAsSeen(ctx, name, seen, m.Entry); err != nil {
-		return err
-	}
-	now := time.Now().UTC()
-	m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
-	m.giveRevisions(verifications)
-	stored, _ := e.Cached(name)
-	before, _ := e.Snapshot(name)
-	after := e.after(name, before, m, verifications, now)
-	if err := e.store.put(ctx, integrationPrefix+name, &m.Entry); err != nil {
-		e.reloadLocked(ctx, name)
-		return err
-	}
-	e.update(name, func(k *CachedIntegration) {
-		if k.Entry, k.record = m.Entry, after.Record; after.Standby != nil {
-			k.checkResults = k.withStandby(after.Standby.Record)
-		}
-	})
-	e.sendEvent(ctx, eventWritten, name, after.Record.Reported)
-	change := account.Change{At: now, Kind: account.EventWrite, Actor: req.Actor}
-	results, err := e.storeRecord(ctx, before, after, stored.Recent, change)
-	if err != nil {
-		m.Warnings = append(m.Warnings, "the integration was stored, but not the result of its check, so it may show as unchecked until the next one")
-		e.vault.Logger().Error("the record of a written integration could not be stored", "integration", name, "error", err)
-		e.reloadLocked(ctx, name)
-		return nil
-	}
-	e.update(name, func(k *CachedIntegration) { k.checkResults = results })
-	return nil
-}
-
-// lockAll takes several locks, always in the order given.
-func (e *Engine) lockAll(ctx context.Context, names ...string) (unlock func(), err error) {
-	var held []func()
-	unlock = func() {
-		for _, release := range slices.Backward(held) {
-			release()
-		}
-	}
-	for _, name := range names {
-		release, err := e.locks.Lock(ctx, name)
-		if err != nil {
-			unlock()
-			return nil, err
-		}
-		held = append(held, release)
-	}
-	return unlock, nil
-}
-
-// stillAsSeen holds what a write was decided on against what is the case when it is stored.
-func (e *Engine) stillAsSeen(ctx context.Context, name string, seen, next IntegrationEntry) error {
-	var stored IntegrationEntry
-	if _, err := e.store.get(ctx, integrationPrefix+name, &stored); err != nil {
-		return err
-	}
-	if stored.ID != seen.ID || stored.Revision != seen.Revision {
-		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
-	}
-	if err := checkIntegration(e.Cache, name, seen, next); err != nil {
-		return err
-	}
-	return e.claimAll(next, name)
 }
 
 // giveRevisions gives new revisions where something changed that a login depends on, and notes what the verifications showed.
@@ -169,11 +227,11 @@ func (m *IntegrationChange) giveRevisions(verifications verifications) {
 }
 
 // after is the integration with the record that belongs to what a write stores.
-func (e *Engine) after(name string, before account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) account.Snapshot {
+func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) account.Snapshot {
 	old, verification := before.Current(), verifications.current
-	known, _ := e.Cached(name)
-	known.Entry, known.record = m.Entry, old
-	after := e.SnapshotOfCached(name, known)
+	known, _ := w.cache.Cached(name)
+	known.Entry, known.Record = m.Entry, old
+	after := w.cache.SnapshotOfCached(name, known)
 	after.Record.Of = after.Integration.Subject()
 	existed := before.Integration.ID == m.Entry.ID
 	if before.Integration.DirectoryID != after.Integration.DirectoryID { // another one's word
@@ -190,7 +248,7 @@ func (e *Engine) after(name string, before account.Snapshot, m *IntegrationChang
 			after.Record.Login, after.Record.LastCheck = old.Login, old.LastCheck
 		}
 	}
-	e.afterStandby(&after, m, verifications, now)
+	w.afterStandby(&after, m, verifications, now)
 	if after.Token != nil {
 		access := *after.Token
 		access.Record = verifications.token.after(after, now)
@@ -205,7 +263,7 @@ func (e *Engine) after(name string, before account.Snapshot, m *IntegrationChang
 }
 
 // afterStandby is the other account of a pair after a write.
-func (e *Engine) afterStandby(after *account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) {
+func (w *Writer) afterStandby(after *account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) {
 	switch {
 	case after.Standby == nil:
 	case verifications.standby != nil:
@@ -218,81 +276,23 @@ func (e *Engine) afterStandby(after *account.Snapshot, m *IntegrationChange, ver
 	}
 }
 
-// Write says who writes what, and how.
-type Write struct {
-	Name, Actor string
-	Verify      bool // by a login, before anything is stored
-	Insists     bool // the writer has seen what is replaced
-}
-
-// WriteIntegration verifies what change makes of an integration, then stores it. Whatever goes wrong before the store leaves
-// everything as it was, but for the login ledger, which remembers what Oracle counted.
-func (e *Engine) WriteIntegration(ctx context.Context, req Write, change func(old IntegrationEntry, found bool) (IntegrationChange, error)) (IntegrationChange, error) {
-	if err := e.Load(ctx); err != nil {
-		return IntegrationChange{}, err
-	}
-	var old IntegrationEntry
-	found, err := e.store.get(ctx, integrationPrefix+req.Name, &old)
-	if err != nil {
-		return IntegrationChange{}, err
-	}
-	m, err := change(old, found)
-	if err != nil {
-		return IntegrationChange{}, err
-	}
-	if err := cmp.Or(pinPod(ctx, e, old.Signer), pinPod(ctx, e, m.Entry.Signer)); err != nil {
-		return IntegrationChange{}, err
-	}
-	m.Entry.StrictAddress = m.Entry.Signer != "" && old.StrictAddress ||
-		slices.ContainsFunc(m.Entry.Logins(), func(l Login) bool { return addsSignedUser(old, m.Entry, l.Username) })
-	if err := cmp.Or(checkIntegration(e.Cache, req.Name, old, m.Entry), m.Unconfirmed); err != nil {
-		return IntegrationChange{}, err
-	}
-	defer func() { e.release(req.Name, old, m.Entry) }()
-	if err := e.claimAll(m.Entry, req.Name); err != nil {
-		return IntegrationChange{}, err
-	}
-	if m.Entry.ID == "" {
-		m.Entry.ID = rand.Text()
-	}
-	verifications, err := e.verifyWrite(ctx, req, old, &m)
-	if err == nil {
-		verifications.token, err = e.verifyTokens(ctx, req, old, &m)
-	}
-	if err != nil {
-		return IntegrationChange{}, err
-	}
-	if err := e.commit(ctx, req, old, &m, verifications); err != nil {
-		return IntegrationChange{}, err
-	}
-	tryPinPod(ctx, e, m.Entry.Signer)
-	if m.NewPassword && verifications.current == nil {
-		e.permitTry(ctx, m.Entry.PasswordsEntry, &m)
-	}
-	if m.NewStandby && verifications.standby == nil {
-		e.permitTry(ctx, *m.Entry.Standby, &m)
-	}
-	e.Sweeper.Reschedule(req.Name)
-	return m, nil
-}
-
 // notReplaced refuses a password that a rotation has replaced, of either account, without a login.
-func (e *Engine) notReplaced(ctx context.Context, req Write, old IntegrationEntry, m *IntegrationChange) error {
-	if req.Insists {
+func (w *Writer) notReplaced(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) error {
+	if req.HasCAS {
 		return nil
 	}
 	if m.NewPassword {
-		decision, err := e.replaced(ctx, old.PasswordsEntry, old.ServerURL, m.Entry.PasswordsEntry, m.Entry.ServerURL)
+		decision, err := w.replaced(ctx, old.PasswordsEntry, old.ServerURL, m.Entry.PasswordsEntry, m.Entry.ServerURL)
 		if err != nil || decision.Denial != account.Allowed {
 			return cmp.Or(err, errReplaced(decision, "password", req.Name, old))
 		}
 	}
 	if m.NewStandby {
-		before := PasswordsEntry{}
+		before := store.PasswordsEntry{}
 		if old.Standby != nil {
 			before = *old.Standby
 		}
-		decision, err := e.replaced(ctx, before, old.ServerURL, *m.Entry.Standby, m.Entry.ServerURL)
+		decision, err := w.replaced(ctx, before, old.ServerURL, *m.Entry.Standby, m.Entry.ServerURL)
 		if err != nil || decision.Denial != account.Allowed {
 			return cmp.Or(err, errReplaced(decision, "standby_password", req.Name+" account=standby", old))
 		}
@@ -302,13 +302,13 @@ func (e *Engine) notReplaced(ctx context.Context, req Write, old IntegrationEntr
 
 // replaced says whether a rotation has replaced the password that somebody writes. The one before the stored one is there
 // to be compared with, also where an earlier version of the engine has rotated.
-func (e *Engine) replaced(ctx context.Context, old PasswordsEntry, oldURL string, next PasswordsEntry, nextURL string) (account.Decision, error) {
+func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL string, next store.PasswordsEntry, nextURL string) (account.Decision, error) {
 	user := account.IDOf(next.Username, nextURL)
-	fingerprint, err := e.fingerprints.of(ctx, user, next.Password)
+	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(next.Password))
 	if err != nil {
 		return account.Decision{}, err
 	}
-	ledger, err := e.LoadLedger(ctx, user)
+	ledger, err := w.store.LoadLedger(ctx, user)
 	if err != nil {
 		return account.Decision{}, err
 	}
@@ -323,7 +323,7 @@ func (e *Engine) replaced(ctx context.Context, old PasswordsEntry, oldURL string
 }
 
 // errReplaced says what to do, also to a person who really has set the old password again.
-func errReplaced(d account.Decision, field, name string, old IntegrationEntry) error {
+func errReplaced(d account.Decision, field, name string, old store.IntegrationEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, add cas=0", account.Denied(d))
 	}

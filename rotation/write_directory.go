@@ -4,31 +4,66 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // DirectoryChange is a directory as a write would have it.
 type DirectoryChange struct {
 	// Unconfirmed says that another user takes the place of the stored one, and that nobody confirmed it; nil: none does.
 	Unconfirmed  error
-	Entry        DirectoryEntry
+	Entry        store.DirectoryEntry
 	Changed      bool // something that its login depends on
 	Verification bool // the same, or its secret was sent: the one that is stored is verified again, which lifts a hold
 	Warnings     []string
 }
 
+// WriteDirectory verifies what change makes of a directory, then stores it.
+func (w *Writer) WriteDirectory(ctx context.Context, req Write, change func(old store.DirectoryEntry, found bool) (DirectoryChange, error)) (DirectoryChange, error) {
+	if err := w.cache.Load(ctx); err != nil {
+		return DirectoryChange{}, err
+	}
+	old, found, err := store.Optional(w.store.Directory(ctx, req.Name))
+	if err != nil {
+		return DirectoryChange{}, err
+	}
+	m, err := change(old, found)
+	if err != nil {
+		return DirectoryChange{}, err
+	}
+	if err := cmp.Or(store.CheckEntry(w.cache, m.Entry), m.Unconfirmed); err != nil {
+		return DirectoryChange{}, err
+	}
+	if m.Entry.ID == "" {
+		m.Entry.ID = rand.Text()
+	}
+	if m.Changed {
+		m.Entry.LoginRevision = old.LoginRevision + 1
+	}
+	look, err := w.verifyDirectory(ctx, req, old, &m)
+	if err != nil {
+		return DirectoryChange{}, err
+	}
+	if look != nil && look.Login == oracle.LoginAccepted && m.Entry.Kind == oracle.FusionDirectory {
+		m.Entry.LoggedIn, m.Entry.KnownUser = true, true
+	}
+	if err := w.commitDirectory(ctx, req.Name, old, &m, look); err != nil {
+		return DirectoryChange{}, err
+	}
+	return m, nil
+}
+
 // verifyDirectory looks a user up. It returns nothing when that was not needed or not wanted.
-func (e *Engine) verifyDirectory(ctx context.Context, req Write, old DirectoryEntry, m *DirectoryChange) (*oracle.LookUp, error) {
+func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) (*oracle.LookUp, error) {
 	if !m.Verification {
 		return nil, nil
 	}
-	if err := e.secretNotReplaced(ctx, req, old, m); err != nil {
+	if err := w.secretNotReplaced(ctx, req, old, m); err != nil {
 		return nil, err
 	}
 	if !req.Verify {
@@ -38,18 +73,18 @@ func (e *Engine) verifyDirectory(ctx context.Context, req Write, old DirectoryEn
 		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until the next check of an integration with this directory")
 		return nil, nil
 	}
-	ctx, cancel := e.LoginContext(ctx)
+	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
-	policy, _ := e.Policy(DefaultPolicyName)
-	directory := m.Entry.decided(req.Name)
+	policy, _ := w.cache.Policy(store.DefaultPolicyName)
+	directory := m.Entry.ToAccount(req.Name)
 	if m.Changed { // else somebody insists on the stored one: that is what lifts a hold
 		var err error
-		if directory, err = e.fingerprinted(ctx, req.Name, m.Entry); err != nil {
+		if directory, err = w.store.Fingerprinted(ctx, req.Name, m.Entry); err != nil {
 			return nil, err
 		}
 		directory.Written = m.Entry.Secret != old.Secret || m.Entry.Account() != old.Account()
 	}
-	look, decision, err := e.DirectoryClient.Verify(ctx, directory, e.directoryLogin(m.Entry), policy, probeUser(m.Entry))
+	look, decision, err := w.directories.Verify(ctx, directory, w.cache.DirectoryLogin(m.Entry), policy, store.ProbeUser(m.Entry))
 	if err != nil {
 		return nil, err
 	}
@@ -64,13 +99,13 @@ func (e *Engine) verifyDirectory(ctx context.Context, req Write, old DirectoryEn
 }
 
 // secretNotReplaced refuses a password that a rotation of the directory's own has replaced, without a login.
-func (e *Engine) secretNotReplaced(ctx context.Context, req Write, old DirectoryEntry, m *DirectoryChange) error {
+func (w *Writer) secretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
 	if m.Entry.Secret == old.Secret {
 		return nil
 	}
 	before := old.Passwords()
 	before.PasswordSetTime = old.Rotation.LastRotation
-	decision, err := e.replaced(ctx, before, old.URL, m.Entry.Passwords(), m.Entry.URL)
+	decision, err := w.replaced(ctx, before, old.URL, m.Entry.Passwords(), m.Entry.URL)
 	if err != nil || decision.Denial == account.Allowed {
 		return err
 	}
@@ -80,21 +115,9 @@ func (e *Engine) secretNotReplaced(ctx context.Context, req Write, old Directory
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt", account.Denied(decision), req.Name)
 }
 
-// probeUser is whom to look up as a verification: a name that the directory permits, for "no such user" is an answer
-// too, and on some pods anybody may look up himself.
-func probeUser(entry DirectoryEntry) string {
-	for _, pattern := range entry.AllowedUsernames {
-		name := strings.ReplaceAll(pattern, "*", "")
-		if name != "" && !strings.EqualFold(name, entry.User) {
-			return name
-		}
-	}
-	return entry.User
-}
-
 // directoryRefusal is why a verified write is not stored.
-func directoryRefusal(entry DirectoryEntry, look oracle.LookUp) error {
-	userField, secretField := SecretOf(entry.Kind)
+func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
+	userField, secretField := store.SecretOf(entry.Kind)
 	switch {
 	case look.Answered():
 		return nil
@@ -110,112 +133,50 @@ func directoryRefusal(entry DirectoryEntry, look oracle.LookUp) error {
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }
 
-func (e *Engine) commitDirectory(ctx context.Context, name string, seen DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
-	unlock, err := e.lockAll(ctx, append(labels(m.Entry.References()), directoryPrefix+name)...)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	var stored DirectoryEntry
-	if _, err := e.store.get(ctx, directoryPrefix+name, &stored); err != nil {
-		return err
-	}
-	if stored.ID != seen.ID || stored.Revision != seen.Revision {
-		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
-	}
-	if err := checkEntry(e.Cache, m.Entry); err != nil {
-		return err
-	}
-	now := time.Now().UTC()
-	m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
-	if err := e.store.put(ctx, directoryPrefix+name, &m.Entry); err != nil {
-		e.invalidate() // a failed write may have been made all the same
-		return err
-	}
-	known, _ := e.Directory(name)
-	known.Entry = m.Entry
-	e.takeDirectory(name, &known)
-	if look == nil {
+func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
+	return w.store.Update(ctx, func(tx *store.Tx) error {
+		stored, _, err := store.Optional(w.store.Directory(ctx, name))
+		if err != nil {
+			return err
+		}
+		if stored.ID != seen.ID || stored.Revision != seen.Revision {
+			return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this directory at the same time: read it, then write again")
+		}
+		if err := store.CheckEntry(w.cache, m.Entry); err != nil {
+			return err
+		}
+		now := time.Now().UTC()
+		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
+		if err := tx.PutDirectory(ctx, name, m.Entry); err != nil {
+			return err
+		}
+		if look == nil {
+			if m.Changed {
+				tx.AfterUnlock(func() { w.permitDirectory(ctx, name, m) })
+			}
+			return nil
+		}
+		if err := tx.PutHealth(ctx, name, *look, now); err != nil {
+			m.Warnings = append(m.Warnings, "the directory was stored, but not the result of its check, so it may show as unchecked until the next one")
+			w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
+		}
 		return nil
-	}
-	health, _ := known.health.After(m.Entry.decided(name), *look, now)
-	if err := e.store.put(ctx, healthPrefix+name, &healthEntry{DirectoryID: m.Entry.ID, Health: health}); err != nil {
-		m.Warnings = append(m.Warnings, "the directory was stored, but not the result of its check, so it may show as unchecked until the next one")
-		e.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
-		e.invalidate()
-		return nil
-	}
-	known.health = health
-	e.takeDirectory(name, &known)
-	return nil
+	}, append(m.Entry.References(), store.DirectoryRef(name))...)
 }
 
 // permitDirectory lets the next check try a secret that was stored without a login, where the guard holds back.
-func (e *Engine) permitDirectory(ctx context.Context, name string, m *DirectoryChange) {
-	policy, _ := e.Policy(DefaultPolicyName)
+func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryChange) {
+	policy, _ := w.cache.Policy(store.DefaultPolicyName)
 	tried := true
-	directory, err := e.fingerprinted(ctx, name, m.Entry)
+	directory, err := w.store.Fingerprinted(ctx, name, m.Entry)
 	if err == nil {
-		tried, err = e.Verifier.PasswordWritten(ctx, directory.Account(), directory.Fingerprint, policy)
+		tried, err = w.verifier.PasswordWritten(ctx, directory.Account(), directory.Fingerprint, policy)
 	}
 	switch {
 	case err != nil:
 		m.Warnings = append(m.Warnings, "the lockout guard could not store the new secret: if the directory shows a hold, send the secret once more")
-		e.vault.Logger().Error("a new secret could not be noted on its login ledger", "directory", name, "error", err)
+		w.vault.Logger().Error("a new secret could not be noted on its login ledger", "directory", name, "error", err)
 	case !tried:
 		m.Warnings = append(m.Warnings, "Oracle refused this secret before, so the engine does not try it by itself: if it is right and the user was unlocked since, send it once more")
 	}
-}
-
-// WriteDirectory verifies what change makes of a directory, then stores it.
-func (e *Engine) WriteDirectory(ctx context.Context, req Write, change func(old DirectoryEntry, found bool) (DirectoryChange, error)) (DirectoryChange, error) {
-	if err := e.Load(ctx); err != nil {
-		return DirectoryChange{}, err
-	}
-	var old DirectoryEntry
-	found, err := e.store.get(ctx, directoryPrefix+req.Name, &old)
-	if err != nil {
-		return DirectoryChange{}, err
-	}
-	m, err := change(old, found)
-	if err != nil {
-		return DirectoryChange{}, err
-	}
-	if err := cmp.Or(checkEntry(e.Cache, m.Entry), m.Unconfirmed); err != nil {
-		return DirectoryChange{}, err
-	}
-	if m.Entry.ID == "" {
-		m.Entry.ID = rand.Text()
-	}
-	if m.Changed {
-		m.Entry.LoginRevision = old.LoginRevision + 1
-	}
-	look, err := e.verifyDirectory(ctx, req, old, &m)
-	if err != nil {
-		return DirectoryChange{}, err
-	}
-	if look != nil && look.Login == oracle.LoginAccepted && m.Entry.Kind == oracle.FusionDirectory {
-		m.Entry.LoggedIn, m.Entry.KnownUser = true, true
-	}
-	if err := e.commitDirectory(ctx, req.Name, old, &m, look); err != nil {
-		return DirectoryChange{}, err
-	}
-	if m.Changed && look == nil {
-		e.permitDirectory(ctx, req.Name, &m)
-	}
-	e.Sweeper.Reschedule(directoryPrefix + req.Name)
-	users := e.usersOfDirectory(req.Name) // they are looked at anew
-	e.markChanged(users)
-	for _, user := range users {
-		e.Sweeper.Reschedule(user)
-	}
-	return m, nil
-}
-
-// SecretOf names the fields that hold a kind's user and secret.
-func SecretOf(kind oracle.DirectoryKind) (user, secret string) {
-	if kind == oracle.IdentityDomain {
-		return "client_id", "client_secret"
-	}
-	return "username", "password"
 }

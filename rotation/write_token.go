@@ -9,43 +9,45 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
 // verifyTokens verifies the signer for each account that a write affects, and returns the result for the current one.
-func (e *Engine) verifyTokens(ctx context.Context, req Write, old IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
-	stored, _ := e.Snapshot(req.Name)
+func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
+	stored, _ := w.cache.Snapshot(req.Name)
 	// The removal of a password cannot be undone, so an earlier proof is repeated.
 	if m.TokenVerification || m.RemovesPassword && req.Verify && stored.OpenedModule() {
-		if verified, err = e.verifyToken(ctx, req, m); err != nil {
+		if verified, err = w.verifyToken(ctx, req, m); err != nil {
 			return nil, err
 		}
 	}
-	if req.Verify && m.Entry.Standby != nil && addsSignedUser(old, m.Entry, m.Entry.Standby.Username) {
-		if _, err := e.verifyToken(ctx, req, &IntegrationChange{Entry: m.Entry.swapped()}); err != nil {
+	if req.Verify && m.Entry.Standby != nil && store.AddsSignedUser(old, m.Entry, m.Entry.Standby.Username) {
+		if _, err := w.verifyToken(ctx, req, &IntegrationChange{Entry: m.Entry.Swapped()}); err != nil {
 			return nil, standbyError(err)
 		}
 	}
-	if m.RemovesPassword && !tokensProven(e.Cache, req.Name, m, verified) {
+	if m.RemovesPassword && !tokensProven(w.cache, req.Name, m, verified) {
 		return nil, usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
 	}
 	return verified, nil
 }
 
 // verifyToken gets a token of the user as it would be stored, and asks the selected modules with it.
-func (e *Engine) verifyToken(ctx context.Context, req Write, m *IntegrationChange) (*tokenVerification, error) {
+func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChange) (*tokenVerification, error) {
 	if !req.Verify {
 		m.Warnings = append(m.Warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 		return nil, nil
 	}
-	ctx, cancel := e.LoginContext(ctx)
+	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
-	if err := e.trustBy(ctx, m.Entry); err != nil {
+	if err := w.tokens.EstablishTrust(ctx, m.Entry); err != nil {
 		return nil, err
 	}
-	verified := e.verifyByToken(ctx, m.Entry, req.Name, m.Entry.decided(req.Name).Plans())
+	verified := w.tokenChecker.verifyByToken(ctx, m.Entry, req.Name, m.Entry.ToAccount(req.Name).Plans())
 	f := verified.findings
 	switch {
-	case usererror.Is(verified.err), errors.As(verified.err, new(PacedError)):
+	case usererror.Is(verified.err), errors.As(verified.err, new(tokens.PacedError)):
 		return nil, verified.err
 	case verified.refusal != oracle.NotRefused:
 		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): check that the user is in that domain, active and with the same spelling, and read signers/%s",
@@ -63,20 +65,8 @@ func (e *Engine) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 	return &verified, nil
 }
 
-// trustBy lets the identity domain take a signer's first key with a token of this user. A signer that may name users by a pattern
-// only has nobody to name before the first integration is written.
-func (e *Engine) trustBy(ctx context.Context, entry IntegrationEntry) error {
-	signer, _ := e.Signer(entry.Signer)
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // else whoever asks for the token says so
-	if _, trusted := signer.key(account.KeyCurrent); trusted || !permitted {
-		return nil
-	}
-	_, err := e.trySignerAs(ctx, entry.Signer, entry.Username)
-	return err
-}
-
 // tokensProven reports whether a token has opened a module with the entry and the signer as they will be stored.
-func tokensProven(c *Cache, name string, m *IntegrationChange, verified *tokenVerification) bool {
+func tokensProven(c *store.Cache, name string, m *IntegrationChange, verified *tokenVerification) bool {
 	cached, _ := c.Cached(name)
 	cached.Entry = m.Entry
 	snapshot := c.SnapshotOfCached(name, cached)

@@ -12,59 +12,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// verifications are the logins of a write; nil where none was needed or wanted.
-type verifications struct {
-	current, standby *account.Verification
-	token            *tokenVerification
-}
-
-// verifyWrite spends the logins that a write needs.
-func (e *Engine) verifyWrite(ctx context.Context, req Write, old IntegrationEntry, m *IntegrationChange) (verifications, error) {
-	if !m.Verification && !m.StandbyVerification {
-		return verifications{}, nil // nothing that a login depends on has changed
-	}
-	if err := e.notReplaced(ctx, req, old, m); err != nil {
-		return verifications{}, err
-	}
-	if !req.Verify {
-		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until a check verifies it")
-		return verifications{}, nil // as asked
-	}
-	ctx, cancel := e.LoginContext(ctx)
-	defer cancel()
-	var made verifications
-	var err error
-	if m.Verification {
-		if made.current, err = e.verifyCurrent(ctx, req, old, m); err != nil {
-			return verifications{}, err
-		}
-	}
-	if m.StandbyVerification {
-		if made.standby, err = e.verifyStandby(ctx, req, m); err != nil {
-			return verifications{}, err
-		}
-	}
-	return made, nil
-}
-
-func (e *Engine) verifyCurrent(ctx context.Context, req Write, old IntegrationEntry, m *IntegrationChange) (*account.Verification, error) {
-	integration := e.snapshotWith(req.Name, e.withFormerDirectory(old, m.Entry)).Integration
+func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (*account.Verification, error) {
+	integration := w.cache.SnapshotWith(req.Name, w.withFormerDirectory(old, m.Entry)).Integration
 	subject := account.Subject{}
-	if stored := old.decided(req.Name); !m.NewPassword && stored.Account() == integration.Account() {
+	if stored := old.ToAccount(req.Name); !m.NewPassword && stored.Account() == integration.Account() {
 		subject = stored.Subject() // a refusal speaks of the stored password, too
 	}
-	verification, err := e.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
+	verification, err := w.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
 	if err != nil && verification != nil && verification.Findings.Login == oracle.LoginAccepted && subject != (account.Subject{}) {
-		e.checkSoon(ctx, req.Name, verification.Ledger)
+		w.checkSoon(ctx, req.Name, verification.Ledger)
 	}
 	return verification, err
 }
 
-func (e *Engine) verifyStandby(ctx context.Context, req Write, m *IntegrationChange) (*account.Verification, error) {
-	standby := e.snapshotWith(req.Name, m.Entry).Standby
-	verification, err := e.verifyAccount(ctx, req, m, standby.Integration, account.Subject{}, *m.Entry.Standby)
+func (w *Writer) verifyStandby(ctx context.Context, req Write, m *IntegrationChange) (*account.Verification, error) {
+	standby := w.cache.SnapshotWith(req.Name, m.Entry).Standby
+	verification, err := w.verifyAccount(ctx, req, m, standby.Integration, account.Subject{}, *m.Entry.Standby)
 	return verification, standbyError(err)
 }
 
@@ -80,25 +46,25 @@ func standbyError(err error) error {
 }
 
 // verifyAccount spends one login on an account as it would be stored. What keeps it from being stored is the error.
-func (e *Engine) verifyAccount(ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords PasswordsEntry) (*account.Verification, error) {
+func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry) (*account.Verification, error) {
 	var policy account.Policy
-	fingerprint, err := e.fingerprints.of(ctx, integration.Account(), passwords.Password)
+	fingerprint, err := w.store.Fingerprint(ctx, integration.Account(), secret.New(passwords.Password))
 	if err != nil {
 		return nil, err
 	}
-	verification, err := e.Verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
-		stored, _ := e.EntryOf(req.Name)
-		policy, _ = e.Policy(m.Entry.Policy)
-		credential := e.endpointOf(m.Entry) // with allowed_hosts as they are when its turn has come
+	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
+		stored, _ := w.cache.EntryOf(req.Name)
+		policy, _ = w.cache.Policy(m.Entry.Policy)
+		endpoint := w.cache.PodEndpoint(m.Entry) // with allowed_hosts as they are when its turn has come
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
 		return Attempt{
 			Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
-			Endpoint: credential.Endpoint, Fingerprint: fingerprint, NotIfRejected: true, NotIfReplaced: !req.Insists, Policy: policy,
+			Endpoint: endpoint, Fingerprint: fingerprint, NotIfRejected: true, NotIfReplaced: !req.HasCAS, Policy: policy,
 			Login: func(ctx context.Context) oracle.Findings {
-				return e.oracle.Survey(ctx, credential.Endpoint, login, integration.Plans())
+				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},
-			Directory: integration.DirectoryID, Look: e.DirectoryClient.Looker(integration),
-		}, checkIntegration(e.Cache, req.Name, stored, m.Entry)
+			Directory: integration.DirectoryID, Look: w.directories.Looker(integration),
+		}, store.CheckIntegration(w.cache, req.Name, stored, m.Entry)
 	})
 	if err != nil {
 		return nil, err
@@ -115,24 +81,24 @@ func (e *Engine) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 
 // checkSoon notes that a write that was not stored has shown that the stored password logs in, and makes a check due
 // at once: the status may say otherwise.
-func (e *Engine) checkSoon(ctx context.Context, name string, ledger account.Ledger) {
-	snapshot, found := e.Snapshot(name)
+func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledger) {
+	snapshot, found := w.cache.Snapshot(name)
 	if !found {
 		return
 	}
 	now := time.Now()
-	err := e.SaveRecord(ctx, snapshot, ledger, account.Change{
+	err := w.store.SaveRecord(ctx, snapshot, ledger, account.Change{
 		At: now, Kind: account.EventCheck, Actor: account.ActorEngine,
 		Decide: func(s account.Snapshot) account.Record { return account.AcceptedElsewhere(s, now) },
 	})
 	if err != nil {
-		e.vault.Logger().Error("a check could not be made due", "integration", name, "error", err)
+		w.vault.Logger().Error("a check could not be made due", "integration", name, "error", err)
 	}
 }
 
 // withFormerDirectory is the entry with the directory that is asked before its login: one that is taken off by the same write
 // still has its word, or a single write could get past it.
-func (e *Engine) withFormerDirectory(old, next IntegrationEntry) IntegrationEntry {
+func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.IntegrationEntry {
 	if next.Directory == "" && old.Account() == next.Account() {
 		next.Directory = old.Directory
 	}

@@ -40,7 +40,7 @@ var mayImport = map[string][]string{
 	"agent/estate":                {"account"},
 
 	"plugin":                     {"backend"},
-	"backend":                    {"rotation", "rotation/sweep", "account", "oracle", "internal/clock", "internal/generator", "internal/secret", "internal/usererror"},
+	"backend":                    {"rotation", "rotation/store", "rotation/tokens", "rotation/sweep", "account", "oracle", "internal/clock", "internal/generator", "internal/secret", "internal/usererror"},
 	"backend/mounttest":          {"backend", "rotation", "account", "oracle", "internal/secret", "internal/oraclesim"},
 	"backend/tests/crashes":      {},
 	"backend/tests/directories":  {},
@@ -50,8 +50,12 @@ var mayImport = map[string][]string{
 	"backend/tests/sequences":    {},
 	"backend/tests/storage":      {},
 	"backend/tests/tokens":       {},
+	"rotation/jobs":              {},
+	"rotation/store":             {"rotation/jobs", "account", "oracle", "internal/clock", "internal/keylock", "internal/secret", "internal/usererror"},
+	"rotation/tokens":            {"rotation/jobs", "rotation/store", "account", "oracle", "internal/clock", "internal/secret", "internal/usererror"},
 	"rotation": {
-		"rotation/sweep", "account", "oracle", "internal/clock", "internal/generator", "internal/keylock", "internal/secret", "internal/usererror",
+		"rotation/jobs",
+		"rotation/store", "rotation/tokens", "rotation/sweep", "account", "oracle", "internal/clock", "internal/generator", "internal/keylock", "internal/secret", "internal/usererror",
 	},
 	"rotation/sweep":           {"account", "internal/clock"},
 	"rotation/rotationtest":    {"account", "account/accounttest", "oracle"},
@@ -124,10 +128,12 @@ var mayImport = map[string][]string{
 
 // neverDirectly is what the source of a package must not import itself; "vault" stands for every package of Vault's.
 var neverDirectly = map[string][]string{
-	"account":        {"vault", "net/http", "sync"},
-	"rotation":       {"net/http"},
-	"rotation/sweep": {"vault", "net/http"},
-	"backend":        {"sync"},
+	"account":         {"vault", "net/http", "sync"},
+	"rotation":        {"net/http"},
+	"rotation/store":  {"net/http"},
+	"rotation/tokens": {"net/http"},
+	"rotation/sweep":  {"vault", "net/http"},
+	"backend":         {"sync"},
 }
 
 // knowsNoVault is the packages that must not reach any package of Vault's, not even over others.

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // lagging is a store whose memory names the account that an integration had before; when that is read from storage, memory
@@ -27,7 +28,7 @@ func (s *lagging) AccountOf(ctx context.Context, name string, side account.Side)
 	return s.fakeStore.AccountOf(ctx, name, side)
 }
 
-func (s *lagging) LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, rotation.StoredLogin, error) {
+func (s *lagging) LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, store.StoredLogin, error) {
 	s.loads++
 	if !s.forGood || s.loads == 10 { // whoever asks for ever shall not hang the test
 		s.before = ""
@@ -55,18 +56,18 @@ func TestACheckOfAnotherUserThanMemoryKnew(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				store := &lagging{fakeStore: newStore(one), before: "before@pod.example", forGood: tt.forGood}
+				db := &lagging{fakeStore: newStore(one), before: "before@pod.example", forGood: tt.forGood}
 				pod := &fakePod{}
-				checker := rotation.NewChecker(store, rotation.NewVerifier(pod, store), pod, nil)
+				checker := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
 				ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 				defer cancel()
 				if _, err := checker.Check(ctx, "gl", rotation.CheckOptions{By: tt.by}); !errors.Is(err, tt.err) {
 					t.Errorf("it ended with %v, want %v", err, tt.err)
 				}
-				if store.loads != tt.loads || pod.surveys != tt.logins {
-					t.Errorf("it was loaded %d times for %d logins, want %d for %d", store.loads, pod.surveys, tt.loads, tt.logins)
+				if db.loads != tt.loads || pod.surveys != tt.logins {
+					t.Errorf("it was loaded %d times for %d logins, want %d for %d", db.loads, pod.surveys, tt.loads, tt.logins)
 				}
-				if l := store.ledgers["before@pod.example"]; len(l.Charges) > 0 {
+				if l := db.ledgers["before@pod.example"]; len(l.Charges) > 0 {
 					t.Errorf("the user before was charged: %+v", l)
 				}
 				if tt.forGood {

@@ -42,7 +42,7 @@ func TestACheckWithoutAPermitAsksNothing(t *testing.T) {
 				directory := newDirectory(loggedInAt(0, 0))
 				directory.byToken = true
 				b := newBench(directory, &fakePod{findings: []oracle.Findings{acceptedAnswered}}, one)
-				before := b.store.snapshot("gl").Record
+				before := b.db.snapshot("gl").Record
 				ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 				defer cancel()
 				permit := &fakePermit{none: sweep.ErrNoPermit}
@@ -50,10 +50,10 @@ func TestACheckWithoutAPermitAsksNothing(t *testing.T) {
 				if err != nil || decision.Denial != account.DenyInFlight || permit.taken != 1 {
 					t.Errorf("%+v, %v, asked for a permit %d times", decision, err, permit.taken)
 				}
-				if b.pod.surveys != 0 || directory.tokens+directory.logins != 0 || len(b.store.ledger(one).Charges) != 0 {
-					t.Errorf("%d logins, %d looks, left %+v", b.pod.surveys, directory.tokens+directory.logins, b.store.ledger(one))
+				if b.pod.surveys != 0 || directory.tokens+directory.logins != 0 || len(b.db.ledger(one).Charges) != 0 {
+					t.Errorf("%d logins, %d looks, left %+v", b.pod.surveys, directory.tokens+directory.logins, b.db.ledger(one))
 				}
-				if after := b.store.snapshot("gl").Record; !reflect.DeepEqual(after, before) {
+				if after := b.db.snapshot("gl").Record; !reflect.DeepEqual(after, before) {
 					t.Errorf("recorded %+v", after)
 				}
 			})
@@ -84,7 +84,7 @@ func TestACheckLeavesItsPermitWhenNothingMoreIsAsked(t *testing.T) {
 				directory.byToken = true
 				b := newBench(directory, &fakePod{findings: []oracle.Findings{tt.found}}, one)
 				permit := &fakePermit{leaves: func() {
-					if len(b.store.ledger(one).Charges) != 1 {
+					if len(b.db.ledger(one).Charges) != 1 {
 						t.Error("its outcome was stored first")
 					}
 				}}

@@ -30,11 +30,11 @@ func recent(name string) account.Snapshot {
 	return s
 }
 
-func checkOnce(t *testing.T, store *fakeStore, pod *fakePod, name string, by account.Initiator) (account.Decision, error) {
+func checkOnce(t *testing.T, db *fakeStore, pod *fakePod, name string, by account.Initiator) (account.Decision, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	checker := rotation.NewChecker(store, rotation.NewVerifier(pod, store), pod, nil)
+	checker := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
 	return checker.Check(ctx, name, rotation.CheckOptions{By: by})
 }
 
@@ -61,11 +61,11 @@ func TestCheckSettlesTheCharge(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				store := newStore(one)
-				if _, err := checkOnce(t, store, &fakePod{findings: []oracle.Findings{tt.found}}, "gl", account.ByEngine); err != nil {
+				db := newStore(one)
+				if _, err := checkOnce(t, db, &fakePod{findings: []oracle.Findings{tt.found}}, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				l := store.ledger(one)
+				l := db.ledger(one)
 				switch {
 				case tt.state == "" && len(l.Charges) != 0:
 					t.Errorf("left %+v", l.Charges)
@@ -75,7 +75,7 @@ func TestCheckSettlesTheCharge(t *testing.T) {
 				if l.Ping != tt.ping {
 					t.Errorf("ping is %v", l.Ping)
 				}
-				if got := store.snapshot("gl").Record.Login; got != tt.login {
+				if got := db.snapshot("gl").Record.Login; got != tt.login {
 					t.Errorf("the login is known as %q", got)
 				}
 			})
@@ -92,20 +92,20 @@ func TestStorageFailsAtEveryOperation(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				store, pod := newStore(one), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
-				store.failAt = n
-				_, err := checkOnce(t, store, pod, "gl", account.ByEngine)
+				db, pod := newStore(one), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
+				db.failAt = n
+				_, err := checkOnce(t, db, pod, "gl", account.ByEngine)
 				if !errors.Is(err, rotationtest.ErrStorage) {
 					t.Fatalf("got %v", err)
 				}
 				if n <= 3 && pod.surveys != 0 {
 					t.Error("a login left without a stored charge")
 				}
-				if n > 3 && len(store.ledger(one).Charges) != 1 {
-					t.Errorf("the refused login is not counted: %+v", store.ledger(one))
+				if n > 3 && len(db.ledger(one).Charges) != 1 {
+					t.Errorf("the refused login is not counted: %+v", db.ledger(one))
 				}
 				time.Sleep(time.Hour) // fake time: past the charge's deadline, within the hold
-				decision, err := checkOnce(t, store, pod, "gl", account.ByEngine)
+				decision, err := checkOnce(t, db, pod, "gl", account.ByEngine)
 				if err != nil || (n == operations && decision.Denial != account.DenyHeld) {
 					t.Errorf("afterwards: %+v, %v", decision, err)
 				}
@@ -117,8 +117,8 @@ func TestStorageFailsAtEveryOperation(t *testing.T) {
 func TestParallelChecksSpendOneRefusedLogin(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		store, pod := newStore(recent("gl")), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}, takes: 200 * time.Millisecond}
-		checker := rotation.NewChecker(store, rotation.NewVerifier(pod, store), pod, nil)
+		db, pod := newStore(recent("gl")), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}, takes: 200 * time.Millisecond}
+		checker := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
 		var all sync.WaitGroup
 		for range 50 {
 			all.Go(func() {
@@ -142,23 +142,23 @@ func TestAnOutageCostsOneLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one := recent("gl")
 		silence := oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}
-		store := newStore(one)
+		db := newStore(one)
 		pod := &fakePod{findings: []oracle.Findings{rotationtest.Unanswered, rotationtest.Accepted}, pings: []oracle.Answer{silence, silence, silence}}
 		for range 4 {
-			if _, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil {
+			if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Hour)
 		}
-		down := account.Judge(store.snapshot("gl"), time.Now())
-		if down.State != account.StateUnreachable || pod.surveys != 1 || len(store.ledger(one).Charges) != 1 {
-			t.Errorf("while down: %s after %d logins, %+v", down.State, pod.surveys, store.ledger(one))
+		down := account.Judge(db.snapshot("gl"), time.Now())
+		if down.State != account.StateUnreachable || pod.surveys != 1 || len(db.ledger(one).Charges) != 1 {
+			t.Errorf("while down: %s after %d logins, %+v", down.State, pod.surveys, db.ledger(one))
 		}
-		if _, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil {
+		if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if up := account.Judge(store.snapshot("gl"), time.Now()); up.State != account.StateOK || len(store.ledger(one).Charges) != 0 {
-			t.Errorf("after it: %s, %+v", up.State, store.ledger(one))
+		if up := account.Judge(db.snapshot("gl"), time.Now()); up.State != account.StateOK || len(db.ledger(one).Charges) != 0 {
+			t.Errorf("after it: %s, %+v", up.State, db.ledger(one))
 		}
 	})
 }
@@ -166,18 +166,18 @@ func TestAnOutageCostsOneLogin(t *testing.T) {
 func TestAResultOfAnOlderPasswordIsDropped(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		store := newStore(recent("gl"))
+		db := newStore(recent("gl"))
 		pod := &fakePod{findings: []oracle.Findings{rotationtest.Refusal}, onSurvey: func() {
-			store.mu.Lock()
-			defer store.mu.Unlock()
-			newer := store.snapshots["gl"]
+			db.mu.Lock()
+			defer db.mu.Unlock()
+			newer := db.snapshots["gl"]
 			newer.Integration.LoginRevision, newer.Record.Of.LoginRevision = 2, 2
-			store.snapshots["gl"] = newer
+			db.snapshots["gl"] = newer
 		}}
-		if _, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil {
+		if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if got := store.snapshot("gl").Record.Login; got != account.LoginAccepted {
+		if got := db.snapshot("gl").Record.Login; got != account.LoginAccepted {
 			t.Errorf("the newer password is shown as %q", got)
 		}
 	})
@@ -200,16 +200,16 @@ func TestAnAcceptedLoginClearsNoLaterOne(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				store := newStore(one)
+				db := newStore(one)
 				pod := &fakePod{findings: []oracle.Findings{rotationtest.Accepted}, onSurvey: func() {
-					store.mu.Lock()
-					defer store.mu.Unlock()
-					store.ledgers[one.Integration.Account()] = meanwhile(store.ledgers[one.Integration.Account()])
+					db.mu.Lock()
+					defer db.mu.Unlock()
+					db.ledgers[one.Integration.Account()] = meanwhile(db.ledgers[one.Integration.Account()])
 				}}
-				if _, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil {
+				if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				if l := store.ledger(one); accounttest.Kept(l) != "later" || len(l.Rejections) != 1 {
+				if l := db.ledger(one); accounttest.Kept(l) != "later" || len(l.Rejections) != 1 {
 					t.Errorf("left is %+v", l)
 				}
 			})
@@ -221,15 +221,15 @@ func TestACheckThatRunsOutOfTimeIsNotARefusal(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		one := recent("gl")
-		store, pod := newStore(one), &fakePod{takes: time.Hour}
+		db, pod := newStore(one), &fakePod{takes: time.Hour}
 		began := time.Now()
-		if _, err := checkOnce(t, store, pod, "gl", account.ByEngine); err != nil {
+		if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
 		if took := time.Since(began); took != 30*time.Second {
 			t.Errorf("the check took %v", took)
 		}
-		r := store.snapshot("gl").Record
+		r := db.snapshot("gl").Record
 		if r.Login != account.LoginAccepted || r.Failures != 1 || r.Cause != account.ReasonTimeout {
 			t.Errorf("recorded as %+v", r)
 		}

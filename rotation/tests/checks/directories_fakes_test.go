@@ -147,7 +147,7 @@ func (d *fakeDirectory) asked() (logins int, notes []oracle.LookUp, complaints [
 
 // bench is a checker with one directory.
 type bench struct {
-	store       *fakeStore
+	db          *fakeStore
 	pod         *fakePod
 	directory   *fakeDirectory
 	checker     *rotation.Checker
@@ -162,10 +162,10 @@ func recentBehind(name string) account.Snapshot {
 }
 
 func newBench(directory *fakeDirectory, pod *fakePod, snapshots ...account.Snapshot) *bench {
-	b := &bench{store: newStore(snapshots...), pod: pod, directory: directory}
-	verifier := rotation.NewVerifier(pod, b.store)
+	b := &bench{db: newStore(snapshots...), pod: pod, directory: directory}
+	verifier := rotation.NewVerifier(pod, b.db)
 	b.directories = rotation.NewDirectoryClient(directory, directory, verifier, rotationtest.Detach, directory.complain)
-	b.checker = rotation.NewChecker(b.store, verifier, pod, b.directories)
+	b.checker = rotation.NewChecker(b.db, verifier, pod, b.directories)
 	return b
 }
 
@@ -178,11 +178,11 @@ func (b *bench) check(t *testing.T, name string, by account.Initiator) (account.
 
 // ownLedger is the account of the directory's own logins.
 func (b *bench) ownLedger() account.Ledger {
-	b.store.mu.Lock()
-	defer b.store.mu.Unlock()
-	return b.store.ledgers[b.directory.stored.Account()]
+	b.db.mu.Lock()
+	defer b.db.mu.Unlock()
+	return b.db.ledgers[b.directory.stored.Account()]
 }
 
 func (b *bench) state(name string) account.Verdict {
-	return account.Judge(b.store.snapshot(name), time.Now())
+	return account.Judge(b.db.snapshot(name), time.Now())
 }

@@ -142,7 +142,7 @@ func TestARefusedSecretIsKnown(t *testing.T) {
 		directory := newDirectory(accounttest.Counted(0))
 		directory.stored.Fingerprint = "bad"
 		b := newBench(directory, &fakePod{}, recentBehind("gl"))
-		b.store.ledgers[directory.stored.Account()] = account.Ledger{}.Rejected("bad", time.Now())
+		b.db.ledgers[directory.stored.Account()] = account.Ledger{}.Rejected("bad", time.Now())
 		ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 		defer cancel()
 		if _, decision, err := b.directories.Verify(ctx, directory.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN"); err != nil || decision.Denial != account.DenyRejected {
@@ -164,7 +164,7 @@ func TestADirectoryObeysWhatIsSaidOfItsUser(t *testing.T) {
 				directory := newDirectory(accounttest.Counted(0))
 				directory.stored.WatchedBy = watched
 				b := newBench(directory, &fakePod{}, recentBehind("gl"))
-				b.store.ledgers[directory.stored.Account()] = account.Ledger{}.Observed(account.Observation{
+				b.db.ledgers[directory.stored.Account()] = account.Ledger{}.Observed(account.Observation{
 					Directory: "another", Status: accounttest.LockedView(), Observed: time.Now(),
 				}, account.DefaultPolicy(), time.Now())
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {

@@ -163,7 +163,7 @@ func TestAHeldDirectoryIsNotAsked(t *testing.T) {
 			time.Sleep(time.Hour)
 		}
 		logins, notes, _ := directory.asked()
-		if logins != 1 || len(notes) != 1 || b.pod.surveys != 5 || b.store.snapshot("gl").Ledger.Observation != nil {
+		if logins != 1 || len(notes) != 1 || b.pod.surveys != 5 || b.db.snapshot("gl").Ledger.Observation != nil {
 			t.Errorf("%d logins, noted %v, %d checks", logins, notes, b.pod.surveys)
 		}
 		if d, _ := directory.stored, 0; account.DirectoryStatusOf(d, account.Health{}, b.ownLedger(), account.DefaultPolicy(), time.Now()).State != account.DirectoryHeld {
@@ -178,12 +178,12 @@ func TestATokenNeedsNoCharge(t *testing.T) {
 		directory := newDirectory(accounttest.Counted(0))
 		directory.byToken = true
 		b := newBench(directory, &fakePod{}, recentBehind("gl"))
-		b.store.ledgers[directory.stored.Account()] = accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused) // held, which bars logins only
+		b.db.ledgers[directory.stored.Account()] = accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused) // held, which bars logins only
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
 		logins, notes, _ := directory.asked()
-		if logins != 0 || len(notes) != 1 || len(b.ownLedger().Charges) != 2 || b.store.snapshot("gl").Ledger.Observation == nil {
+		if logins != 0 || len(notes) != 1 || len(b.ownLedger().Charges) != 2 || b.db.snapshot("gl").Ledger.Observation == nil {
 			t.Errorf("%d logins, %d notes, %+v", logins, len(notes), b.ownLedger())
 		}
 	})

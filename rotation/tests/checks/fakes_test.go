@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock/clocktest"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // fakePod answers from a script, in fake time.
@@ -131,10 +131,10 @@ func (s *fakeStore) AccountOf(_ context.Context, name string, _ account.Side) (a
 	return s.get(name).Integration.Account(), nil
 }
 
-func (s *fakeStore) LoadIntegration(_ context.Context, name string, _ account.Side) (account.Snapshot, rotation.StoredLogin, error) {
+func (s *fakeStore) LoadIntegration(_ context.Context, name string, _ account.Side) (account.Snapshot, store.StoredLogin, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.get(name), rotation.StoredLogin{}, s.step()
+	return s.get(name), store.StoredLogin{}, s.step()
 }
 
 func (s *fakeStore) get(name string) account.Snapshot {

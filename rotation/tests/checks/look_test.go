@@ -53,7 +53,7 @@ func TestForeignFailures(t *testing.T) {
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				got := b.store.snapshot("gl").Record.ForeignFailures
+				got := b.db.snapshot("gl").Record.ForeignFailures
 				if (got == nil) != (tt.want == nil) || got != nil && *got != *tt.want {
 					t.Errorf("got %v, want %v", got, tt.want)
 				}
@@ -76,7 +76,7 @@ func TestACheckThatOnlyLooks(t *testing.T) {
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		r := b.store.snapshot("gl").Record
+		r := b.db.snapshot("gl").Record
 		if r.Login != account.LoginNever || !r.LastSuccess.Equal(one.Record.LastSuccess) || !r.LastCheck.Equal(one.Record.LastCheck) || !r.SlotBase.Equal(time.Now()) || !r.Slot.After(time.Now()) {
 			t.Errorf("recorded as %+v", r)
 		}
@@ -88,7 +88,7 @@ func TestACheckThatOnlyLooks(t *testing.T) {
 		if _, err := b.check(t, "gl", account.ByPerson); err != nil {
 			t.Fatal(err)
 		}
-		if r := b.store.snapshot("gl").Record; !r.Slot.Equal(slot) {
+		if r := b.db.snapshot("gl").Record; !r.Slot.Equal(slot) {
 			t.Error("a look between two slots moves the next one")
 		}
 	})
@@ -162,8 +162,8 @@ func TestAPasswordWrittenUnverified(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		user, p := accounttest.Snapshot().Integration.Account(), account.DefaultPolicy()
-		store := newStore()
-		verifier := rotation.NewVerifier(&fakePod{}, store)
+		db := newStore()
+		verifier := rotation.NewVerifier(&fakePod{}, db)
 		written := func(password account.Fingerprint) bool {
 			t.Helper()
 			tried, err := verifier.PasswordWritten(t.Context(), user, password, p)
@@ -172,14 +172,14 @@ func TestAPasswordWrittenUnverified(t *testing.T) {
 			}
 			return tried
 		}
-		if !written("p") || len(store.ledgers) != 0 {
-			t.Errorf("an account of which nothing is known: %+v", store.ledgers)
+		if !written("p") || len(db.ledgers) != 0 {
+			t.Errorf("an account of which nothing is known: %+v", db.ledgers)
 		}
-		store.ledgers[user] = accounttest.See(account.Ledger{}, accounttest.LockedView(), time.Now())
-		if !written("p") || account.Allow(store.ledgers[user], p, account.ByEngine, time.Now()).Denial != account.Allowed {
-			t.Errorf("seen locked before: %+v", store.ledgers[user])
+		db.ledgers[user] = accounttest.See(account.Ledger{}, accounttest.LockedView(), time.Now())
+		if !written("p") || account.Allow(db.ledgers[user], p, account.ByEngine, time.Now()).Denial != account.Allowed {
+			t.Errorf("seen locked before: %+v", db.ledgers[user])
 		}
-		store.ledgers[user] = account.Ledger{}.Rejected("bad", time.Now())
+		db.ledgers[user] = account.Ledger{}.Rejected("bad", time.Now())
 		if written("bad") || !written("good") {
 			t.Error("the refused password is not told from another")
 		}
@@ -198,12 +198,12 @@ func TestForgetKeepsWhatProtects(t *testing.T) {
 		"a ping":     {account.Ledger{Ping: true}, false},
 		"a view":     {accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start), true},
 	} {
-		store := newStore()
-		store.ledgers[user] = tt.ledger
-		if err := rotation.NewVerifier(&fakePod{}, store).Forget(t.Context(), user); err != nil {
+		db := newStore()
+		db.ledgers[user] = tt.ledger
+		if err := rotation.NewVerifier(&fakePod{}, db).Forget(t.Context(), user); err != nil {
 			t.Fatal(err)
 		}
-		if _, found := store.ledgers[user]; found == tt.gone {
+		if _, found := db.ledgers[user]; found == tt.gone {
 			t.Errorf("%s: kept is %v", name, found)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // model is an engine over one account, with everything around it that can go wrong.
@@ -134,8 +135,8 @@ func (m *model) AccountOf(_ context.Context, name string, _ account.Side) (accou
 }
 
 // LoadIntegration implements rotation.Integrations.
-func (m *model) LoadIntegration(_ context.Context, name string, _ account.Side) (account.Snapshot, rotation.StoredLogin, error) {
-	return m.snapshot(name), rotation.StoredLogin{
+func (m *model) LoadIntegration(_ context.Context, name string, _ account.Side) (account.Snapshot, store.StoredLogin, error) {
+	return m.snapshot(name), store.StoredLogin{
 		Login: oracle.Login{Password: secret.New(m.stored)}, Fingerprint: account.Fingerprint(m.stored),
 	}, nil
 }

@@ -59,10 +59,10 @@ func TestTwoLooksAroundALogin(t *testing.T) {
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				if counted := b.store.ledger(one).Counted; counted != (name == "refused, and the count rose" || name == "known, and refused") {
+				if counted := b.db.ledger(one).Counted; counted != (name == "refused, and the count rose" || name == "known, and refused") {
 					t.Errorf("it counted the refused one: %v", counted)
 				}
-				if l := b.store.ledger(one); l.Counts != tt.sees || directory.tokens != tt.looks {
+				if l := b.db.ledger(one); l.Counts != tt.sees || directory.tokens != tt.looks {
 					t.Errorf("it sees logins: %v, asked %d times", l.Counts, directory.tokens)
 				}
 			})
@@ -79,16 +79,16 @@ func TestALookThatAnotherProcessOvertook(t *testing.T) {
 		b := newBench(directory, &fakePod{findings: []oracle.Findings{acceptedAnswered}}, one)
 		directory.onLogin = func() {
 			if directory.onLogin = nil; b.pod.surveys == 0 {
-				b.store.mu.Lock()
-				defer b.store.mu.Unlock()
-				b.store.ledgers[one.Integration.Account()] = account.Ledger{Revision: 7}
+				b.db.mu.Lock()
+				defer b.db.mu.Unlock()
+				b.db.ledgers[one.Integration.Account()] = account.Ledger{Revision: 7}
 				directory.view = loggedInAt(time.Hour, 0)
 			}
 		}
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if l := b.store.ledger(one); l.Counts || l.Revision != 8 || b.pod.surveys != 1 {
+		if l := b.db.ledger(one); l.Counts || l.Revision != 8 || b.pod.surveys != 1 {
 			t.Errorf("after %d logins %+v", b.pod.surveys, l)
 		}
 	})
@@ -105,7 +105,7 @@ func TestASecondLookWithoutAnAnswer(t *testing.T) {
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		after := b.store.snapshot("gl")
+		after := b.db.snapshot("gl")
 		if shown, v := account.StateAt(after, time.Now()); shown != after.Record.Reported || v.Reason != account.ReasonRefused {
 			t.Errorf("stored as %+v, shown as %+v", after.Record.Reported, shown)
 		}
@@ -172,12 +172,12 @@ func TestALookIsDatedByItsAnswer(t *testing.T) {
 		answered := time.Time{}
 		directory.onLogin = func() {
 			answered = time.Now()
-			b.store.slow(3 * time.Second)
+			b.db.slow(3 * time.Second)
 		}
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if seen := b.store.snapshot("gl").Ledger.Observation; seen == nil || !seen.Observed.Equal(answered) {
+		if seen := b.db.snapshot("gl").Ledger.Observation; seen == nil || !seen.Observed.Equal(answered) {
 			t.Errorf("answered at %v, and dated %+v", answered, seen)
 		}
 	})

@@ -38,7 +38,7 @@ func TestStorageFailsAtEveryOperationWithADirectory(t *testing.T) {
 					one := recentBehind("gl")
 					directory, pod := newDirectory(accounttest.Counted(0)), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
 					b := newBench(directory, pod, one)
-					b.store.failAt = n
+					b.db.failAt = n
 					directory.answers = []oracle.LookUp{lookUp}
 					directory.onLogin = func() {
 						if pending(b.ownLedger()) != 1 {
@@ -46,7 +46,7 @@ func TestStorageFailsAtEveryOperationWithADirectory(t *testing.T) {
 						}
 					}
 					pod.onSurvey = func() {
-						if pending(b.store.ledger(one)) != 1 {
+						if pending(b.db.ledger(one)) != 1 {
 							t.Error("a login left without a stored charge")
 						}
 						directory.sees(accounttest.Counted(pod.surveys))
@@ -55,14 +55,14 @@ func TestStorageFailsAtEveryOperationWithADirectory(t *testing.T) {
 					if err != nil && !errors.Is(err, rotationtest.ErrStorage) {
 						t.Fatal(err)
 					}
-					if b.store.ops >= n {
+					if b.db.ops >= n {
 						reached = n
 					}
-					b.store.failAt = 0
+					b.db.failAt = 0
 					time.Sleep(time.Minute)
 					own := b.ownLedger()
-					if len(b.store.ledger(one).Charges) != pod.surveys {
-						t.Errorf("%d refused, counted %+v", pod.surveys, b.store.ledger(one).Charges)
+					if len(b.db.ledger(one).Charges) != pod.surveys {
+						t.Errorf("%d refused, counted %+v", pod.surveys, b.db.ledger(one).Charges)
 					}
 					if lookUp.Login != oracle.LoginAccepted && len(own.Charges) < min(directory.logins, 1) {
 						t.Errorf("%d of the directory's were refused, counted %+v", directory.logins, own.Charges)
@@ -71,8 +71,8 @@ func TestStorageFailsAtEveryOperationWithADirectory(t *testing.T) {
 					if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 						t.Error(err)
 					}
-					if pod.surveys > 2 || pod.surveys > len(b.store.ledger(one).Charges) {
-						t.Errorf("%d logins, counted %+v", pod.surveys, b.store.ledger(one).Charges)
+					if pod.surveys > 2 || pod.surveys > len(b.db.ledger(one).Charges) {
+						t.Errorf("%d logins, counted %+v", pod.surveys, b.db.ledger(one).Charges)
 					}
 				})
 			})
@@ -91,7 +91,7 @@ func TestNoRequestWithoutAWriteJustBefore(t *testing.T) {
 			directory, pod := newDirectory(accounttest.Counted(0)), &fakePod{}
 			directory.byToken = byToken
 			b := newBench(directory, pod, recentBehind("gl"))
-			b.store.failAt = 3 // load when its turn has come, the ledger, and its write
+			b.db.failAt = 3 // load when its turn has come, the ledger, and its write
 			if _, err := b.check(t, "gl", account.ByEngine); !errors.Is(err, rotationtest.ErrStorage) {
 				t.Fatal(err)
 			}
@@ -107,7 +107,7 @@ func TestALookAfterTheLoginThatFails(t *testing.T) {
 	t.Parallel()
 	for name, fails := range map[string]func(*bench){
 		"the directory is gone":       func(b *bench) { b.directory.loadFails = true },
-		"its answer cannot be stored": func(b *bench) { b.store.failAt = b.store.ops + 8 },
+		"its answer cannot be stored": func(b *bench) { b.db.failAt = b.db.ops + 8 },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -120,8 +120,8 @@ func TestALookAfterTheLoginThatFails(t *testing.T) {
 				if err != nil || decision.Denial != account.Allowed {
 					t.Fatalf("%+v, %v", decision, err)
 				}
-				if v := b.state("gl"); v.State != account.StateRejected || len(b.store.ledger(one).Charges) != 1 {
-					t.Errorf("shown as %s %s, %+v", v.State, v.Reason, b.store.ledger(one))
+				if v := b.state("gl"); v.State != account.StateRejected || len(b.db.ledger(one).Charges) != 1 {
+					t.Errorf("shown as %s %s, %+v", v.State, v.Reason, b.db.ledger(one))
 				}
 			})
 		})
@@ -158,15 +158,15 @@ func TestADirectoryIsAskedByWhoMayWrite(t *testing.T) {
 	} {
 		for _, replaced := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
-				store := &counting{fakeStore: newStore(), replaced: replaced}
+				db := &counting{fakeStore: newStore(), replaced: replaced}
 				asked, writes := 0, 0
 				ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 				defer cancel()
-				_, err := rotation.NewVerifier(&fakePod{}, store).Verify(ctx, "user@pod.example", account.ByEngine, func(context.Context) (rotation.Attempt, error) {
+				_, err := rotation.NewVerifier(&fakePod{}, db).Verify(ctx, "user@pod.example", account.ByEngine, func(context.Context) (rotation.Attempt, error) {
 					return rotation.Attempt{
 						Policy: account.DefaultPolicy(), Directory: accounttest.DirectoryID, Stored: tt.stored(time.Now()),
 						Look: func(context.Context) (rotation.Seen, bool) {
-							asked, writes = asked+1, store.writes
+							asked, writes = asked+1, db.writes
 							return rotation.Seen{}, false
 						},
 						Login: func(context.Context) oracle.Findings { return rotationtest.Accepted },

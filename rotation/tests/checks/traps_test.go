@@ -89,26 +89,26 @@ func TestTrapALoginThatArrivesLate(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		one := recent("gl")
-		store, late, pod := newStore(one), &stoppedPod{wakes: 10 * time.Minute}, &fakePod{}
+		db, late, pod := newStore(one), &stoppedPod{wakes: 10 * time.Minute}, &fakePod{}
 		done := make(chan error)
 		go func() {
-			_, err := checkWith(t, rotation.NewChecker(store, rotation.NewVerifier(late, store), late, nil), account.ByEngine)
+			_, err := checkWith(t, rotation.NewChecker(db, rotation.NewVerifier(late, db), late, nil), account.ByEngine)
 			done <- err
 		}()
 		synctest.Wait()
-		other := rotation.NewChecker(store, rotation.NewVerifier(pod, store), pod, nil)
+		other := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
 		time.Sleep(35*time.Second - 1)
 		if got, _ := checkWith(t, other, account.ByPerson); got.Denial != account.DenyInFlight || pod.surveys != 0 {
 			t.Errorf("while the first may still leave: %+v, %d logins", got, pod.surveys)
 		}
 		time.Sleep(time.Nanosecond)
-		if got, err := checkWith(t, other, account.ByEngine); got.Denial != account.Allowed || err != nil || pod.pinged != 1 || len(store.ledger(one).Charges) != 0 {
-			t.Errorf("afterwards: %+v, %v, pinged %d, %+v", got, err, pod.pinged, store.ledger(one))
+		if got, err := checkWith(t, other, account.ByEngine); got.Denial != account.Allowed || err != nil || pod.pinged != 1 || len(db.ledger(one).Charges) != 0 {
+			t.Errorf("afterwards: %+v, %v, pinged %d, %+v", got, err, pod.pinged, db.ledger(one))
 		}
 		if err := <-done; err != nil {
 			t.Error(err)
 		}
-		if l := store.ledger(one); len(l.Charges) != 1 || l.Charges[0].State != account.ChargeRefused {
+		if l := db.ledger(one); len(l.Charges) != 1 || l.Charges[0].State != account.ChargeRefused {
 			t.Errorf("the late refusal is charged as %+v", l.Charges)
 		}
 		pod.findings = []oracle.Findings{rotationtest.Refusal}

@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // process is one process of the engine on a world.
@@ -156,7 +157,7 @@ func (w *world) current() account.Credential {
 }
 
 // SaveCredential implements rotation.Credentials. A process may die before and after the write.
-func (p *process) SaveCredential(ctx context.Context, seen, next account.Credential, moved rotation.Step) (account.Credential, error) {
+func (p *process) SaveCredential(ctx context.Context, seen, next account.Credential, moved store.Step) (account.Credential, error) {
 	if err := ctx.Err(); err != nil {
 		return seen, err
 	}
@@ -171,7 +172,7 @@ func (p *process) SaveCredential(ctx context.Context, seen, next account.Credent
 	return stored, p.op()
 }
 
-func (w *world) save(seen, next account.Credential, moved rotation.Step) (account.Credential, error) {
+func (w *world) save(seen, next account.Credential, moved store.Step) (account.Credential, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.saves++
@@ -184,7 +185,7 @@ func (w *world) save(seen, next account.Credential, moved rotation.Step) (accoun
 	}
 	if w.credential.ID != seen.ID || w.credential.Revision != seen.Revision {
 		w.say("store overtaken")
-		return seen, rotation.ErrOvertaken
+		return seen, store.ErrOvertaken
 	}
 	w.say("store %s%s", next.Progress.InPhase(), inWords(moved))
 	stored := w.credential
@@ -205,14 +206,14 @@ func (w *world) save(seen, next account.Credential, moved rotation.Step) (accoun
 }
 
 // verified notes what a login of a rotation showed.
-func (w *world) verified(moved rotation.Step) {
+func (w *world) verified(moved store.Step) {
 	side := moved.Side
 	snapshot := w.snapshot(side)
 	snapshot.Ledger = moved.Verification.Ledger
 	w.records[snapshot.Integration.Username] = account.Checked(snapshot, *moved.Verification, false, moved.At)
 }
 
-func inWords(m rotation.Step) string {
+func inWords(m store.Step) string {
 	switch {
 	case m.Kind == "":
 		return ""

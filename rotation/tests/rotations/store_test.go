@@ -9,6 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // LoadLedger implements rotation.Ledgers. A process may be stopped before it, too.
@@ -109,18 +110,18 @@ func (p *process) AccountOf(_ context.Context, _ string, side account.Side) (acc
 }
 
 // LoadIntegration implements rotation.Integrations.
-func (p *process) LoadIntegration(ctx context.Context, _ string, side account.Side) (account.Snapshot, rotation.StoredLogin, error) {
+func (p *process) LoadIntegration(ctx context.Context, _ string, side account.Side) (account.Snapshot, store.StoredLogin, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.dead {
-		return account.Snapshot{}, rotation.StoredLogin{}, errDead
+		return account.Snapshot{}, store.StoredLogin{}, errDead
 	}
 	passwords := p.credential.Current
 	if side == account.SideStandby {
 		passwords = *p.credential.Standby
 	}
 	mark, _ := p.Fingerprint(ctx, account.IDOf(passwords.Username, podURL), passwords.Stored)
-	return p.snapshot(side), rotation.StoredLogin{Login: oracle.Login{Username: passwords.Username, Password: passwords.Stored}, Fingerprint: mark}, nil
+	return p.snapshot(side), store.StoredLogin{Login: oracle.Login{Username: passwords.Username, Password: passwords.Stored}, Fingerprint: mark}, nil
 }
 
 // SaveRecord implements rotation.Integrations.

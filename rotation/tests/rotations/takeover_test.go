@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // stopped is a process that begins a rotation, and is stopped as by SIGSTOP right before the n-th thing that it does.
@@ -142,7 +143,7 @@ func TestWhoIsOvertakenSendsNothingMore(t *testing.T) {
 				w.beforeSave[n] = func() { w.credential.Revision++ }
 				p := w.process()
 				_, err := p.rotate(account.ByEngine)
-				if !errors.Is(err, rotation.ErrOvertaken) {
+				if !errors.Is(err, store.ErrOvertaken) {
 					t.Errorf("%s, step %d: %v", k, n, err)
 				}
 				if !strings.HasSuffix(w.took(), "store overtaken") {
@@ -198,7 +199,7 @@ func TestWhoHasNotChargedYetLogsInNoMore(t *testing.T) {
 				w.took()
 				w.credential.Revision++
 				_, err := goesOn()
-				if trace := w.took(); reached && !charged && (!errors.Is(err, rotation.ErrOvertaken) && err != nil || strings.Contains(trace, "login ")) {
+				if trace := w.took(); reached && !charged && (!errors.Is(err, store.ErrOvertaken) && err != nil || strings.Contains(trace, "login ")) {
 					t.Errorf("%s, stopped at %d: it goes on: %v; %s", k, n, err, trace)
 				}
 			})

@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
-	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // world is one owner with its accounts in Oracle and its directory, in fake time: what every process of the engine
@@ -51,7 +51,7 @@ type world struct {
 	beforeSave map[int]func() // right before the n-th
 	onSet      func()         // right before a request that sets a password has an effect
 	trace      []string       // what left and what was stored, in order
-	told       []rotation.Step
+	told       []store.Step
 }
 
 // queued is a password that Oracle sets later.

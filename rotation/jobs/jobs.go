@@ -1,0 +1,136 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+)
+
+const (
+	// LoginTimeout limits one check, from the charge to the last answer. Together with SaveTimeout it fits into one request.
+	LoginTimeout = 36 * time.Second
+	// SaveTimeout limits the time to store the result of a request to Oracle.
+	SaveTimeout = 4 * time.Second
+	// rotationTimeout allows for two requests that set a password, one verification, and their look-ups.
+	rotationTimeout = 4 * time.Minute
+	// stopGrace lets running logins finish, because a canceled login counts against the lockout guard's budget.
+	stopGrace = 600 * time.Millisecond
+	// cancelGrace lets canceled logins update the ledger. Otherwise they would block the next login until their deadline.
+	cancelGrace = 300 * time.Millisecond
+)
+
+// ErrStopping is returned for work that is requested while the mount shuts down.
+var ErrStopping = errors.New("the engine is being stopped: try again on the active node")
+
+// Group tracks the background goroutines of a mount.
+type Group struct {
+	work    context.Context
+	cancel  context.CancelFunc
+	running sync.WaitGroup
+
+	mu       sync.Mutex
+	stopping bool
+	stopLoop context.CancelFunc // nil until Loop is called
+}
+
+// NewGroup returns an empty Group.
+func NewGroup() *Group {
+	g := &Group{}
+	g.work, g.cancel = context.WithCancel(context.Background())
+	return g
+}
+
+// Go runs job in a new goroutine, or returns ErrStopping.
+func (g *Group) Go(job func()) error {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.stopping {
+		return ErrStopping
+	}
+	g.running.Go(job)
+	return nil
+}
+
+// Loop calls setup and starts the mount's main loop, unless the loop was started or stopped before. Stop cancels the loop's first
+// context at once, and the second after a grace period.
+func (g *Group) Loop(ctx context.Context, setup func(), loop func(running, work context.Context)) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.stopping || g.stopLoop != nil {
+		return
+	}
+	setup()
+	ctx, g.stopLoop = context.WithCancel(context.WithoutCancel(ctx))
+	g.running.Go(func() { loop(ctx, g.work) })
+}
+
+// Stop refuses new jobs, calls teardown, waits briefly for the running jobs, and then cancels them.
+func (g *Group) Stop(teardown func()) {
+	g.mu.Lock()
+	if g.stopping = true; g.stopLoop != nil {
+		g.stopLoop()
+	}
+	g.mu.Unlock()
+	teardown()
+	busy, idle := context.WithCancel(context.Background())
+	go func() {
+		defer idle()
+		g.running.Wait()
+	}()
+	Sleep(busy, stopGrace)
+	g.cancel()
+	Sleep(busy, cancelGrace)
+}
+
+// LoginContext returns the context for a login. It outlives the request, because a canceled login has an unknown result and
+// counts against the lockout guard's budget.
+func (g *Group) LoginContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return g.detach(ctx, LoginTimeout)
+}
+
+// RotationContext returns the context for a rotation. It outlives the request, and Stop cancels it.
+func (g *Group) RotationContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return g.detach(ctx, rotationTimeout)
+}
+
+func (g *Group) detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
+	Release := context.AfterFunc(g.work, cancel)
+	return ctx, func() {
+		Release()
+		cancel()
+	}
+}
+
+// SaveContext returns the context for storing Oracle's answer, which must be stored even if ctx has ended.
+func SaveContext(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.WithoutCancel(ctx), SaveTimeout)
+}
+
+// WithOwnIndex is the context of work that runs beside its request, or outlives it. After each write Vault's SDK notes the index
+// of storage in the context, without a lock, and the client is told it with the answer: Vault Enterprise then reads nothing older.
+// Call ended when the request has waited for the work, so that its client is told the work's index too.
+func WithOwnIndex(ctx context.Context) (own context.Context, ended func()) {
+	request := logical.IndexStateFromContext(ctx)
+	if request == nil {
+		return ctx, func() {}
+	}
+	index := *request
+	return logical.IndexStateContext(ctx, &index), func() {
+		request.LocalIndex = max(request.LocalIndex, index.LocalIndex)
+		request.ReplicatedIndex = max(request.ReplicatedIndex, index.ReplicatedIndex)
+	}
+}
+
+// Sleep reports whether d passed before ctx ended.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-time.After(d):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}

@@ -1,0 +1,135 @@
+package rotation
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// ReleaseOptions configure ReleasePod.
+type ReleaseOptions struct {
+	Actor      string
+	CountReset bool // the person states that Oracle counts from 0 again
+}
+
+// ReleasePod tests each held account of a pod with one login of a person. It returns the integrations that were released, and
+// those that are still held when the request has to end.
+func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (released, held []string, err error) {
+	if err := e.cache.Load(ctx); err != nil {
+		return nil, nil, err
+	}
+	names := e.cache.NamesWith(func(entry store.IntegrationEntry) bool { return entry.ServerURL == serverURL })
+	if len(names) == 0 {
+		return nil, nil, usererror.New(usererror.MissingReference, "no integration has this server_url: list status/ to see the pods")
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return len(e.heldAccounts(name)) == 0 })
+	_, err = e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
+		if err := e.releaseDirectories(ctx, serverURL, o); err != nil {
+			return Outcome{}, err
+		}
+		var group errgroup.Group
+		group.SetLimit(e.Limits().PerHost)
+		for _, name := range names {
+			own, _ := jobs.WithOwnIndex(ctx)
+			group.Go(func() error { return e.releaseIntegration(own, name, o) })
+		}
+		return Outcome{}, group.Wait()
+	})
+	released, held = []string{}, []string{}
+	for _, name := range names {
+		if len(e.heldAccounts(name)) == 0 {
+			released = append(released, name)
+		} else {
+			held = append(held, name)
+		}
+	}
+	return released, held, err
+}
+
+// heldAccounts returns the accounts of an integration that wait for a release. A paused integration has none.
+func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
+	s, _ := e.cache.Snapshot(name)
+	for _, one := range []*account.Snapshot{&s, s.Standby} {
+		if now := time.Now(); one != nil && !now.Before(s.Integration.PausedUntil) && one.NeedsRelease(now) {
+			held = append(held, *one)
+		}
+	}
+	return held
+}
+
+func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseOptions) error {
+	for _, s := range e.heldAccounts(name) {
+		err := ctx.Err()
+		if err == nil && o.CountReset {
+			err = e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy)
+		}
+		options := CheckOptions{By: account.ByPerson, Kind: account.EventRelease, Actor: o.Actor, Side: account.SideCurrent}
+		if s.Integration.Rotation.Standby {
+			options.Side = account.SideStandby
+		}
+		if err == nil && s.Barred() {
+			_, err = e.rotator.Resume(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name}, RotateOptions{By: account.ByPerson, Actor: o.Actor})
+		} else if err == nil {
+			_, err = e.CheckBoth(ctx, name, options)
+		}
+		if err != nil && !errors.Is(err, ErrRunning) {
+			return err
+		}
+	}
+	return nil
+}
+
+// releaseDirectories tests the held fusion directories of a pod.
+func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o ReleaseOptions) error {
+	for _, name := range e.cache.DirectoryNames() {
+		known, _ := e.cache.Directory(name)
+		s := e.cache.DirectorySnapshot(name, known)
+		if known.Entry.URL != serverURL || known.Entry.Kind != oracle.FusionDirectory || !s.NeedsRelease(time.Now()) {
+			continue
+		}
+		var err error
+		if o.CountReset {
+			err = e.verifier.CountReset(ctx, s.Integration.Account(), s.Policy)
+		}
+		if owner := (account.Owner{Kind: account.OwnerDirectory, Name: name}); err == nil && s.Barred() {
+			_, err = e.rotator.Resume(ctx, owner, RotateOptions{By: account.ByPerson, Actor: o.Actor})
+		} else if err == nil {
+			_, err = e.rotator.Reconcile(ctx, owner, account.ReconcileOptions{Statement: account.UseCurrent, Side: account.SideCurrent, Actor: o.Actor})
+		}
+		if err != nil && !errors.Is(err, ErrRunning) {
+			return err
+		}
+	}
+	return nil
+}
+
+// ReleaseClient tests the stored secret of an identity domain's client, with one login from the operator's budget.
+func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
+	directory, target, policy, err := e.store.LoadDirectory(ctx, name)
+	if err != nil {
+		return err
+	}
+	directory.Fingerprint = "" // a release also tries a secret that was refused recently
+	limited, cancel := e.jobs.LoginContext(ctx)
+	defer cancel()
+	look, decision, err := e.directories.Verify(limited, directory, target, policy, directory.ProbeUser)
+	if err != nil {
+		return err
+	}
+	if decision.Denial != account.Allowed {
+		return usererror.New(usererror.LoginHeld, "nothing changed and no login was sent: %s", account.Denied(decision))
+	}
+	if err := e.store.SaveHealth(ctx, directory, look, time.Now()); err != nil || look.Login != oracle.LoginRefused {
+		return err
+	}
+	return usererror.New(usererror.LoginRefused, "nothing changed, because the client_id and client_secret were refused (HTTP %d): create a new client secret in the identity domain, and write it to directories/%s", look.Answer.HTTPStatus, name)
+}

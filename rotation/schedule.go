@@ -1,0 +1,306 @@
+package rotation
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+	"vault-plugin-secrets-oracle-financials/rotation/sweep"
+	"vault-plugin-secrets-oracle-financials/rotation/tokens"
+)
+
+const (
+	// stateSaveDelay is longer than a check: what changed by time alone meanwhile is stored after it.
+	stateSaveDelay = time.Minute
+	// stateSaveTimeout bounds storing what time alone has changed.
+	stateSaveTimeout = 10 * time.Second
+)
+
+// Do implements sweep.Work: the check or the rotation if it is due, else only what time alone has changed.
+func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
+	result := sweep.Result{Name: name, Action: account.ActionSkip}
+	if err := e.cache.Load(ctx); err != nil {
+		e.vault.Logger().Error("a sweep could not read the mount", "integration", name, "error", err)
+		result.Failed, result.Reason = true, "storage"
+		return result
+	}
+	ref := store.ParseLabel(name)
+	if ref.Kind == store.KindDirectory {
+		return e.sweepDirectory(ctx, ref.Name, result, permit)
+	}
+	if ref.Kind == store.KindSigner {
+		return e.sweepSigner(ctx, ref.Name, result, permit)
+	}
+	snapshot, found := e.cache.Snapshot(name)
+	if !found {
+		result.Reason = "deleted"
+		return result
+	}
+	now := time.Now()
+	var err error
+	switch action, due := snapshot.Due(now); {
+	case due.IsZero() || due.After(now):
+		err = e.saveReportedState(ctx, name, now)
+	case action == account.ActionRotate:
+		result, err = e.sweepRotation(ctx, result, permit)
+	default:
+		result.Action = account.ActionCheck
+		result, err = e.sweepCheck(ctx, result, permit)
+	}
+	if err != nil {
+		result.Failed, result.Reason = true, "storage"
+		e.vault.Logger().Error("a sweep could not store its result", "integration", name, "error", err)
+	}
+	return result
+}
+
+// loadRetry is how long to wait when storage does not answer at start; Vault is then in trouble itself.
+const loadRetry = 5 * time.Second
+
+func (e *Engine) loadForSweep(ctx context.Context) bool {
+	for {
+		err := e.cache.Load(ctx)
+		if err == nil {
+			e.due(time.Now()) // places everything
+			return true
+		}
+		e.vault.Logger().Error("the sweep could not read the mount and tries again", "error", err)
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(loadRetry):
+		}
+	}
+}
+
+// due lists what may be due, or be shown in another way, by now. Whenever the mount was read from storage, everything
+// is placed anew.
+func (e *Engine) due(now time.Time) []string {
+	e.placing.Lock()
+	if load := e.cache.LoadCount(); e.placed != load {
+		e.sweeper.RescheduleAll(store.Labels(e.cache.Find(func(store.Entry) bool { return true })))
+		e.placed = load
+	}
+	e.placing.Unlock()
+	return e.sweeper.Due(now)
+}
+
+// TimesOf implements sweep.Work.
+func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
+	ref := store.ParseLabel(name)
+	if ref.Kind == store.KindDirectory {
+		return e.directoryTimes(ref.Name, now)
+	}
+	if ref.Kind == store.KindSigner {
+		return e.signerTimes(ref.Name, now)
+	}
+	snapshot, found := e.cache.Snapshot(name)
+	if !found {
+		return sweep.Times{}, false
+	}
+	shown, _ := account.StateAt(snapshot, now)
+	wake := shown.ChangesAt
+	if shown.Seq != snapshot.Current().Reported.Seq {
+		wake = now // time, the policy or the settings changed it already; it only has to be stored
+		if e.busy(name) {
+			wake = now.Add(stateSaveDelay)
+		}
+	}
+	_, due := snapshot.Due(now)
+	return sweep.Times{Host: snapshot.Integration.ServerURL, Due: due, Wake: wake, Slot: snapshot.NextSlot(now)}, true
+}
+
+// busy says whether a check or a rotation is about to tell how an integration is: what its logins and the directory show
+// on the way is no event.
+func (e *Engine) busy(name string) bool {
+	return e.checker.Running(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
+}
+
+// Limits implements sweep.Work.
+func (e *Engine) Limits() sweep.Limits {
+	config := e.cache.Settings()
+	return sweep.Limits{Total: config.MaxChecks, PerHost: config.MaxChecksPerHost, Automated: !config.DisableSweep}
+}
+
+func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
+	decision, err := e.CheckBoth(ctx, result.Name, CheckOptions{
+		By: account.ByEngine, Kind: account.EventCheck, Actor: account.ActorEngine, Permit: permit,
+	})
+	after, found := e.cache.Snapshot(result.Name)
+	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != account.DenyInFlight
+	if decision.Denial != account.Allowed && !askedDirectory {
+		result.Action, result.Reason = account.ActionSkip, string(decision.Denial)
+	}
+	return e.withState(result), err
+}
+
+// withState adds how the integration is by now.
+func (e *Engine) withState(result sweep.Result) sweep.Result {
+	if after, found := e.cache.Snapshot(result.Name); found {
+		_, verdict := account.StateAt(after, time.Now())
+		result.State = verdict.State
+		if result.Action == account.ActionCheck {
+			result.Reason = string(verdict.Reason)
+		}
+	}
+	return result
+}
+
+// saveReportedState stores what time alone has changed, without any request to Oracle.
+func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, stateSaveTimeout)
+	defer cancel()
+	return e.store.Update(ctx, func(tx *store.Tx) error {
+		stored, found := e.cache.Cached(name)
+		if !found || e.busy(name) {
+			return nil
+		}
+		snapshot := e.cache.SnapshotOfCached(name, stored)
+		shown, _ := account.StateAt(snapshot, now)
+		record := snapshot.Current()
+		if record.Reported == shown {
+			return nil
+		}
+		after := snapshot
+		after.Record = record
+		after.Record.Reported = shown
+		change := account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine}
+		return tx.PutRecords(ctx, snapshot, after, change)
+	}, store.IntegrationRef(name))
+}
+
+// sweepRotation begins a rotation by schedule, or carries one on.
+func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
+	result.Action = account.ActionRotate
+	if err := permit.Take(ctx); err != nil {
+		result.Action, result.Reason = account.ActionSkip, string(account.DenyInFlight)
+		return e.withState(result), nil
+	}
+	ctx, cancel := e.jobs.RotationContext(ctx)
+	defer cancel()
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: result.Name}
+	outcome, err := e.rotator.Rotate(ctx, owner, RotateOptions{
+		By: account.ByEngine, Actor: account.ActorEngine, Permitted: e.stillDue,
+	})
+	switch {
+	case errors.Is(err, ErrRunning), errors.Is(err, store.ErrOvertaken), errors.Is(err, errNotDue):
+		result.Action, result.Reason, err = account.ActionSkip, "rotation_under_way", nil
+	case outcome.Error != account.NoFailure:
+		result.Reason, result.Failed = string(outcome.Error), true
+	default:
+		result.Reason = "rotated"
+	}
+	return e.withState(result), err
+}
+
+// errNotDue ends a rotation that somebody else made, or put off, while it waited for its turn.
+var errNotDue = errors.New("the rotation is not due any more")
+
+// stillDue asks again once the turn has come: a person may have rotated meanwhile.
+func (e *Engine) stillDue(cred account.Credential) error {
+	snapshot, found := e.cache.Snapshot(cred.Owner.Name)
+	now := time.Now()
+	if !found {
+		return errNotDue
+	}
+	if action, at := snapshot.Due(now); action != account.ActionRotate || at.IsZero() || at.After(now) {
+		return errNotDue
+	}
+	return nil
+}
+
+// signerTimes is when a signer needs something.
+func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
+	signer, found := e.cache.Signer(name)
+	if !found {
+		return sweep.Times{}, false
+	}
+	_, at := signer.ToAccount().Next(now)
+	return sweep.Times{Host: signer.Signer.URL, Due: at}, true
+}
+
+// sweepSigner does what is due for a signer.
+func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
+	result.Action = account.ActionCheck
+	if err := permit.Take(ctx); err != nil {
+		result.Action, result.Reason = account.ActionSkip, string(account.DenyInFlight)
+		return result
+	}
+	if err := e.tokens.StepSigner(ctx, name); err != nil && !errors.Is(err, tokens.ErrSignerChanged) {
+		result.Failed, result.Reason = true, "storage"
+		e.vault.Logger().Error("a signer could not be carried on", "signer", name, "error", err)
+	}
+	return result
+}
+
+// BringUpToDate gives a new revision to what time alone has changed since it was last stored.
+func (e *Engine) BringUpToDate(now time.Time) {
+	var moved []string
+	for _, name := range e.due(now) {
+		k, found := e.cache.Cached(name)
+		if !found {
+			continue // a directory, or deleted just now
+		}
+		if shown, _ := account.StateAt(e.cache.SnapshotOfCached(name, k), now); shown.Seq != k.Record.Reported.Seq {
+			moved = append(moved, name)
+		}
+	}
+	e.cache.MarkChanged(moved)
+}
+
+// Plan says what is due and what would become of it, the longest overdue first.
+func (e *Engine) Plan(now time.Time) []sweep.Result {
+	var plan []sweep.Result
+	for _, name := range slices.Sorted(slices.Values(e.due(now))) {
+		ref := store.ParseLabel(name)
+		if ref.Kind == store.KindDirectory {
+			if action, due := e.directoryDue(ref.Name, now); !due.IsZero() && !due.After(now) {
+				plan = append(plan, sweep.Result{Name: name, Action: action, DueSince: due})
+			}
+			continue
+		}
+		if ref.Kind == store.KindSigner {
+			if times, found := e.signerTimes(ref.Name, now); found && !times.Due.After(now) && !times.Due.IsZero() {
+				plan = append(plan, sweep.Result{Name: name, Action: account.ActionCheck, DueSince: times.Due})
+			}
+			continue
+		}
+		snapshot, found := e.cache.Snapshot(name)
+		if !found {
+			continue
+		}
+		if result, due := Plan(snapshot, now); due {
+			plan = append(plan, result)
+		}
+	}
+	slices.SortStableFunc(plan, func(a, z sweep.Result) int { return a.DueSince.Compare(z.DueSince) })
+	return plan
+}
+
+// Plan says whether an integration is due by its schedule, and what a sweep would do with it.
+func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
+	action, at := s.Due(now)
+	slot := s.NextSlot(now)
+	if action == account.ActionRotate {
+		slot = at
+	}
+	runs := !at.IsZero() && !at.After(now)
+	if (slot.IsZero() || slot.After(now)) && !runs {
+		return sweep.Result{}, false
+	}
+	_, verdict := account.StateAt(s, now)
+	result = sweep.Result{
+		Name: s.Integration.Name, Action: action, State: verdict.State, Reason: string(verdict.Reason), DueSince: clock.Earlier(slot, now),
+	}
+	switch {
+	case !runs && now.Before(s.Integration.PausedUntil):
+		result.Action, result.Reason = account.ActionSkip, string(account.ReasonPaused)
+	case !runs:
+		result.Action, result.Reason = account.ActionSkip, string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)
+	}
+	return result, true
+}

@@ -1,0 +1,372 @@
+package store
+
+import (
+	"maps"
+	"slices"
+	"sort"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// maxTombstones bounds the deleted names that are remembered for report; past it a report starts anew.
+const maxTombstones = 10_000
+
+// Cache is the mount in memory, without passwords: what status, report and the sweep ask. It is read from
+// storage once, and every write of this process goes to storage first and then here.
+type Cache struct {
+	disk     disk
+	logError func(text string, args ...any) // into Vault's log
+
+	usage usage
+	tally tally
+
+	loading chan struct{} // holds one: who fills it reads storage
+	dropped chan struct{} // holds one: memory was dropped
+
+	mu     sync.RWMutex
+	loaded bool
+	writes int64 // counts what was taken over, so that a load knows whether it is old
+	drops  int64 // counts how often it was dropped, for the same
+	loads  int64 // counts how often the mount was read, or a part of it
+	// stale are the keys of storage that another node wrote since they were read, by the number outdated had then.
+	stale    map[string]int64
+	outdated int64
+	mountData
+	pods podLogins
+	// epoch and revision number the changes for report: a revision of another epoch is not comparable.
+	epoch    string
+	revision int64
+	deleted  map[string]int64
+	changes  []change // in the order of their revisions; of one name all but the last may be gone
+}
+
+// change is a name that got a revision.
+type change struct {
+	revision int64
+	name     string
+}
+
+// mountData is what storage holds.
+type mountData struct {
+	config               Settings
+	policies             map[string]account.Policy
+	integrations         map[string]CachedIntegration
+	directories          map[string]CachedDirectory
+	ledgers              map[account.ID]account.Ledger
+	owners               map[account.ID]string // which integration holds an account
+	directoriesByAccount map[account.ID]int    // how many directories log in with an account
+	signers              map[string]SignerEntry
+	signedUsers          map[signedUser][]string // the integrations that get tokens for a user
+	damagedPolicies      map[string]bool
+}
+
+// CachedIntegration is one integration in memory.
+type CachedIntegration struct {
+	Entry IntegrationEntry // without its passwords
+	checkResults
+	revision int64
+}
+
+// checkResults is what the entry of an integration's record holds.
+type checkResults struct {
+	Record account.Record
+	other  *account.Record // of the other account of a pair; nil: none, which is most of a large mount
+	Token  *account.Record // of access by tokens; nil: none
+	// readers are who read the password, as it was last stored.
+	readers   []Reader
+	tokenRead time.Time       // when a token was last asked for, as it was last stored
+	Recent    account.History // the events that are not in the history yet
+}
+
+// standby is the record of the other account of a pair.
+func (r checkResults) standby() account.Record {
+	if r.other == nil {
+		return account.Record{}
+	}
+	return *r.other
+}
+
+// withStandby is what is known with another record of a pair's other account.
+func (r checkResults) withStandby(record account.Record) checkResults {
+	r.other = &record
+	return r
+}
+
+// Policy gives a policy by name; default always exists.
+func (c *Cache) Policy(name string) (account.Policy, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.policyLocked(name)
+}
+
+func (c *Cache) policyLocked(name string) (account.Policy, bool) {
+	p, found := c.policies[name]
+	if !found && name == DefaultPolicyName {
+		return account.DefaultPolicy(), true
+	}
+	return p, found
+}
+
+// Snapshot gives what a decision about an integration needs.
+func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	k, found := c.integrations[name]
+	if !found {
+		return account.Snapshot{}, false
+	}
+	return c.snapshotOf(name, k), true
+}
+
+// Cached gives what memory holds of an integration.
+func (c *Cache) Cached(name string) (CachedIntegration, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	k, found := c.integrations[name]
+	return k, found
+}
+
+// snapshotOf combines an integration with its policy, ledgers and references. The caller holds c.mu.
+func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
+	snapshot := c.baseSnapshot(name, &k)
+	snapshot.Violations = violations(c, name, k.Entry)
+	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
+		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).Age(directory.PasswordSet())
+	}
+	if snapshot.Access() == account.AccessBoth {
+		snapshot.Usage = c.usage.lastReads(name, k.checkResults)
+	}
+	return snapshot
+}
+
+// tokenAccess is an integration's access by tokens; nil: it has none.
+func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAccess {
+	if k.Entry.Signer == "" {
+		return nil
+	}
+	access := account.TokenAccess{Name: k.Entry.Signer, Signer: c.signers[k.Entry.Signer].ToAccount()}
+	access.NotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Username)
+	if k.Entry.Standby != nil {
+		access.StandbyNotServed = SignerServes(access.Signer, name, k.Entry, k.Entry.Standby.Username)
+	}
+	if k.Token != nil {
+		access.Record = *k.Token
+	}
+	return &access
+}
+
+func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
+	policy, found := c.policyLocked(entry.Policy)
+	if !found {
+		policy = account.DefaultPolicy() // the stored one is damaged, which violations reports
+	}
+	if known, found := c.directories[entry.Directory]; found {
+		integration.DirectoryID, integration.DirectoryKind = known.Entry.ID, known.Entry.Kind
+		integration.NotServed = known.Entry.ToAccount(entry.Directory).Serves(integration.Name, integration.Username, entry.ServerURL)
+	}
+	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())
+	return account.Snapshot{
+		Integration: integration, Policy: policy, Record: record,
+		Ledger:         c.ledgers[integration.Account()].ObservedBy(integration.DirectoryID),
+		HostAllowed:    oracle.HostAllowed(c.config.AllowedHosts, entry.ServerURL),
+		ConfigModified: c.config.Modified, PasswordsEnd: c.config.PasswordsEnd(),
+	}.ReservingLogin()
+}
+
+// SnapshotWith is snapshotOf for an entry that is not stored yet.
+func (c *Cache) SnapshotWith(name string, entry IntegrationEntry) account.Snapshot {
+	return c.SnapshotOfCached(name, CachedIntegration{Entry: entry})
+}
+
+// SnapshotOfCached is Snapshot of what memory held, or is about to.
+func (c *Cache) SnapshotOfCached(name string, k CachedIntegration) account.Snapshot {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.snapshotOf(name, k)
+}
+
+// EntryOf gives the stored entry of an integration, without its passwords.
+func (c *Cache) EntryOf(name string) (IntegrationEntry, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	k, found := c.integrations[name]
+	return k.Entry, found
+}
+
+// Settings gives the settings of the mount.
+func (c *Cache) Settings() Settings {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.config
+}
+
+// Names returns the sorted names of all integrations.
+func (c *Cache) Names() []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return sortedKeys(c.integrations)
+}
+
+func (c *Cache) NamesWith(fits func(IntegrationEntry) bool) []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	var names []string
+	for name, k := range c.integrations {
+		if fits(k.Entry) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// Claim reserves an account for an integration while it is written, and names who holds it if somebody
+// else does.
+func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if owner, taken := c.owners[user]; taken && owner != name {
+		return owner, false
+	}
+	c.owners[user] = name
+	return name, true
+}
+
+// Release ends a write of name, whatever became of it: of the accounts that its entry had and should have, name keeps
+// those that it holds by what is stored. Nobody else's are looked at, so that a write costs the same in a mount of any size.
+func (c *Cache) Release(name string, was, should IntegrationEntry) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	var held []account.ID
+	if k, found := c.integrations[name]; found {
+		held = k.Entry.Accounts()
+	}
+	c.disown(name, slices.Concat(was.Accounts(), should.Accounts()), held)
+}
+
+// disown takes accounts from name, but for those that it holds. The caller holds mu.
+func (c *Cache) disown(name string, accounts, held []account.ID) {
+	for _, user := range accounts {
+		if c.owners[user] == name && !slices.Contains(held, user) {
+			delete(c.owners, user)
+		}
+	}
+}
+
+// MarkChanged marks integrations as changed without a change of their own: their policy or the mount's settings
+// were written, or time moved them.
+func (c *Cache) MarkChanged(names []string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.markChangedLocked(names)
+}
+
+func (c *Cache) markChangedLocked(names []string) {
+	for _, name := range names {
+		if k, found := c.integrations[name]; found {
+			k.revision = c.nextRevision(name)
+			c.integrations[name] = k
+		}
+	}
+}
+
+func (c *Cache) nextRevision(name string) int64 {
+	c.writes++
+	c.revision++
+	if len(c.changes) > 2*(len(c.integrations)+len(c.deleted))+spareChanges {
+		c.changes = slices.DeleteFunc(c.changes, func(old change) bool { return c.revisionOf(old.name) != old.revision })
+	}
+	c.changes = append(c.changes, change{c.revision, name})
+	return c.revision
+}
+
+// spareChanges keeps small mounts from tidying their changes all the time.
+const spareChanges = 1000
+
+// revisionOf is the last revision of a name, whether it is there or was deleted; 0: it did not change since the load.
+func (c *Cache) revisionOf(name string) int64 {
+	return max(c.integrations[name].revision, c.deleted[name])
+}
+
+// since lists the names that got a revision later than this one, each once. The caller holds mu.
+func (c *Cache) since(revision int64) []string {
+	first := sort.Search(len(c.changes), func(n int) bool { return c.changes[n].revision > revision })
+	var names []string
+	for _, change := range c.changes[first:] {
+		if c.revisionOf(change.name) == change.revision {
+			names = append(names, change.name)
+		}
+	}
+	return names
+}
+
+// DirectoryNames returns the sorted names of all directories.
+func (c *Cache) DirectoryNames() []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return sortedKeys(c.directories)
+}
+
+// podLogins indexes the records by pod. A login by password refutes the end of password logins for all users of its pod.
+type podLogins struct {
+	last  map[string]time.Time // by server URL
+	ended map[string]string    // the server URL of each integration that reports the end
+}
+
+func (p *podLogins) add(name string, k CachedIntegration) {
+	if p.last == nil {
+		p.last, p.ended = map[string]time.Time{}, map[string]string{}
+	}
+	pod := k.Entry.ServerURL
+	if !k.Entry.NoPassword {
+		p.last[pod] = clock.Later(p.last[pod], clock.Later(k.Record.LastSuccess, k.standby().LastSuccess))
+	}
+	if delete(p.ended, name); k.Record.Reported.Reason == account.ReasonPasswordsEnded {
+		p.ended[name] = pod
+	}
+}
+
+// endedAt returns the integrations of a pod that report the end of password logins.
+func (c *Cache) endedAt(serverURL string) (names []string) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	for name, pod := range c.pods.ended {
+		if pod == serverURL {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// NamesWithToken lists the integrations that have access by tokens.
+func (c *Cache) NamesWithToken() []string {
+	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer != "" })
+}
+
+// baseSnapshot is snapshotOf without the fields that only a verdict needs.
+func (c *Cache) baseSnapshot(name string, k *CachedIntegration) account.Snapshot {
+	snapshot := c.snapshotFor(k.Entry.ToAccount(name), k.Entry, k.Record)
+	if k.Entry.Standby != nil {
+		snapshot.Standby = new(c.snapshotFor(k.Entry.standbyToAccount(name), k.Entry, k.standby()))
+	}
+	snapshot.Token, snapshot.PodLogin = c.tokenAccess(name, *k), c.pods.last[k.Entry.ServerURL]
+	return snapshot
+}
+
+func sortedKeys[V any](m map[string]V) []string {
+	keys := slices.AppendSeq(make([]string, 0, len(m)), maps.Keys(m))
+	slices.Sort(keys)
+	return keys
+}
+
+// PodEndpoint returns the connection settings for an integration's pod.
+func (c *Cache) PodEndpoint(entry IntegrationEntry) oracle.Endpoint {
+	return oracle.Endpoint{
+		ServerURL: entry.ServerURL, CACert: entry.CACert, AllowedHosts: c.Settings().AllowedHosts,
+		Timeout: entry.Timeout, RetryAttempts: entry.RetryAttempts,
+	}
+}

@@ -1,0 +1,143 @@
+package store
+
+import (
+	"crypto/rand"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// A cacheEdit changes the cache while its lock is held, and returns the affected entries. Writes, loads and invalidations all
+// use the same edits.
+type cacheEdit func(*Cache) []Reference
+
+func (c *Cache) apply(edit cacheEdit) []Reference {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.writes++
+	return edit(c)
+}
+
+// revise gives the integrations among refs a new report revision, and returns refs. The caller holds c.mu.
+func (c *Cache) revise(refs []Reference) []Reference {
+	for _, ref := range refs {
+		if ref.Kind == KindIntegration {
+			c.markChangedLocked([]string{ref.Name})
+		}
+	}
+	return refs
+}
+
+func setSettings(settings Settings) cacheEdit {
+	return func(c *Cache) []Reference {
+		c.config = settings
+		return c.revise(c.findLocked(func(Entry) bool { return true }))
+	}
+}
+
+// setPolicy caches a policy, or removes it if policy is nil.
+func setPolicy(name string, policy *account.Policy, damaged bool) cacheEdit {
+	return func(c *Cache) []Reference {
+		if delete(c.policies, name); policy != nil {
+			c.policies[name] = *policy
+		}
+		if delete(c.damagedPolicies, name); damaged {
+			c.damagedPolicies[name] = true
+		}
+		return c.revise(c.findLocked(refersTo(PolicyRef(name))))
+	}
+}
+
+// setSigner caches a signer, or removes it if entry is nil.
+func setSigner(name string, entry *SignerEntry) cacheEdit {
+	return func(c *Cache) []Reference {
+		if delete(c.signers, name); entry != nil {
+			c.signers[name] = entry.withoutSecrets()
+		}
+		return c.revise(slices.Concat(c.signers[name].References(), []Reference{SignerRef(name)}, c.findLocked(refersTo(SignerRef(name)))))
+	}
+}
+
+// setDirectory caches a directory, or removes it if next is nil. This also affects integrations that share its account.
+func setDirectory(name string, next *CachedDirectory) cacheEdit {
+	return func(c *Cache) []Reference {
+		var before, after account.ID
+		if old, found := c.directories[name]; found {
+			before = old.Entry.Account()
+			c.directoriesByAccount[before]--
+		}
+		if delete(c.directories, name); next != nil {
+			after = next.Entry.Account()
+			c.directories[name] = CachedDirectory{next.Entry.withoutSecret(), next.Health}
+			c.directoriesByAccount[after]++
+		}
+		affected := append([]Reference{DirectoryRef(name)}, c.findLocked(refersTo(DirectoryRef(name)))...)
+		for _, user := range []account.ID{before, after} {
+			if owner, owned := c.owners[user]; owned && before != after {
+				affected = append(affected, IntegrationRef(owner))
+			}
+		}
+		return c.revise(affected)
+	}
+}
+
+func setHealth(name string, health account.Health) cacheEdit {
+	return func(c *Cache) []Reference {
+		if cached, found := c.directories[name]; found {
+			c.directories[name] = CachedDirectory{cached.Entry, health}
+		}
+		return nil
+	}
+}
+
+// setLedger caches a ledger. This affects the integration and the directories that log in as the user.
+func setLedger(user account.ID, ledger account.Ledger) cacheEdit {
+	return func(c *Cache) (affected []Reference) {
+		c.ledgers[user] = ledger
+		if owner, owned := c.owners[user]; owned {
+			affected = append(affected, IntegrationRef(owner))
+		}
+		if c.directoriesByAccount[user] > 0 {
+			for name, directory := range c.directories {
+				if directory.Entry.Account() == user {
+					affected = append(affected, DirectoryRef(name))
+				}
+			}
+		}
+		return c.revise(affected)
+	}
+}
+
+func editIntegration(name string, change func(*CachedIntegration)) cacheEdit {
+	return func(c *Cache) []Reference {
+		k := c.integrations[name]
+		before, signed := k.Entry.Accounts(), k.Entry.signedUsers()
+		change(&k)
+		c.markChangedLocked(indexSignedUsers(c.signedUsers, name, signed, k.Entry.signedUsers()))
+		k.Entry, k.revision = k.Entry.withoutPassword(), c.nextRevision(name)
+		c.integrations[name] = k
+		c.pods.add(name, k)
+		held := k.Entry.Accounts()
+		c.disown(name, before, held)
+		for _, user := range held {
+			c.owners[user] = name
+		}
+		delete(c.deleted, name)
+		return []Reference{IntegrationRef(name)}
+	}
+}
+
+func removeIntegration(name string) cacheEdit {
+	return func(c *Cache) []Reference {
+		if k, found := c.integrations[name]; found {
+			delete(c.integrations, name)
+			c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
+			c.disown(name, k.Entry.Accounts(), nil)
+			if len(c.deleted) >= maxTombstones {
+				c.epoch, c.deleted = rand.Text()[:8], map[string]int64{}
+			}
+			c.deleted[name] = c.nextRevision(name)
+		}
+		return []Reference{IntegrationRef(name)}
+	}
+}

@@ -1,0 +1,284 @@
+package store
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// maxLoads is how often a load begins anew because something was written meanwhile, before it says so.
+const maxLoads = 3
+
+// Load reads the mount from storage if that has not been done. One reads, the others wait, each no
+// longer than its context. What memory held before stays until the whole is read.
+func (c *Cache) Load(ctx context.Context) error {
+	if c.isLoaded() {
+		return nil
+	}
+	select {
+	case c.loading <- struct{}{}:
+		defer func() { <-c.loading }()
+	case <-ctx.Done():
+		return fmt.Errorf("wait until the mount is read from storage: %w", context.Cause(ctx))
+	}
+	for range maxLoads {
+		if c.isLoaded() {
+			return nil
+		}
+		if c.onlyStale() {
+			if done, err := c.refresh(ctx); done || err != nil {
+				return err
+			}
+			continue
+		}
+		before, drops := c.beginLoad()
+		fresh, err := c.read(ctx)
+		if err != nil {
+			return err
+		}
+		if c.install(fresh, before, drops) {
+			return nil
+		}
+	}
+	return errors.New("read the mount from storage: it is written to all the time; try again")
+}
+
+func (c *Cache) isLoaded() bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.loaded && len(c.stale) == 0
+}
+
+// onlyStale says whether memory holds the whole mount, but for some keys that are to be read again.
+func (c *Cache) onlyStale() bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.loaded
+}
+
+// beginLoad is counts for a load of the whole: what was stale before is read with it.
+func (c *Cache) beginLoad() (writes, drops int64) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	clear(c.stale)
+	return c.writes, c.drops
+}
+
+// LoadCount names what is in memory by the load that it came with.
+func (c *Cache) LoadCount() int64 {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.loads
+}
+
+// SnapshotSoon returns the snapshot that a read of creds/ needs, without records, violations or usage. If the mount is not loaded
+// yet, it reads only the entries that entry refers to. After an error, the snapshot is built from old or default values.
+func (c *Cache) SnapshotSoon(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
+	source := c
+	if !c.isLoaded() {
+		partial := newCache(c.disk, c.logError)
+		if err = partial.readAround(ctx, entry); err == nil {
+			source = partial
+		}
+	}
+	source.mu.RLock()
+	defer source.mu.RUnlock()
+	return source.baseSnapshot(name, &CachedIntegration{Entry: entry}), err
+}
+
+// readAround loads the settings, and the references and ledgers of one integration.
+func (c *Cache) readAround(ctx context.Context, entry IntegrationEntry) error {
+	keys := []string{configKey}
+	for _, ref := range entry.References() {
+		keys = append(keys, ref.key())
+	}
+	err := c.loadKeys(ctx, "", keys)
+	for _, user := range entry.Accounts() {
+		if err == nil {
+			c.ledgers[user], err = c.disk.loadLedger(ctx, user)
+		}
+	}
+	return err
+}
+
+// emptyMount is a mount in which nothing was written.
+func emptyMount() mountData {
+	return mountData{
+		config: DefaultSettings(), policies: map[string]account.Policy{}, integrations: map[string]CachedIntegration{},
+		directories: map[string]CachedDirectory{}, ledgers: map[account.ID]account.Ledger{},
+		owners: map[account.ID]string{}, directoriesByAccount: map[account.ID]int{}, signers: map[string]SignerEntry{},
+		signedUsers: map[signedUser][]string{}, damagedPolicies: map[string]bool{},
+	}
+}
+
+// install takes over what was read, unless something was written since. Where memory was dropped since, that is enough
+// for whoever asked before, and the next question reads again.
+func (c *Cache) install(fresh mountData, before, drops int64) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.writes != before {
+		return false
+	}
+	c.mountData, c.loaded = fresh, c.drops == drops
+	c.pods = podLogins{}
+	for name, k := range c.integrations {
+		c.pods.add(name, k)
+	}
+	c.loads++
+	c.epoch, c.revision, c.deleted, c.changes = rand.Text()[:8], 0, map[string]int64{}, nil
+	return true
+}
+
+// invalidate forgets that storage was read; the next question reads it again, at the latest that of learn.
+func (c *Cache) invalidate() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.loaded = false
+	c.drops++
+	signal(c.dropped)
+}
+
+// read returns the whole mount. Integrations come last, because each of the other edits searches them.
+func (c *Cache) read(ctx context.Context) (mountData, error) {
+	fresh := newCache(c.disk, c.logError)
+	if err := fresh.loadKeys(ctx, "", []string{configKey}); err != nil {
+		return mountData{}, err
+	}
+	for _, prefix := range []string{policyPrefix, ledgerPrefix, directoryPrefix, signerPrefix, integrationPrefix} {
+		names, err := c.disk.list(ctx, prefix)
+		if err == nil {
+			err = fresh.loadKeys(ctx, prefix, names)
+		}
+		if err != nil {
+			return mountData{}, err
+		}
+	}
+	return fresh.mountData, nil
+}
+
+// readLedger reads a ledger for the cache, and leaves a damaged one out. Logins read it from storage, and so still fail.
+func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
+	found, err = c.disk.get(ctx, key, &entry)
+	if errors.Is(err, ErrDamaged) {
+		c.logError("a login ledger cannot be read, so its user is not checked; deleting the user's integration or directory removes it")
+		return ledgerEntry{}, false, nil
+	}
+	return entry, found, err
+}
+
+// readRecord reads what checks found. Those that cannot be read are none: the next check makes new ones.
+func (c *Cache) readRecord(ctx context.Context, name string) (checkResults, error) {
+	var entry recordEntry
+	_, err := c.disk.get(ctx, recordPrefix+name, &entry)
+	if errors.Is(err, ErrDamaged) {
+		c.logError("the record of an integration cannot be read; its next check makes a new one", "integration", name)
+		return checkResults{}, nil
+	}
+	return entry.results(), err
+}
+
+// signal leaves word for somebody who may be busy; word that is there already is enough.
+func signal(to chan<- struct{}) {
+	select {
+	case to <- struct{}{}:
+	default:
+	}
+}
+
+func newCache(d disk, logError func(string, ...any)) *Cache {
+	return &Cache{
+		disk: d, logError: logError, mountData: emptyMount(), deleted: map[string]int64{},
+		loading: make(chan struct{}, 1), dropped: make(chan struct{}, 1),
+	}
+}
+
+func (c *Cache) loadKeys(ctx context.Context, prefix string, names []string) error {
+	return c.readKeys(ctx, prefix, names, func(_ int, edit cacheEdit) { c.apply(edit) })
+}
+
+// readKeys calls use with the index and the edit of each name. Long lists are read concurrently, because a read spends most
+// of its time waiting for Vault.
+func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use func(int, cacheEdit)) error {
+	const longList, maxWorkers = 100, 16
+	workers := 1
+	if len(names) >= longList {
+		workers = maxWorkers
+	}
+	group, ctx := errgroup.WithContext(ctx)
+	for first := range workers {
+		group.Go(func() error {
+			for i := first; i < len(names) && ctx.Err() == nil; i += workers {
+				edit, err := c.readKey(ctx, prefix+names[i])
+				if err != nil {
+					return err
+				}
+				use(i, edit)
+			}
+			return context.Cause(ctx)
+		})
+	}
+	return group.Wait()
+}
+
+// readKey reads one storage key and returns the edit that caches it. A damaged entry is left out, so that the mount still opens.
+func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
+	noun, name, _ := strings.Cut(key, "/")
+	damaged := false
+	get := func(what string, target versioned) (bool, error) {
+		found, err := c.disk.get(ctx, key, target)
+		if damaged = errors.Is(err, ErrDamaged); damaged {
+			c.logError(what+" cannot be read and is left out; deleting it by name is possible", noun, name, "error", err)
+			return false, nil
+		}
+		return found, err
+	}
+	switch noun + "/" {
+	case integrationPrefix:
+		var entry IntegrationEntry
+		if found, err := get("an integration", &entry); !found {
+			return removeIntegration(name), err
+		}
+		results, err := c.readRecord(ctx, name)
+		return editIntegration(name, func(k *CachedIntegration) { k.Entry, k.checkResults = entry, results }), err
+	case directoryPrefix:
+		var entry DirectoryEntry
+		if found, err := get("a directory", &entry); !found {
+			return setDirectory(name, nil), err
+		}
+		var health healthEntry
+		if _, err := c.disk.get(ctx, healthPrefix+name, &health); err != nil && !errors.Is(err, ErrDamaged) {
+			return nil, err
+		}
+		if health.DirectoryID != entry.ID {
+			health = healthEntry{}
+		}
+		return setDirectory(name, &CachedDirectory{entry, health.Health}), nil
+	case policyPrefix:
+		entry := policyEntry{Policy: account.DefaultPolicy()} // fields that an older release did not store keep their defaults
+		if found, err := get("a policy", &entry); !found {
+			return setPolicy(name, nil, damaged), err
+		}
+		return setPolicy(name, &entry.Policy, false), nil
+	case signerPrefix:
+		var entry SignerEntry
+		if found, err := get("a signer", &entry); !found {
+			return setSigner(name, nil), err
+		}
+		return setSigner(name, &entry), nil
+	case ledgerPrefix:
+		entry, found, err := readLedger(ctx, c, key)
+		if !found {
+			return func(c *Cache) []Reference { return setLedger(c.accountOfLedger(key), account.Ledger{})(c) }, err
+		}
+		return setLedger(entry.Account, entry.Ledger), nil
+	}
+	settings := DefaultSettings()
+	_, err := c.disk.get(ctx, configKey, &settings)
+	return setSettings(settings), err
+}

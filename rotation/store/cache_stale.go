@@ -1,0 +1,119 @@
+package store
+
+import (
+	"context"
+	"maps"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+)
+
+// Forget is called where another node wrote a key of storage: what memory holds of it is old. A performance standby hears
+// of every check of the active node in this way, so only that key is read again.
+func (s *Store) Forget(key string) {
+	kind, name, _ := strings.Cut(key, "/")
+	switch kind + "/" {
+	case integrationPrefix:
+		s.creds.forgetOne(name)
+		s.cache.markStale(key)
+	case recordPrefix: // read with its integration
+		s.cache.markStale(integrationPrefix + name)
+	case healthPrefix: // read with its directory
+		s.cache.markStale(directoryPrefix + name)
+	case directoryPrefix, policyPrefix, ledgerPrefix, signerPrefix, configKey + "/":
+		s.cache.markStale(key)
+	case historyPrefix: // never in memory
+	case fingerprintKey + "/":
+		s.fingerprints.drop()
+	default:
+		s.creds.forget()
+		s.cache.invalidate()
+		s.fingerprints.drop()
+	}
+}
+
+// maxStale bounds the keys that are noted on a node that nobody asks; past it the whole mount is read.
+const maxStale = 10_000
+
+// markStale notes that what memory holds of a key is old; the next question reads it again.
+func (c *Cache) markStale(key string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if len(c.stale) >= maxStale {
+		c.loaded, c.stale = false, nil
+		c.drops++
+	}
+	if c.stale == nil {
+		c.stale = map[string]int64{}
+	}
+	c.outdated++
+	c.stale[key] = c.outdated
+	signal(c.dropped)
+}
+
+// refresh reads the stale keys again, and takes them over unless something was written since. What became old meanwhile stays
+// noted: it is new enough for whoever asked before.
+func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
+	c.mu.RLock()
+	before, noted := c.writes, maps.Clone(c.stale)
+	c.mu.RUnlock()
+	edits := make([]cacheEdit, len(noted))
+	err = c.readKeys(ctx, "", sortedKeys(noted), func(i int, edit cacheEdit) { edits[i] = edit })
+	if err != nil {
+		return false, err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.writes != before {
+		return false, nil
+	}
+	for _, edit := range edits {
+		edit(c)
+	}
+	for key, number := range noted {
+		if c.stale[key] == number {
+			delete(c.stale, key)
+		}
+	}
+	c.loads++ // the scheduler places everything anew
+	return true, nil
+}
+
+// accountOfLedger is whose ledger a key was, which says it by a hash only. The caller holds mu.
+func (c *Cache) accountOfLedger(key string) account.ID {
+	for user := range c.ledgers {
+		if ledgerKey(user) == key {
+			return user
+		}
+	}
+	return ""
+}
+
+// WaitForInvalidation blocks until the cache needs a Load. It returns false if ctx ends first.
+func (s *Store) WaitForInvalidation(ctx context.Context) bool {
+	select {
+	case <-s.cache.dropped:
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// RereadFailedWrites reads each integration again a minute after a write of it failed, because Raft may commit a write after
+// it has reported an error. It returns when ctx ends.
+func (s *Store) RereadFailedWrites(ctx context.Context) {
+	for {
+		select {
+		case <-s.creds.doubts:
+		case <-ctx.Done():
+		}
+		if !jobs.Sleep(ctx, time.Minute) {
+			return
+		}
+		for _, name := range s.creds.failedWrites() {
+			s.reload(ctx, IntegrationRef(name))
+		}
+	}
+}

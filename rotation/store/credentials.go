@@ -1,0 +1,277 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// Step is what a stored step of a rotation tells. Its zero value is a step on the way, of which nothing is told.
+type Step struct {
+	Kind         account.EventKind // empty: a step on the way
+	Actor        string
+	At           time.Time
+	Side         account.Side          // whose login Verification is, in what is stored
+	Verification *account.Verification // nil: no login
+	Failed       bool                  // a rotation came to nothing
+	Done         bool                  // a password was promoted
+}
+
+// ErrOvertaken ends a rotation whose passwords somebody else changed meanwhile: another process, or a person.
+var ErrOvertaken = errors.New("somebody else changed the passwords or the rotation at the same time: read the status, then try again")
+
+// The events that tell of rotations.
+const (
+	eventRotated      logical.EventType = "oracle-financials/rotate"
+	eventRotateFailed logical.EventType = "oracle-financials/rotate-fail"
+)
+
+// LoadCredential implements rotation.Credentials. It asks storage, not memory: passwords are changed on the answer.
+func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
+	if err := s.cache.Load(ctx); err != nil {
+		return account.Credential{}, err
+	}
+	if owner.Kind == account.OwnerDirectory {
+		return s.loadDirectoryCredential(ctx, owner)
+	}
+	entry, err := s.Integration(ctx, owner.Name)
+	if err != nil {
+		return account.Credential{}, err
+	}
+	if known, found := s.cache.EntryOf(owner.Name); !found || known.ID != entry.ID || known.Rotation.Revision != entry.Rotation.Revision {
+		s.reload(ctx, IntegrationRef(owner.Name))
+	}
+	return s.credentialOf(owner, entry), nil
+}
+
+// credentialOf is an integration's passwords with what surrounds them.
+func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) account.Credential {
+	cred := entry.Rotation.credential(owner, entry.ID, entry.PasswordsEntry, entry.Standby)
+	snapshot := s.cache.SnapshotWith(owner.Name, entry)
+	cred.Method, cred.Policy, cred.Integration, cred.ServerURL = entry.Method(), snapshot.Policy, snapshot.Integration, entry.ServerURL
+	if cred.Ledger = snapshot.Ledger; snapshot.Standby != nil {
+		cred.Ledger = snapshot.Standby.Ledger
+	}
+	cred.Endpoint = s.cache.PodEndpoint(entry)
+	cred.Shared = s.cache.shared(entry.Accounts()...)
+	cred.SetBy = entry.ServerURL
+	if known, found := s.cache.Snapshot(owner.Name); found {
+		cred.ReplacesExpired = known.ReplacesExpired(time.Now())
+	}
+	// proxy_url counts too, because this node does not see the reads that a standby serves.
+	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
+	if directory, found := s.cache.Directory(entry.Directory); found {
+		cred.SetBy = directory.Entry.ID + " " + directory.Entry.URL
+	}
+	return cred
+}
+
+// matches says whether a step that was decided on a credential can be stored: nobody wrote anything meanwhile on which
+// it depends.
+func (e IntegrationEntry) matches(seen account.Credential) bool {
+	if e.ID != seen.ID || e.Rotation.Revision != seen.Revision || e.ServerURL != seen.ServerURL || e.CACert != seen.Endpoint.CACert ||
+		e.Method() != seen.Method || e.Directory != seen.Integration.Directory || (e.Standby == nil) != (seen.Standby == nil) {
+		return false
+	}
+	same := func(e PasswordsEntry, k account.Passwords) bool {
+		return e.Username == k.Username && e.LoginRevision == k.LoginRevision
+	}
+	return same(e.PasswordsEntry, seen.Current) && (e.Standby == nil || same(*e.Standby, *seen.Standby))
+}
+
+// withPasswords is the entry with what a step made of its passwords. What applications read moves as one.
+func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) IntegrationEntry {
+	next := e.Clone()
+	if next.Standby != nil && next.Username != cred.Current.Username {
+		next.PasswordsEntry, *next.Standby = *next.Standby, next.PasswordsEntry
+		if e.ProxyURL != "" {
+			next.ProxyUsername = e.ProxyLogin().Username
+		}
+	}
+	next.PasswordsEntry = next.with(cred.Current)
+	if next.Standby != nil && cred.Standby != nil {
+		*next.Standby = next.Standby.with(*cred.Standby)
+	}
+	next.Rotation = next.Rotation.with(cred)
+	if next.Username != e.Username || next.Password != e.Password {
+		next.CredentialVersion++
+		next.BecameCurrent = now
+	}
+	next.Revision++
+	return next
+}
+
+// recordStep stores what is shown after a step that is told of. was is the login ledger of who rotates, from before the
+// rotation: what it showed on the way was never the case.
+func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step) error {
+	records := old
+	if entry.Standby != nil && entry.Username != stored.Username { // the accounts changed places; what is shown did not
+		records.Record = old.standby()
+		records.checkResults = records.withStandby(old.Record)
+		records.Record.Reported = old.Record.Reported
+	}
+	before := s.cache.SnapshotOfCached(name, old)
+	if before.Standby != nil {
+		before.Standby.Ledger = was
+	} else {
+		before.Ledger = was
+	}
+	records.Entry = entry
+	if step.Verification != nil {
+		records = s.cache.withVerification(name, records, step)
+		if entry.Standby != nil && records.standby().Failures > 0 {
+			records.Record.Slot = step.At // the slot was spent on the rotation, and the other account could not be asked
+		}
+	}
+	after := s.cache.SnapshotOfCached(name, records)
+	after.Record = after.Current()
+	after.Record.Reported = account.StateAfter(before, after, step.At)
+	if step.Done || step.Failed && stored.Rotation.LastError != entry.Rotation.LastError {
+		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
+	}
+	change := account.Change{At: step.At, Kind: step.Kind, Actor: step.Actor}
+	results, err := tx.writeRecords(ctx, before, after, change)
+	if err != nil {
+		return err
+	}
+	// At once with the passwords: between the two nothing is known of the new one.
+	tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry, k.checkResults = entry, results }))
+	return nil
+}
+
+// withVerification is what is known of an integration after a login of its rotation.
+func (c *Cache) withVerification(name string, k CachedIntegration, step Step) CachedIntegration {
+	snapshot := c.SnapshotOfCached(name, k)
+	if step.Side == account.SideStandby && snapshot.Standby != nil {
+		other := *snapshot.Standby
+		other.Ledger = step.Verification.Ledger
+		k.checkResults = k.withStandby(account.Checked(other, *step.Verification, false, step.At))
+		return k
+	}
+	snapshot.Ledger = step.Verification.Ledger
+	k.Record = account.Checked(snapshot, *step.Verification, false, step.At)
+	return k
+}
+
+// announceRotation tells Vault's event bus and log that a password was promoted, or that a rotation came to nothing.
+func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
+	snapshot, found := s.cache.Snapshot(name)
+	if !found {
+		return
+	}
+	shown, _ := account.StateAt(snapshot, step.At)
+	switch {
+	case step.Done:
+		s.vault.Logger().Info("a password was promoted", "integration", name, "credential_version", snapshot.Integration.CredentialVersion)
+		s.sendEvent(ctx, eventRotated, name, shown)
+	case step.Failed:
+		s.vault.Logger().Warn("a rotation came to nothing", "integration", name, "error", string(snapshot.Integration.Rotation.Error))
+		s.sendEvent(ctx, eventRotateFailed, name, shown)
+	}
+}
+
+// loadDirectoryCredential gives the passwords of a directory's own user, who sets its own.
+func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
+	entry, err := s.Directory(ctx, owner.Name)
+	if err != nil {
+		return account.Credential{}, err
+	}
+	if known, found := s.cache.Directory(owner.Name); found && known.Entry.Rotation.Revision != entry.Rotation.Revision {
+		s.reload(ctx, DirectoryRef(owner.Name))
+	}
+	return s.directoryCredentialOf(owner, entry), nil
+}
+
+func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry) account.Credential {
+	cred := entry.Rotation.credential(owner, entry.ID, entry.Passwords(), nil)
+	cred.Policy = s.cache.directoryPolicy(entry)
+	if entry.Kind == oracle.FusionDirectory {
+		cred.Method = account.MethodSelf
+	}
+	cred.Directory = entry.ToAccount(owner.Name)
+	cred.Directory.WatchedBy = s.cache.watcherOf(cred.Directory.Account())
+	cred.DirectoryLogin, cred.ServerURL = s.cache.DirectoryLogin(entry), entry.URL
+	cred.Shared = s.cache.shared(cred.Directory.Account())
+	cred.Endpoint, cred.SetBy = cred.DirectoryLogin.Endpoint, entry.URL
+	return cred
+}
+
+// SaveCredential stores the passwords and the phase in one write, and then the step's record. If another writer changed them
+// since seen was loaded, it stores nothing and returns ErrOvertaken.
+func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credential, step Step) (account.Credential, error) {
+	ref, save := IntegrationRef(seen.Owner.Name), s.saveIntegrationCredential
+	if seen.Owner.Kind == account.OwnerDirectory {
+		ref, save = DirectoryRef(seen.Owner.Name), s.saveDirectoryCredential
+	}
+	next.Revision = seen.Revision + 1
+	saved := seen
+	err := s.Update(ctx, func(tx *Tx) (err error) {
+		if saved, err = save(ctx, tx, seen, next, step); errors.Is(err, ErrOvertaken) {
+			tx.refresh(ctx, ref)
+		}
+		return err
+	}, ref)
+	return saved, err
+}
+
+func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, next account.Credential, step Step) (account.Credential, error) {
+	name, ref := seen.Owner.Name, IntegrationRef(seen.Owner.Name)
+	stored, err := s.Integration(ctx, name)
+	if err != nil {
+		return seen, err
+	}
+	if !stored.matches(seen) {
+		return seen, ErrOvertaken
+	}
+	entry := stored.withPasswords(next, step.At)
+	before, _ := s.cache.Cached(name)
+	if err := tx.write(ctx, ref, ref.key(), &entry); err != nil {
+		return seen, err
+	}
+	setEntry := editIntegration(name, func(k *CachedIntegration) { k.Entry = entry })
+	if step.Kind == "" { // an intermediate step does not change the reported state
+		tx.publish(setEntry)
+		saved := s.credentialOf(next.Owner, entry)
+		saved.Ledger = seen.Ledger
+		return saved, nil
+	}
+	if err := s.recordStep(ctx, tx, name, before, stored, entry, seen.Ledger, step); err != nil {
+		// The passwords are safe. The outdated record is ignored, and the next check replaces it.
+		s.vault.Logger().Error("what a rotation came to was stored, but not its record", "integration", name, "error", err)
+		tx.publish(setEntry)
+	}
+	s.announceRotation(ctx, name, step)
+	return s.credentialOf(next.Owner, entry), nil
+}
+
+func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, seen, next account.Credential, step Step) (account.Credential, error) {
+	name := seen.Owner.Name
+	stored, found, err := Optional(s.Directory(ctx, name))
+	if err != nil {
+		return seen, err
+	}
+	if !found || stored.ID != seen.ID || stored.Rotation.Revision != seen.Revision || stored.LoginRevision != seen.Current.LoginRevision ||
+		stored.User != seen.Current.Username || stored.URL != seen.ServerURL || stored.CACert != seen.Endpoint.CACert {
+		return seen, ErrOvertaken
+	}
+	entry := stored.Clone().withPasswords(next)
+	if err := tx.PutDirectory(ctx, name, entry); err != nil {
+		return seen, err
+	}
+	if v := step.Verification; v != nil {
+		if err := tx.PutHealth(ctx, name, oracle.LookUp{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
+			s.vault.Logger().Error("the health of a directory could not be stored after its rotation", "directory", name, "error", err)
+		}
+	}
+	if step.Done {
+		s.vault.Logger().Info("the password of a directory was promoted", "directory", name)
+	} else if step.Failed {
+		s.vault.Logger().Warn("a rotation of a directory's password came to nothing", "directory", name, "error", string(next.LastError))
+	}
+	return s.directoryCredentialOf(next.Owner, entry), nil
+}

@@ -1,0 +1,294 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// directoryRetries is how often a transient failure of a look-up is tried again: the check that asked waits
+// for it, and the next check asks anew.
+const directoryRetries = 1
+
+// DirectoryEntry is everything of a directory that changes together.
+type DirectoryEntry struct {
+	version
+	ID                 string               `json:"id"`
+	LoginRevision      int64                `json:"basis"` // new with everything that its login depends on
+	Kind               oracle.DirectoryKind `json:"type"`
+	URL                string               `json:"url"`
+	User               string               `json:"user"`   // user name, or client ID
+	Secret             string               `json:"secret"` // password, or client secret
+	LoggedIn           bool                 `json:"logged_in,omitempty"`
+	KnownUser          bool                 `json:"known_user,omitempty"`
+	Previous           string               `json:"previous,omitempty"`
+	Own                bool                 `json:"own,omitempty"` // the engine drew the secret
+	Candidates         []candidateEntry     `json:"candidates,omitempty"`
+	Rotation           rotationEntry        `json:"rotation,omitzero"`
+	AllowedUsernames   []string             `json:"allowed_usernames"`
+	AllowedServerHosts []string             `json:"allowed_server_hosts,omitempty"`
+	CACert             string               `json:"ca_cert,omitempty"`
+	Timeout            time.Duration        `json:"timeout"`
+	Modified           time.Time            `json:"modified"`
+	Revision           int64                `json:"writes"`
+
+	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // use PasswordSet
+	Policy              string    `json:"policy,omitempty"`               // of its own password; empty: none is named
+}
+
+func (e DirectoryEntry) withoutSecret() DirectoryEntry {
+	passwords := e.Passwords().withoutSecrets()
+	e.Secret, e.Previous, e.Candidates, e.Rotation = "", passwords.Previous, passwords.Candidates, e.Rotation.withoutSecrets()
+	return e
+}
+
+// Account names the user that the directory logs in as.
+func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.User, e.URL) }
+
+// Passwords is every password of the directory's own user.
+func (e DirectoryEntry) Passwords() PasswordsEntry {
+	return PasswordsEntry{
+		Username: e.User, Password: e.Secret, LoginRevision: e.LoginRevision, LoggedIn: e.LoggedIn, KnownUser: e.KnownUser,
+		Previous: e.Previous, Candidates: e.Candidates, Own: e.Own,
+	}
+}
+
+// withPasswords takes over what a rotation made of them.
+func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
+	passwords := e.Passwords().with(cred.Current)
+	if passwords.Password != e.Secret {
+		e.PasswordSetTime = cred.Current.Set
+	}
+	e.Secret, e.LoginRevision, e.LoggedIn, e.KnownUser = passwords.Password, passwords.LoginRevision, passwords.LoggedIn, passwords.KnownUser
+	e.Previous, e.Candidates, e.Rotation, e.Own = passwords.Previous, passwords.Candidates, e.Rotation.with(cred), passwords.Own
+	e.Revision++
+	return e
+}
+
+// OpenRotation says whether which of its own passwords is live is not settled.
+func (e DirectoryEntry) OpenRotation() bool { return e.Rotation.state(e.Passwords()).Open() }
+
+// Clone keeps a change from writing into the entry that memory holds.
+func (e DirectoryEntry) Clone() DirectoryEntry {
+	e.AllowedUsernames, e.AllowedServerHosts = slices.Clone(e.AllowedUsernames), slices.Clone(e.AllowedServerHosts)
+	e.AllowedIntegrations, e.Candidates = slices.Clone(e.AllowedIntegrations), slices.Clone(e.Candidates)
+	return e
+}
+
+// ToAccount is the entry in the words of the decisions.
+func (e DirectoryEntry) ToAccount(name string) account.Directory {
+	return account.Directory{
+		Name: name, ID: e.ID, LoginRevision: e.LoginRevision, Kind: e.Kind, URL: e.URL, User: e.User,
+		AllowedUsernames: e.AllowedUsernames, AllowedServerHosts: e.AllowedServerHosts, AllowedIntegrations: e.AllowedIntegrations,
+		Phase: e.Rotation.Phase(), Rotating: e.OpenRotation(), RotatingSince: e.Rotation.progress().Began, ProbeUser: ProbeUser(e),
+	}
+}
+
+// DirectoryLogin is what a request to the directory needs.
+func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
+	return oracle.Directory{
+		Kind: d.Kind,
+		Endpoint: oracle.Endpoint{
+			ServerURL: d.URL, CACert: d.CACert, AllowedHosts: c.Settings().AllowedHosts,
+			Timeout: d.Timeout, RetryAttempts: directoryRetries,
+		},
+		Login: oracle.Login{Username: d.User, Password: secret.New(d.Secret)},
+	}
+}
+
+// CachedDirectory is one directory in memory.
+type CachedDirectory struct {
+	Entry  DirectoryEntry // without its secret
+	Health account.Health
+}
+
+// Directory gives what memory holds of a directory.
+func (c *Cache) Directory(name string) (CachedDirectory, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	k, found := c.directories[name]
+	return k, found
+}
+
+// watcherOf is the ID of the directory that the integration of an account names; empty: none.
+func (c *Cache) watcherOf(user account.ID) string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.directories[c.integrations[c.owners[user]].Entry.Directory].Entry.ID
+}
+
+// UsesAccount says whether an integration or a directory logs in with an account.
+func (c *Cache) UsesAccount(user account.ID) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	_, owned := c.owners[user]
+	return owned || c.directoriesByAccount[user] > 0
+}
+
+// shared says whether more than one integration or directory logs in with an account.
+func (c *Cache) shared(accounts ...account.ID) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.sharedLocked(accounts)
+}
+
+func (c *Cache) sharedLocked(accounts []account.ID) bool {
+	return slices.ContainsFunc(accounts, func(a account.ID) bool {
+		_, owned := c.owners[a]
+		return c.directoriesByAccount[a] > 1 || owned && c.directoriesByAccount[a] > 0
+	})
+}
+
+// LedgerOf is the account of a directory's own logins.
+func (c *Cache) LedgerOf(user account.ID) account.Ledger {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.ledgers[user]
+}
+
+// LoadDirectory implements rotation.Directories. Unlike a served password, the secret is read for each
+// use and not kept.
+func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directory, oracle.Directory, account.Policy, error) {
+	entry, err := s.Directory(ctx, name)
+	if err != nil {
+		return account.Directory{}, oracle.Directory{}, account.Policy{}, err
+	}
+	policy := s.cache.directoryPolicy(entry)
+	directory, err := s.Fingerprinted(ctx, name, entry)
+	return directory, s.cache.DirectoryLogin(entry), policy, err
+}
+
+// Fingerprinted is an entry, whose secret is at hand, in the words of the decisions.
+func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryEntry) (account.Directory, error) {
+	directory := entry.ToAccount(name)
+	directory.WatchedBy = s.cache.watcherOf(directory.Account())
+	fingerprint, err := s.fingerprints.of(ctx, directory.Account(), entry.Secret)
+	directory.Fingerprint = fingerprint
+	return directory, err
+}
+
+// SaveHealth implements rotation.Directories.
+func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look oracle.LookUp, now time.Time) error {
+	return s.Update(ctx, func(tx *Tx) error {
+		known, found := s.cache.Directory(seen.Name)
+		if !found || known.Entry.ID != seen.ID || known.Entry.LoginRevision != seen.LoginRevision {
+			return nil
+		}
+		if look.Login == oracle.LoginAccepted && known.Entry.Kind == oracle.FusionDirectory && !known.Entry.LoggedIn {
+			if err := s.noteDirectoryLogin(ctx, tx, seen); err != nil {
+				return err
+			}
+		}
+		next, worth := known.Health.After(seen, look, now)
+		if worth {
+			if err := tx.write(ctx, DirectoryRef(seen.Name), healthPrefix+seen.Name, &healthEntry{DirectoryID: seen.ID, Health: next}); err != nil {
+				return err
+			}
+			if next.State != known.Health.State {
+				s.vault.Logger().Info("directory changed state", "directory", seen.Name, "from", string(known.Health.State), "to", string(next.State))
+			}
+		} else {
+			next.LastSuccess = known.Health.LastSuccess // what memory shows, storage has
+		}
+		tx.publish(setHealth(seen.Name, next))
+		return nil
+	}, DirectoryRef(seen.Name))
+}
+
+// noteDirectoryLogin notes with the passwords that the stored one has logged in, once. The caller holds the name's
+// lock.
+func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Directory) error {
+	entry, found, err := Optional(s.Directory(ctx, seen.Name))
+	if err != nil || !found || entry.ID != seen.ID || entry.LoginRevision != seen.LoginRevision {
+		return err
+	}
+	entry.LoggedIn, entry.KnownUser = true, true
+	entry.Revision++
+	return tx.PutDirectory(ctx, seen.Name, entry)
+}
+
+// DirectoryStatus says how a directory is.
+func (c *Cache) DirectoryStatus(name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
+	d, policy := k.Entry.ToAccount(name), c.directoryPolicy(k.Entry)
+	end := c.Settings().PasswordsEnd()
+	d.Password, d.PasswordsMayHaveEnded = policy.Age(k.Entry.PasswordSet()), !end.IsZero() && !now.Before(end) || len(c.endedAt(d.URL)) > 0
+	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
+}
+
+// usersOfDirectory lists the integrations that name a directory.
+func (c *Cache) usersOfDirectory(directory string) []string {
+	return c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == directory })
+}
+
+// PasswordSet returns when the password of a fusion directory was set, or zero for an identity domain. Entries of earlier
+// releases have no date, so their last rotation or write stands in.
+func (e DirectoryEntry) PasswordSet() time.Time {
+	switch {
+	case e.Kind != oracle.FusionDirectory:
+		return time.Time{}
+	case !e.PasswordSetTime.IsZero():
+		return e.PasswordSetTime
+	case e.Own && !e.Rotation.LastRotation.IsZero():
+		return e.Rotation.LastRotation
+	}
+	return e.Modified
+}
+
+// directoryPolicy returns the policy of a directory's own login. Only a policy that the directory names rotates it.
+func (c *Cache) directoryPolicy(entry DirectoryEntry) account.Policy {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.directoryPolicyLocked(entry)
+}
+
+func (c *Cache) directoryPolicyLocked(entry DirectoryEntry) account.Policy {
+	policy, found := c.policyLocked(cmp.Or(entry.Policy, DefaultPolicyName))
+	if !found {
+		policy = account.DefaultPolicy()
+	}
+	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.Policy == ""
+	return policy
+}
+
+// DirectorySnapshot returns a directory's own account as a snapshot, so that the rules of integrations apply to it.
+func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapshot {
+	entry := k.Entry
+	state := entry.Rotation.state(entry.Passwords())
+	if entry.Kind == oracle.FusionDirectory {
+		state.Method, state.Shared = account.MethodSelf, c.shared(entry.Account())
+	}
+	return account.Snapshot{
+		Integration: account.Integration{
+			Name: name, ID: entry.ID, LoginRevision: entry.LoginRevision, Username: entry.User, ServerURL: entry.URL, Rotation: state,
+			PasswordSet: entry.PasswordSet(), BecameCurrent: entry.PasswordSet(),
+		},
+		Policy: c.directoryPolicy(entry), Ledger: c.LedgerOf(entry.Account()), HostAllowed: oracle.HostAllowed(c.Settings().AllowedHosts, entry.URL),
+	}
+}
+
+// ProbeUser is whom to look up as a verification: a name that the directory permits, for "no such user" is an answer
+// too, and on some pods anybody may look up himself.
+func ProbeUser(entry DirectoryEntry) string {
+	for _, pattern := range entry.AllowedUsernames {
+		name := strings.ReplaceAll(pattern, "*", "")
+		if name != "" && !strings.EqualFold(name, entry.User) {
+			return name
+		}
+	}
+	return entry.User
+}
+
+// SecretOf names the fields that hold a kind's user and secret.
+func SecretOf(kind oracle.DirectoryKind) (user, secret string) {
+	if kind == oracle.IdentityDomain {
+		return "client_id", "client_secret"
+	}
+	return "username", "password"
+}

@@ -1,0 +1,137 @@
+package store
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Kind is the type of a stored entry. Its value is the prefix of the storage key.
+type Kind string
+
+// The kinds of entry.
+const (
+	KindIntegration Kind = integrationPrefix
+	KindDirectory   Kind = directoryPrefix
+	KindSigner      Kind = signerPrefix
+	KindPolicy      Kind = policyPrefix
+	kindSettings    Kind = configKey
+)
+
+// Reference identifies a stored entry.
+type Reference struct {
+	Kind Kind
+	Name string
+}
+
+// Entry is a stored integration, directory or signer, as the rules in rules.go see it.
+type Entry interface {
+	Endpoint() Endpoint
+	Logins() []Login
+	References() []Reference
+}
+
+// Endpoint is the server to which an entry's secrets are sent.
+type Endpoint struct {
+	Field       string // the request field of URL
+	URL, CACert string
+	Timeout     time.Duration
+}
+
+// Login is a user or OAuth client with its stored secrets, and the request fields that set them.
+type Login struct {
+	UserField, SecretField string // SecretField is empty for a user without a password
+	PasswordsEntry
+}
+
+// key returns the entry's storage key.
+func (r Reference) key() string { return string(r.Kind) + r.Name }
+
+// Label returns the entry's key in the scheduler and the locks, which messages show too.
+func (r Reference) Label() string { return strings.TrimPrefix(r.key(), integrationPrefix) }
+
+func (r Reference) noun() string { return strings.TrimSuffix(string(r.Kind), "/") }
+
+// plural returns the path that lists entries of this kind.
+func (r Reference) plural() string {
+	if stem, found := strings.CutSuffix(r.noun(), "y"); found {
+		return stem + "ies"
+	}
+	return r.noun() + "s"
+}
+
+// references returns the names that are set, in the order in which they are locked.
+func references(policy, directory, signer string) []Reference {
+	all := []Reference{PolicyRef(policy), DirectoryRef(directory), SignerRef(signer)}
+	return slices.DeleteFunc(all, func(r Reference) bool { return r.Name == "" })
+}
+
+// Endpoint returns the pod.
+func (e IntegrationEntry) Endpoint() Endpoint {
+	return Endpoint{"server_url", e.ServerURL, e.CACert, e.Timeout}
+}
+
+// Logins returns the current account, followed by the standby of a pair.
+func (e IntegrationEntry) Logins() []Login {
+	logins := []Login{{"username", "password", e.PasswordsEntry}}
+	if e.NoPassword {
+		logins[0].SecretField = ""
+	}
+	if e.Standby != nil {
+		logins = append(logins, Login{"standby_username", "standby_password", *e.Standby})
+	}
+	return logins
+}
+
+// References returns the policy, directory and signer.
+func (e IntegrationEntry) References() []Reference {
+	return references(e.Policy, e.Directory, e.Signer)
+}
+
+// Swapped returns a pair with its accounts exchanged, as after a rotation.
+func (e IntegrationEntry) Swapped() IntegrationEntry {
+	current := e.PasswordsEntry
+	e.PasswordsEntry, e.Standby = *e.Standby, &current
+	return e
+}
+
+// Endpoint returns the pod or identity domain.
+func (e DirectoryEntry) Endpoint() Endpoint { return Endpoint{"url", e.URL, e.CACert, e.Timeout} }
+
+// Logins returns the directory's own user or client.
+func (e DirectoryEntry) Logins() []Login {
+	userField, secretField := SecretOf(e.Kind)
+	return []Login{{userField, secretField, e.Passwords()}}
+}
+
+// References returns the policy, if one is named.
+func (e DirectoryEntry) References() []Reference { return references(e.Policy, "", "") }
+
+// Endpoint returns the identity domain.
+func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
+
+// Logins returns nil. Nobody can send a key again, so WriteSigner replaces the keys when the address changes.
+func (e SignerEntry) Logins() []Login { return nil }
+
+// References returns the directory, if one is named.
+func (e SignerEntry) References() []Reference { return references("", e.Signer.Directory, "") }
+
+// IntegrationRef returns a reference to an integration.
+func IntegrationRef(name string) Reference { return Reference{KindIntegration, name} }
+
+// DirectoryRef returns a reference to a directory.
+func DirectoryRef(name string) Reference { return Reference{KindDirectory, name} }
+
+// SignerRef returns a reference to a signer.
+func SignerRef(name string) Reference { return Reference{KindSigner, name} }
+
+// PolicyRef returns a reference to a policy.
+func PolicyRef(name string) Reference { return Reference{KindPolicy, name} }
+
+// ParseLabel is the inverse of Reference.Label.
+func ParseLabel(label string) Reference {
+	if i := strings.IndexByte(label, '/'); i >= 0 {
+		return Reference{Kind(label[:i+1]), label[i+1:]}
+	}
+	return IntegrationRef(label)
+}

@@ -1,0 +1,176 @@
+package store
+
+import (
+	"context"
+	"reflect"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// StoredLogin is what a check needs besides the snapshot: where to log in, and the secret.
+type StoredLogin struct {
+	Endpoint    oracle.Endpoint
+	Login       oracle.Login
+	Fingerprint account.Fingerprint
+}
+
+// AccountOf implements rotation.Integrations.
+func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error) {
+	if err := s.cache.Load(ctx); err != nil {
+		return "", err
+	}
+	entry, found := s.cache.EntryOf(name)
+	if !found {
+		var err error
+		if entry, err = s.Integration(ctx, name); err != nil { // which says that it is unknown
+			return "", err
+		}
+	}
+	if side == account.SideStandby && entry.Standby != nil {
+		return entry.Accounts()[1], nil
+	}
+	return entry.Account(), nil
+}
+
+// LoadIntegration implements rotation.Integrations.
+func (s *Store) LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, StoredLogin, error) {
+	if err := s.cache.Load(ctx); err != nil {
+		return account.Snapshot{}, StoredLogin{}, err
+	}
+	entry, err := s.Integration(ctx, name)
+	if err != nil {
+		return account.Snapshot{}, StoredLogin{}, err
+	}
+	seen, found := s.cache.Cached(name)
+	if !found || seen.Entry.ID != entry.ID || seen.Entry.Revision != entry.Revision {
+		s.reload(ctx, IntegrationRef(name)) // else what the check finds would be taken for another's
+		if seen.checkResults, err = s.cache.readRecord(ctx, name); err != nil {
+			return account.Snapshot{}, StoredLogin{}, err
+		}
+	}
+	snapshot := s.cache.SnapshotOfCached(name, CachedIntegration{Entry: entry, checkResults: seen.checkResults})
+	passwords := entry.PasswordsEntry
+	if side == account.SideStandby && entry.Standby != nil {
+		snapshot, passwords = *snapshot.Standby, *entry.Standby
+	}
+	credential := StoredLogin{Endpoint: s.cache.PodEndpoint(entry)}
+	credential.Login = oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
+	credential.Fingerprint, err = s.fingerprints.of(ctx, snapshot.Integration.Account(), passwords.Password)
+	return snapshot, credential, err
+}
+
+// SaveRecord implements rotation.Integrations.
+func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error {
+	name := seen.Integration.Name
+	if err := s.cache.Load(ctx); err != nil {
+		return err
+	}
+	return s.Update(ctx, func(tx *Tx) error {
+		stored, found := s.cache.Cached(name)
+		if !found {
+			return nil
+		}
+		if !change.LoggedIn.IsZero() {
+			var err error
+			if stored, err = s.noteLogin(ctx, tx, name, seen, stored, change.LoggedIn); err != nil {
+				return err
+			}
+		}
+		snapshot := s.cache.SnapshotOfCached(name, stored)
+		before, after := snapshot, snapshot
+		switch of := seen.Integration.Subject(); {
+		case snapshot.Integration.Subject() == of:
+			before.Ledger, after.Ledger = seen.Ledger, ledger
+			after.Record = change.Decide(after)
+		case snapshot.Standby != nil && snapshot.Standby.Integration.Subject() == of:
+			was, other := *snapshot.Standby, *snapshot.Standby
+			was.Ledger, before.Standby = seen.Ledger, &was
+			other.Ledger = ledger
+			other.Record = change.Decide(other)
+			after.Standby, after.Record = &other, after.Current()
+		default:
+			return nil // another one by now
+		}
+		after.Record.Reported = account.StateAfter(before, after, change.At)
+		if change.Always {
+			after.Record.Reported = after.Record.Reported.Counted(before, change.At)
+		}
+		if err := tx.PutRecords(ctx, before, after, change); err != nil {
+			return err
+		}
+		if !change.LoggedIn.IsZero() {
+			for _, other := range s.cache.endedAt(stored.Entry.ServerURL) {
+				tx.changed = append(tx.changed, IntegrationRef(other))
+			}
+		}
+		return nil
+	}, IntegrationRef(name))
+}
+
+// noteLogin notes with the passwords that the stored one has logged in, once: from then on it is kept when another
+// is written, and the user may be rotated.
+func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
+	passwords := stored.Entry.passwordsOf(seen.Integration)
+	if passwords == nil || passwords.verifiedAlready(at) {
+		return stored, nil
+	}
+	entry, err := s.Integration(ctx, name)
+	if err != nil {
+		return stored, err
+	}
+	if passwords = entry.passwordsOf(seen.Integration); passwords == nil {
+		return stored, nil
+	}
+	*passwords = passwords.loggedIn(at)
+	entry.Revision++
+	stored.Entry = entry.withoutPassword()
+	return stored, tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
+}
+
+// passwordsOf gives the passwords of the account that an integration in the words of the decisions speaks of; nil: they
+// are others by now.
+func (e *IntegrationEntry) passwordsOf(seen account.Integration) *PasswordsEntry {
+	switch {
+	case e.ID != seen.ID:
+	case e.LoginRevision == seen.LoginRevision:
+		return &e.PasswordsEntry
+	case e.Standby != nil && e.Standby.LoginRevision == seen.LoginRevision:
+		return e.Standby
+	}
+	return nil
+}
+
+// LoadLedger reads a user's ledger from storage. It never uses the cache, because another process may have charged a login.
+func (s *Store) LoadLedger(ctx context.Context, user account.ID) (account.Ledger, error) {
+	ledger, err := s.disk.loadLedger(ctx, user)
+	if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {
+		for _, ref := range s.cache.apply(setLedger(user, ledger)) {
+			s.onChange(ref)
+		}
+	}
+	return ledger, err
+}
+
+// StoreLedger stores a user's ledger. The caller holds the account's lock.
+func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger account.Ledger) error {
+	return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
+}
+
+// DeleteLedger deletes a user's ledger.
+func (s *Store) DeleteLedger(ctx context.Context, user account.ID) error {
+	return s.writeLedger(ctx, user, account.Ledger{}, nil)
+}
+
+func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger account.Ledger, value versioned) error {
+	return s.Update(ctx, func(tx *Tx) error {
+		key := ledgerKey(user)
+		err := tx.write(ctx, ParseLabel(key), key, value)
+		if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {
+			tx.publish(setLedger(user, ledger))
+		}
+		return err
+	})
+}

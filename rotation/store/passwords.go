@@ -1,0 +1,208 @@
+package store
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// PasswordsEntry is every password of one user that may be the live one.
+type PasswordsEntry struct {
+	Username          string           `json:"username"`
+	Password          string           `json:"password"`
+	LoggedIn          bool             `json:"logged_in,omitempty"`
+	KnownUser         bool             `json:"known_user,omitempty"`
+	Own               bool             `json:"own,omitempty"` // the engine drew it
+	Previous          string           `json:"previous,omitempty"`
+	PreviousSet       time.Time        `json:"previous_set,omitzero"`
+	Candidates        []candidateEntry `json:"candidates,omitempty"`
+	LoginRevision     int64            `json:"basis"` // new with everything that a login depends on
+	PasswordSetTime   time.Time        `json:"password_set_time"`
+	PasswordSetSource string           `json:"password_set_source"`
+}
+
+type candidateEntry struct {
+	Password     string    `json:"password"`
+	Deadline     time.Time `json:"deadline"`
+	Own          bool      `json:"own,omitempty"`
+	Acknowledged bool      `json:"acknowledged,omitempty"`
+}
+
+// redacted stands in memory for a password that is stored, where only that there is one matters.
+const redacted = "*"
+
+func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
+	if e.Previous != "" {
+		e.Previous = redacted
+	}
+	kept := e.Candidates
+	e.Candidates = make([]candidateEntry, len(kept))
+	for i, c := range kept {
+		e.Candidates[i] = candidateEntry{redacted, c.Deadline, c.Own, c.Acknowledged}
+		if c.Password == e.Password {
+			e.Candidates[i].Password = "" // as the password itself, so that the two stay equal
+		}
+	}
+	e.Password = ""
+	return e
+}
+
+// Kept counts the passwords that may be live beside the stored one.
+func (e PasswordsEntry) Kept() int {
+	n := 0
+	for _, c := range e.Candidates {
+		if c.Password != e.Password {
+			n++
+		}
+	}
+	return n
+}
+
+func (e PasswordsEntry) ToAccount() account.Passwords {
+	passwords := account.Passwords{
+		Username: e.Username, LoginRevision: e.LoginRevision, Stored: secret.New(e.Password), LoggedIn: e.LoggedIn, KnownUser: e.KnownUser, Own: e.Own,
+		Previous: secret.New(e.Previous), PreviousSet: e.PreviousSet, Set: e.PasswordSetTime, SetByUs: e.PasswordSetSource == setByEngine,
+	}
+	for _, c := range e.Candidates {
+		passwords.Candidates = append(passwords.Candidates, account.Candidate{
+			Password: secret.New(c.Password), Deadline: c.Deadline, Own: c.Own, Acknowledged: c.Acknowledged,
+		})
+	}
+	return passwords
+}
+
+func (e PasswordsEntry) keptUntil() (last, full time.Time) {
+	return account.KeptUntil(e.ToAccount().Candidates)
+}
+
+// with takes over what a rotation made of the passwords. What others noted meanwhile of the same password stays: that it
+// logged in, and when somebody says it was set.
+func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
+	if e.Password != passwords.Stored.Reveal() {
+		e.PasswordSetTime, e.PasswordSetSource, e.LoggedIn, e.Own = passwords.Set, SetAssumed, false, passwords.Own
+		if passwords.SetByUs {
+			e.PasswordSetSource = setByEngine
+		}
+	}
+	e.Username, e.LoginRevision, e.Password = passwords.Username, passwords.LoginRevision, passwords.Stored.Reveal()
+	e.LoggedIn, e.KnownUser = e.LoggedIn || passwords.LoggedIn, e.KnownUser || passwords.KnownUser
+	e.Previous, e.PreviousSet, e.Candidates = passwords.Previous.Reveal(), passwords.PreviousSet, nil
+	for _, c := range passwords.Candidates {
+		e.Candidates = append(e.Candidates, candidateEntry{c.Password.Reveal(), c.Deadline, c.Own, c.Acknowledged})
+	}
+	return e
+}
+
+// verifiedAlready says whether a login with the stored password tells nothing new of what is kept.
+func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
+	verified := e.ToAccount().Verified(now)
+	return e.LoggedIn && e.KnownUser && len(verified.Candidates) == len(e.Candidates) &&
+		!slices.ContainsFunc(e.Candidates, func(c candidateEntry) bool { return c.Acknowledged })
+}
+
+// loggedIn is the entry after the stored password has logged in.
+func (e PasswordsEntry) loggedIn(now time.Time) PasswordsEntry {
+	return e.with(e.ToAccount().Verified(now))
+}
+
+// rotationEntry is what is stored of an owner's rotations. The password of the one under way is text here and nowhere else.
+type rotationEntry struct {
+	account.Rotations
+	Progress *progressEntry `json:"turn,omitempty"` // nil: none is under way
+}
+
+type progressEntry struct {
+	account.Progress
+	Password string `json:"password,omitempty"`
+}
+
+func (e rotationEntry) withoutSecrets() rotationEntry {
+	if e.Progress != nil {
+		e.Progress = &progressEntry{Progress: e.Progress.Progress}
+	}
+	return e
+}
+
+func (e rotationEntry) progress() account.Progress {
+	if e.Progress == nil {
+		return account.Progress{}
+	}
+	progress := e.Progress.Progress
+	progress.Password = secret.New(e.Progress.Password)
+	return progress
+}
+
+func progressOf(progress account.Progress) *progressEntry {
+	if progress.InPhase() == account.PhaseIdle {
+		return nil
+	}
+	password := progress.Password.Reveal()
+	progress.Password = secret.Value{}
+	return &progressEntry{progress, password}
+}
+
+// Phase is where the rotation stands.
+func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
+
+// state is where it stands, for the account that it changes.
+func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
+	t := e.progress()
+	last, full := passwords.keptUntil()
+	return account.RotationStatus{
+		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
+		Retry: e.Retry, KeptWait: e.KeptWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
+		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Kept: passwords.Kept(), KeptUntil: last, FullUntil: full, Previous: passwords.Previous != "",
+	}
+}
+
+// with takes over what a step made of the rotation.
+func (e rotationEntry) with(cred account.Credential) rotationEntry {
+	next := rotationEntry{cred.Rotations, progressOf(cred.Progress)}
+	next.LastLoginRevision = max(e.LastLoginRevision, cred.LastLoginRevision)
+	return next
+}
+
+// credential is the stored part of an owner in the words of the decisions.
+func (e rotationEntry) credential(owner account.Owner, id string, current PasswordsEntry, standby *PasswordsEntry) account.Credential {
+	cred := account.Credential{Owner: owner, ID: id, Current: current.ToAccount(), Progress: e.progress(), Rotations: e.Rotations}
+	if standby != nil {
+		other := standby.ToAccount()
+		cred.Standby = &other
+	}
+	return cred
+}
+
+// KeptPasswords is what of the passwords before is kept. Renamed is said of any other spelling, same of the same account
+// over the same trust.
+func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
+	if renamed || !same {
+		next.LoggedIn, next.KnownUser = false, false
+	}
+	if !same {
+		next.Previous, next.PreviousSet, next.Candidates, next.Own = "", time.Time{}, nil, false
+		return next
+	}
+	if next.Password == old.Password {
+		return next
+	}
+	next.Candidates = slices.DeleteFunc(slices.Clone(next.Candidates), func(c candidateEntry) bool { return c.Password == next.Password })
+	switch {
+	case old.LoggedIn:
+		next.Previous, next.PreviousSet = old.Password, old.PasswordSetTime
+	case old.Own: // Oracle said that it set it, and nobody else knows it
+		next.Candidates = append(next.Candidates, candidateEntry{Password: old.Password, Deadline: now, Own: true, Acknowledged: true})
+	}
+	next.LoggedIn, next.Own = false, false
+	return next
+}
+
+// Where a password_set_time came from. The list is closed.
+const (
+	SetByOperator = "operator" // somebody stated it
+	SetAssumed    = "assumed"  // nobody did, so the time of the write stands in
+	setByEngine   = "engine"   // the engine set it
+
+	SetByDirectory = "directory" // only status says so: it is not stored
+)

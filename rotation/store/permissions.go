@@ -1,0 +1,133 @@
+package store
+
+import (
+	"cmp"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// CheckIntegration returns an error if next may not replace old under this name.
+func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
+	if err := CheckEntry(c, next); err != nil {
+		return err
+	}
+	directory, hasDirectory := c.Directory(next.Directory)
+	for i, login := range next.Logins() {
+		field, err := "signer", checkSignerUse(c, name, old, next, login.Username)
+		if err == nil && hasDirectory {
+			field, err = "directory", directory.Entry.ToAccount(next.Directory).Serves(name, login.Username, next.ServerURL)
+		}
+		if i > 0 {
+			field = login.UserField
+		}
+		if err != nil {
+			return usererror.New(cmp.Or(usererror.CodeOf(err), usererror.NotPermitted), "%s: %v", field, err)
+		}
+	}
+	return nil
+}
+
+// checkSignerUse returns an error if next may not get tokens for one of its users. A rule that the stored entry already breaks
+// does not refuse a write of other fields: status reports it.
+func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	signer, isNew := c.signers[next.Signer].Signer, AddsSignedUser(old, next, username)
+	if next.Signer == "" || !isNew && username != next.Username {
+		return nil
+	}
+	if err := SignerServes(signer, name, next, username); err != nil || !isNew {
+		return err
+	}
+	// The token opens the signer's pod, even if the user's integration there has only a password.
+	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
+		checkSoleUser(name, c.owners[account.IDOf(username, signer.Pod)]))
+}
+
+// AddsSignedUser reports whether a write combines a signer, a user and an address that the stored entry does not.
+func AddsSignedUser(old, next IntegrationEntry, username string) bool {
+	return next.Signer != "" && (next.Signer != old.Signer || !slices.Contains(old.Accounts(), account.IDOf(username, next.ServerURL)))
+}
+
+// SignerServes returns an error if the signer may not issue tokens for one user of an integration.
+func SignerServes(signer account.Signer, name string, entry IntegrationEntry, username string) error {
+	if err := signer.Serves(name, username, entry.ServerURL); err != nil || !entry.StrictAddress {
+		return err
+	}
+	return signer.PermitsAddress(entry.ServerURL)
+}
+
+// checkSoleUser returns an error if an integration other than name is among the holders of a user.
+func checkSoleUser(name string, holders ...string) error {
+	for _, other := range holders {
+		if other != name && other != "" {
+			return usererror.New(usererror.UserTaken, "integration %q already has this user, and a signer serves a user in one integration only: use another user, or delete one of the two", other)
+		}
+	}
+	return nil
+}
+
+// signedUser is a user of a signer at any address: a token does not depend on the integration's server_url.
+type signedUser struct {
+	signer string
+	user   account.ID
+}
+
+func signedUserOf(signer, username string) signedUser {
+	return signedUser{signer, account.IDOf(username, "")}
+}
+
+func (e IntegrationEntry) signedUsers() []signedUser {
+	if e.Signer == "" {
+		return nil
+	}
+	var users []signedUser
+	for _, login := range e.Logins() {
+		users = append(users, signedUserOf(e.Signer, login.Username))
+	}
+	return users
+}
+
+// indexSignedUsers updates the index for one integration, and returns the others with which it shared a user.
+func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
+	if slices.Equal(before, after) {
+		return nil
+	}
+	for _, user := range before {
+		index[user] = slices.DeleteFunc(index[user], func(holder string) bool { return holder == name })
+		if others = append(others, index[user]...); len(index[user]) == 0 {
+			delete(index, user)
+		}
+	}
+	for _, user := range after {
+		index[user] = append(index[user], name)
+		slices.Sort(index[user])
+	}
+	return others
+}
+
+// NotServed returns the integrations and signers that name a directory which does not serve them.
+func (c *Cache) NotServed(name string) []string {
+	known, _ := c.Directory(name)
+	directory := known.Entry.ToAccount(name)
+	integrations := slices.DeleteFunc(c.usersOfDirectory(name), func(integration string) bool {
+		entry, _ := c.EntryOf(integration)
+		return !slices.ContainsFunc(entry.Logins(), func(l Login) bool { return directory.Serves(integration, l.Username, entry.ServerURL) != nil })
+	})
+	return append(integrations, Labels(c.Find(func(entry Entry) bool {
+		signer, is := entry.(SignerEntry)
+		return is && signer.Signer.Directory == name && CheckSameDomain(signer, directory) != nil
+	}))...)
+}
+
+// CheckSameDomain returns an error unless the directory manages the signer's own domain. Another domain must not trust the
+// key, because the signer's address could use its assertions there.
+func CheckSameDomain(signer SignerEntry, directory account.Directory) error {
+	if directory.Kind != oracle.IdentityDomain || directory.URL != signer.Signer.URL {
+		return usererror.BadRequest("directory must be of type identity_domain and of the same domain as url")
+	}
+	return nil
+}

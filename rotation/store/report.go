@@ -1,0 +1,135 @@
+package store
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// Counts counts the integrations of the mount by their states, and by how applications get in.
+func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
+	return c.tally.Counts(c, func(s account.Snapshot) account.State {
+		_, verdict := account.StateAt(s, now)
+		return verdict.State
+	})
+}
+
+// Listing is what a report says of a mount at one instant.
+type Listing struct {
+	Full    bool     // it is everything, and not what changed
+	Names   []string // what is reported, in order
+	Deleted []string
+	Token   string // names this instant for report's since
+}
+
+// Changed lists what changed since the token of an earlier listing, and what was deleted; everything, where they cannot be
+// compared. Both under one lock: another epoch may begin at any time.
+func (c *Cache) Changed(since string) (Listing, error) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	from, err := c.comparable(since)
+	if err != nil {
+		return Listing{}, err
+	}
+	all := Listing{Full: from < 0, Token: c.epoch + "-" + strconv.FormatInt(c.revision, 10), Deleted: []string{}}
+	if all.Full {
+		all.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
+	} else {
+		for _, name := range c.since(from) {
+			if _, there := c.integrations[name]; there {
+				all.Names = append(all.Names, name)
+			} else {
+				all.Deleted = append(all.Deleted, name)
+			}
+		}
+	}
+	slices.Sort(all.Names)
+	slices.Sort(all.Deleted)
+	return all, nil
+}
+
+// comparable reads the revision of an earlier listing. One of another epoch, of another process that is, cannot be compared:
+// then it is negative. The caller holds mu.
+func (c *Cache) comparable(text string) (revision int64, err error) {
+	if text == "" {
+		return -1, nil
+	}
+	epoch, number, found := strings.Cut(text, "-")
+	revision, parseErr := strconv.ParseInt(number, 10, 64)
+	if !found || parseErr != nil || revision < 0 {
+		return -1, usererror.BadRequest("since must be the revision of an earlier report")
+	}
+	if epoch != c.epoch || revision > c.revision {
+		return -1, nil
+	}
+	return revision, nil
+}
+
+// tally remembers the state of every integration and counts them, so that counting a mount costs as much as what changed
+// in it. What a state depends on either gives the integration a new revision or comes up by time, and then it gets one,
+// too. Its zero value is ready.
+type tally struct {
+	mu       sync.Mutex
+	epoch    string
+	revision int64 // up to which it is right
+	counted  map[string]counted
+	states   map[account.State]int
+	access   map[account.Access]int
+}
+
+// counted is as what an integration was counted.
+type counted struct {
+	state  account.State
+	access account.Access
+}
+
+// Counts counts the states of a mount; judge says what the state of a snapshot is.
+func (t *tally) Counts(v *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	changed := v.since(t.revision)
+	if t.epoch != v.epoch {
+		t.counted, t.states, t.access = make(map[string]counted, len(v.integrations)), map[account.State]int{}, map[account.Access]int{}
+		changed = slices.Collect(maps.Keys(v.integrations))
+	}
+	for _, name := range changed {
+		t.count(v, name, judge)
+	}
+	t.epoch, t.revision = v.epoch, v.revision
+	return numbers(t.states), numbers(t.access)
+}
+
+// numbers are counts as an answer; what there is none of is left out.
+func numbers[Key ~string](counts map[Key]int) map[string]any {
+	all := map[string]any{}
+	for key, n := range counts {
+		if n > 0 {
+			all[string(key)] = n
+		}
+	}
+	return all
+}
+
+// count counts one integration anew. The caller holds the locks of both.
+func (t *tally) count(v *Cache, name string, judge func(account.Snapshot) account.State) {
+	if before, found := t.counted[name]; found {
+		delete(t.counted, name)
+		t.states[before.state]--
+		t.access[before.access]--
+	}
+	if k, found := v.integrations[name]; found {
+		snapshot := v.snapshotOf(name, k)
+		as := counted{judge(snapshot), snapshot.Access()}
+		t.counted[name] = as
+		t.states[as.state]++
+		t.access[as.access]++
+	}
+}

@@ -1,0 +1,165 @@
+package store
+
+import (
+	"cmp"
+	"fmt"
+	"iter"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// CheckSecretsSent returns an error if a stored secret would go to another address, authority or user without being sent again.
+// Otherwise a person who may write but not read could have it sent to a server of their own.
+func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
+	from, to := old.Endpoint(), next.Endpoint()
+	for before, after := range keptLogins(old, next) {
+		moved := from.URL != to.URL || from.CACert != to.CACert || before.Username != after.Username
+		if moved && after.SecretField != "" && !sent(after.SecretField) {
+			return usererror.New(usererror.SecretRequired, "%s must be sent again when %s, %s or ca_cert changes", after.SecretField, to.Field, after.UserField)
+		}
+	}
+	return nil
+}
+
+// LostLogin returns a login whose password a write would delete although the writer may not know it: that of another user, or,
+// at a new address, one that the engine generated. Oracle's console shows a client's secret, so that is never lost.
+func LostLogin(old, next Entry) (Login, bool) {
+	from, to := old.Endpoint().URL, next.Endpoint().URL
+	for before, after := range keptLogins(old, next) {
+		otherUser := account.IDOf(before.Username, from) != account.IDOf(after.Username, from)
+		generated := before.Own && before.Password != after.Password || before.Kept() > 0
+		if before.SecretField != "client_secret" && (otherUser || from != to && generated) {
+			return before, true
+		}
+	}
+	return Login{}, false
+}
+
+// keptLogins yields each login of old that has a secret, with the login that takes its place in next.
+func keptLogins(old, next Entry) iter.Seq2[Login, Login] {
+	return func(yield func(Login, Login) bool) {
+		before, after := old.Logins(), next.Logins()
+		for i := range min(len(before), len(after)) {
+			if before[i].Password != "" && !yield(before[i], after[i]) {
+				return
+			}
+		}
+	}
+}
+
+// CheckEntry returns an error if the entry's host is not allowed, or if it names an entry that does not exist.
+func CheckEntry(c *Cache, entry Entry) error {
+	if endpoint := entry.Endpoint(); !oracle.HostAllowed(c.Settings().AllowedHosts, endpoint.URL) {
+		return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: add it to config first", endpoint.Field)
+	}
+	for _, ref := range entry.References() {
+		if !exists(c, ref) {
+			return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.noun(), ref.plural())
+		}
+	}
+	return nil
+}
+
+// CheckUnused returns an error if other entries name ref. A damaged entry serves nobody, so it can always be deleted.
+func CheckUnused(c *Cache, ref Reference) error {
+	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 && exists(c, ref) {
+		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.noun(), ref.Name, usererror.SomeOf(users))
+	}
+	return nil
+}
+
+// CutOff returns the names of the entries whose hosts allowed_hosts excludes, by the path that lists them.
+func (c *Cache) CutOff() map[string][]string {
+	hosts, cut := c.Settings().AllowedHosts, map[string][]string{}
+	for _, ref := range c.Find(func(entry Entry) bool { return !oracle.HostAllowed(hosts, entry.Endpoint().URL) }) {
+		cut[ref.plural()] = append(cut[ref.plural()], ref.Name)
+	}
+	return cut
+}
+
+func Labels(refs []Reference) []string {
+	all := make([]string, len(refs))
+	for i, ref := range refs {
+		all[i] = ref.Label()
+	}
+	return all
+}
+
+func (c *Cache) findLocked(match func(Entry) bool) []Reference {
+	var found []Reference
+	add := func(prefix Kind, name string, entry Entry) {
+		if match(entry) {
+			found = append(found, Reference{prefix, name})
+		}
+	}
+	for name, cached := range c.integrations {
+		add(integrationPrefix, name, cached.Entry)
+	}
+	for name, cached := range c.directories {
+		add(directoryPrefix, name, cached.Entry)
+	}
+	for name, entry := range c.signers {
+		add(signerPrefix, name, entry)
+	}
+	slices.SortFunc(found, func(a, b Reference) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
+	return found
+}
+
+func exists(c *Cache, ref Reference) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return existsLocked(c, ref)
+}
+
+func existsLocked(c *Cache, ref Reference) (found bool) {
+	switch ref.Kind {
+	case KindPolicy:
+		_, found = c.policyLocked(ref.Name)
+	case KindDirectory:
+		_, found = c.directories[ref.Name]
+	case KindSigner:
+		_, found = c.signers[ref.Name]
+	case KindIntegration, kindSettings: // no entry refers to these
+	}
+	return found
+}
+
+// violations returns a sentence for each rule that a stored integration breaks although it is served. The caller holds c.mu.
+func violations(c *Cache, name string, entry IntegrationEntry) []string {
+	var found []string
+	for _, ref := range entry.References() {
+		if !existsLocked(c, ref) || ref.Kind == policyPrefix && c.damagedPolicies[ref.Name] {
+			found = append(found, fmt.Sprintf("The %s %s is damaged or missing: delete %s/%[2]s and write it again.", ref.noun(), ref.Name, ref.plural()))
+		}
+	}
+	add := func(err error) {
+		if err != nil {
+			found = append(found, fmt.Sprintf("The integration is served, but %v.", err))
+		}
+	}
+	if entry.ProxyURL != "" {
+		_, err := ParseProxyURL(entry.ProxyURL, entry.ServerURL)
+		add(err)
+	}
+	for _, user := range entry.signedUsers() {
+		add(checkSoleUser(name, c.signedUsers[user]...))
+	}
+	if entry.Signer != "" && !entry.StrictAddress {
+		add(c.signers[entry.Signer].Signer.PermitsAddress(entry.ServerURL))
+	}
+	return found
+}
+
+func refersTo(ref Reference) func(Entry) bool {
+	return func(entry Entry) bool { return slices.Contains(entry.References(), ref) }
+}
+
+// Find returns the integrations, directories and signers that match, sorted by kind and name.
+func (c *Cache) Find(match func(Entry) bool) []Reference {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.findLocked(match)
+}

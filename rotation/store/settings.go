@@ -1,0 +1,116 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+const (
+	defaultMaxChecks        = 16
+	defaultMaxChecksPerHost = 4
+)
+
+// DefaultSettings are those of a new mount.
+func DefaultSettings() Settings {
+	return Settings{
+		AllowedHosts: []string{"*.oraclecloud.com"}, MaxChecks: defaultMaxChecks, MaxChecksPerHost: defaultMaxChecksPerHost,
+	}
+}
+
+// When Oracle ends password logins to Fusion's REST and SOAP services, by its notice to customers, and the word for never.
+const (
+	DefaultPasswordEnd = "2027-03-31"
+	PasswordsNeverEnd  = "never"
+)
+
+// PasswordsEnd is when Oracle ends password logins; zero: never.
+func (s Settings) PasswordsEnd() time.Time {
+	at, err := time.Parse(time.DateOnly, cmp.Or(s.PasswordEndDate, DefaultPasswordEnd))
+	if err != nil { // never
+		return time.Time{}
+	}
+	return at
+}
+
+// ResetSettings restores the default settings. It also replaces damaged ones, with which the mount does not open.
+func (s *Store) ResetSettings(ctx context.Context) error {
+	if _, err := s.disk.get(ctx, configKey, &Settings{}); errors.Is(err, ErrDamaged) {
+		ref := Reference{Kind: kindSettings}
+		if err := s.Update(ctx, func(tx *Tx) error { return tx.Delete(ctx, ref) }, ref); err != nil {
+			return err
+		}
+	}
+	return s.ChangeSettings(ctx, func(Settings) (Settings, error) { return DefaultSettings(), nil })
+}
+
+// DefaultPolicyName always exists.
+const DefaultPolicyName = "default"
+
+// RemovePolicy forgets a policy that no integration or directory uses. The default one gets its defaults back.
+func (s *Store) RemovePolicy(ctx context.Context, name string) error {
+	if name == DefaultPolicyName {
+		return s.ChangePolicy(ctx, name, func(account.Policy, bool) (account.Policy, error) { return account.DefaultPolicy(), nil })
+	}
+	if err := s.cache.Load(ctx); err != nil {
+		return err
+	}
+	return s.Update(ctx, func(tx *Tx) error {
+		if err := CheckUnused(s.cache, PolicyRef(name)); err != nil {
+			return err
+		}
+		return tx.Delete(ctx, PolicyRef(name))
+	}, PolicyRef(name))
+}
+
+// PolicyNames lists the policies in order, the default one included.
+func (c *Cache) PolicyNames() []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	names := slices.Collect(maps.Keys(c.policies))
+	if !slices.Contains(names, DefaultPolicyName) {
+		names = append(names, DefaultPolicyName)
+	}
+	slices.Sort(names)
+	return names
+}
+
+// ChangeSettings applies change to the settings and stores the result.
+func (s *Store) ChangeSettings(ctx context.Context, change func(Settings) (Settings, error)) error {
+	if err := s.cache.Load(ctx); err != nil {
+		return err
+	}
+	ref := Reference{Kind: kindSettings}
+	return s.Update(ctx, func(tx *Tx) error {
+		settings, err := change(s.cache.Settings())
+		if err != nil {
+			return err
+		}
+		settings.Modified = time.Now().UTC()
+		return tx.put(ctx, ref, &settings, setSettings(settings))
+	}, ref)
+}
+
+// ChangePolicy applies change to a policy and stores the result. A new policy starts with the default values.
+func (s *Store) ChangePolicy(ctx context.Context, name string, change func(old account.Policy, found bool) (account.Policy, error)) error {
+	if err := s.cache.Load(ctx); err != nil {
+		return err
+	}
+	return s.Update(ctx, func(tx *Tx) error {
+		old, found := s.cache.Policy(name)
+		if !found {
+			old = account.DefaultPolicy()
+		}
+		policy, err := change(old, found)
+		if err != nil {
+			return err
+		}
+		policy.Modified = time.Now().UTC()
+		return tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy, false))
+	}, PolicyRef(name))
+}

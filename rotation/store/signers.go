@@ -1,0 +1,133 @@
+package store
+
+import (
+	"crypto/sha1" //nolint:gosec // only for display, see thumbprint
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/pem"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// SignerEntry is everything of a signer that changes together.
+type SignerEntry struct {
+	version
+	Signer   account.Signer `json:"signer"`
+	Keys     []SigningKey   `json:"keys"`
+	CACert   string         `json:"ca_cert,omitempty"`
+	Timeout  time.Duration  `json:"timeout"`
+	Modified time.Time      `json:"modified"`
+	Writes   int64          `json:"writes"`
+}
+
+// SigningKey is a signer's key with its certificate. The private half is text here and nowhere else.
+type SigningKey struct {
+	account.SigningKey
+	Certificate string `json:"certificate"`       // DER in Base64
+	Private     string `json:"private,omitempty"` // PKCS #8 in Base64
+}
+
+func (e *SignerEntry) firstVersion() int { return tokenVersion }
+
+// ToAccount is the signer in the words of the decisions.
+func (e SignerEntry) ToAccount() account.Signer {
+	signer := e.Signer
+	signer.Keys = make([]account.SigningKey, len(e.Keys))
+	for i, k := range e.Keys {
+		signer.Keys[i] = k.SigningKey
+	}
+	return signer
+}
+
+// StateSince is since when the signer is as it is: a write makes it one that is yet to prove itself.
+func (e SignerEntry) StateSince() time.Time {
+	if e.ToAccount().State() == account.SignerUnproven {
+		return e.Modified
+	}
+	return e.Signer.Health.Since
+}
+
+// WithState takes over what was decided on a signer. A key that it has no more is forgotten, and one that is destroyed is kept as a
+// certificate only.
+func (e SignerEntry) WithState(s account.Signer) SignerEntry {
+	var kept []SigningKey
+	for _, k := range e.Keys {
+		if at := slices.IndexFunc(s.Keys, func(d account.SigningKey) bool { return d.Alias == k.Alias }); at >= 0 {
+			if k.SigningKey = s.Keys[at]; k.Destroyed {
+				k.Private = ""
+			}
+			kept = append(kept, k)
+		}
+	}
+	s.Keys = nil
+	e.Signer, e.Keys = s, kept
+	return e
+}
+
+func (e SignerEntry) withoutSecrets() SignerEntry {
+	e.Keys = slices.Clone(e.Keys)
+	for i := range e.Keys {
+		e.Keys[i].Private = ""
+	}
+	return e
+}
+
+// Clone keeps a change from writing into the entry that memory holds.
+func (e SignerEntry) Clone() SignerEntry {
+	e.Keys = slices.Clone(e.Keys)
+	e.Signer.AllowedUsernames, e.Signer.AllowedServerHosts = slices.Clone(e.Signer.AllowedUsernames), slices.Clone(e.Signer.AllowedServerHosts)
+	e.Signer.AllowedIntegrations = slices.Clone(e.Signer.AllowedIntegrations)
+	return e
+}
+
+// Key gives the key in a phase.
+func (e SignerEntry) Key(phase account.KeyPhase) (SigningKey, bool) {
+	at := slices.IndexFunc(e.Keys, func(k SigningKey) bool { return k.Phase == phase })
+	if at < 0 {
+		return SigningKey{}, false
+	}
+	return e.Keys[at], true
+}
+
+// Signer gives what memory holds of a signer, without its keys.
+func (c *Cache) Signer(name string) (SignerEntry, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	s, found := c.signers[name]
+	return s, found
+}
+
+// SignerNames lists the signers in order.
+func (c *Cache) SignerNames() []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return slices.Sorted(maps.Keys(c.signers))
+}
+
+// UsersOfSigner lists the integrations that name a signer.
+func (c *Cache) UsersOfSigner(name string) []string {
+	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer == name })
+}
+
+// PEM is the certificate as Oracle's console takes it.
+func (k SigningKey) PEM() string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: k.der()}))
+}
+
+// SHA1 is the certificate's thumbprint as an identity domain shows it.
+func (k SigningKey) SHA1() string {
+	sum := thumbprint(k.der())
+	return strings.ToUpper(hex.EncodeToString(sum[:]))
+}
+
+func (k SigningKey) der() []byte {
+	der, _ := base64.StdEncoding.DecodeString(k.Certificate) // it was made here
+	return der
+}
+
+// thumbprint is by SHA-1 because Oracle's console shows that one; nothing is trusted by it.
+func thumbprint(der []byte) [sha1.Size]byte { return sha1.Sum(der) } //nolint:gosec // as above

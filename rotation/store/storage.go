@@ -1,0 +1,334 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// storageVersion is the highest version of an entry that this engine knows. One with a higher one was written by a later engine.
+const storageVersion = 2
+
+// The versions of entries. Each entry is written in the lowest one that says all of it, so that an earlier engine opens
+// whatever it understands.
+const (
+	passwordVersion = 1
+	tokenVersion    = storageVersion // signers, and integrations that have one
+)
+
+// Every key of the mount's storage.
+const (
+	configKey         = "config"
+	policyPrefix      = "policy/"
+	integrationPrefix = "integration/" // holds passwords: seal-wrapped
+	recordPrefix      = "record/"
+	ledgerPrefix      = "ledger/"
+	historyPrefix     = "history/"
+	directoryPrefix   = "directory/" // holds secrets: seal-wrapped
+	healthPrefix      = "health/"    // of directories
+	signerPrefix      = "signer/"    // holds keys: seal-wrapped
+	fingerprintKey    = "fingerprint_key"
+)
+
+// version is part of every stored struct.
+type version struct {
+	StorageVersion int `json:"storage_version"`
+}
+
+func (v *version) stored() *int { return &v.StorageVersion }
+
+// versioned is a stored struct.
+type versioned interface{ stored() *int }
+
+// Settings are the settings of the mount.
+type Settings struct {
+	version
+	AllowedHosts     []string  `json:"allowed_hosts"`
+	PasswordEndDate  string    `json:"password_end_date,omitempty"` // as 2027-03-31; "never"; empty: the default
+	MaxChecks        int       `json:"max_concurrent_checks"`
+	MaxChecksPerHost int       `json:"max_concurrent_checks_per_host"`
+	DisableSweep     bool      `json:"disable_automated_sweep"`
+	Modified         time.Time `json:"modified,omitzero"`
+}
+
+type policyEntry struct {
+	version
+	Policy account.Policy `json:"policy"`
+}
+
+// IntegrationEntry is everything that changes together when a credential changes.
+type IntegrationEntry struct {
+	version
+	ID                string            `json:"id"`
+	ServerURL         string            `json:"server_url"`
+	PasswordsEntry                      // what applications read
+	Standby           *PasswordsEntry   `json:"standby,omitempty"` // the other account of a pair
+	Rotation          rotationEntry     `json:"rotation,omitzero"`
+	CredentialVersion int               `json:"credential_version"`
+	BecameCurrent     time.Time         `json:"became_current"` // last_vault_rotation
+	Timeout           time.Duration     `json:"timeout"`
+	RetryAttempts     int               `json:"retry_attempts"`
+	Modules           []oracle.Module   `json:"modules"`
+	Probes            map[string]string `json:"probes,omitempty"`
+	Policy            string            `json:"policy"`
+	Directory         string            `json:"directory,omitempty"`
+	Signer            string            `json:"signer,omitempty"` // access by tokens; empty: none
+	NoPassword        bool              `json:"no_password,omitempty"`
+	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
+	ProxyPassword     string            `json:"connector_password,omitempty"` // opens the proxy and nothing else
+	ProxyUsername     string            `json:"connector_username,omitempty"` // the user name before a pair first swapped; empty: Username
+	SelfManaged       bool              `json:"self_managed,omitempty"`
+	CACert            string            `json:"ca_cert,omitempty"`
+	PausedUntil       time.Time         `json:"paused_until,omitzero"`
+	PauseReason       string            `json:"pause_reason,omitempty"`
+	Modified          time.Time         `json:"modified"`
+	// StrictAddress is set by every write that gives the entry a signer or an address for tokens. Entries of earlier releases
+	// lack it, and are served even if account.Signer.PermitsAddress objects.
+	StrictAddress bool `json:"strict_address,omitempty"`
+	// Revision counts the writes of this entry, so that two of them never overwrite each other unseen.
+	Revision int64 `json:"writes"`
+}
+
+type recordEntry struct {
+	version
+	Record    account.Record  `json:"record"`
+	Standby   *account.Record `json:"standby,omitzero"` // of the other account of a pair
+	Token     *account.Record `json:"token,omitzero"`   // of access by tokens
+	Readers   []Reader        `json:"password_readers,omitempty"`
+	TokenRead time.Time       `json:"token_read,omitzero"`
+	// Events are the newest ones, of the integration of which Record speaks: its count and they are one write. They
+	// are missing where an earlier version of the engine wrote the entry; it stored all of them in the history.
+	Events []account.Event `json:"events,omitempty"`
+}
+
+// results is the entry as memory keeps it.
+func (e recordEntry) results() checkResults {
+	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
+	return checkResults{Record: e.Record, other: e.Standby, Token: e.Token, readers: e.Readers, tokenRead: e.TokenRead, Recent: recent}
+}
+
+type historyEntry struct {
+	version
+	History account.History `json:"history"`
+}
+
+type healthEntry struct {
+	version
+	DirectoryID string         `json:"directory_id"`
+	Health      account.Health `json:"health"`
+}
+
+type ledgerEntry struct {
+	version
+	Account account.ID     `json:"account"`
+	Ledger  account.Ledger `json:"ledger"`
+}
+
+// withoutPassword is the entry as memory keeps it.
+func (e IntegrationEntry) withoutPassword() IntegrationEntry {
+	e.PasswordsEntry = e.withoutSecrets()
+	if e.Standby != nil {
+		standby := e.Standby.withoutSecrets()
+		e.Standby = &standby
+	}
+	e.Rotation, e.ProxyPassword = e.Rotation.withoutSecrets(), ""
+	return e
+}
+
+// firstVersion is the lowest version that says all of the entry. An earlier engine would not know that there is no password.
+func (e *IntegrationEntry) firstVersion() int {
+	if e.Signer != "" || e.NoPassword {
+		return tokenVersion
+	}
+	return passwordVersion
+}
+
+// Login is the stored user name and password.
+func (e IntegrationEntry) Login() oracle.Login {
+	return oracle.Login{Username: e.Username, Password: secret.New(e.Password)}
+}
+
+// ProxyLogin returns the login that the integration's proxy accepts. Rotations do not change it.
+func (e IntegrationEntry) ProxyLogin() oracle.Login {
+	return oracle.Login{Username: cmp.Or(e.ProxyUsername, e.Username), Password: secret.New(e.ProxyPassword)}
+}
+
+// Account names the account that applications log in as.
+func (e IntegrationEntry) Account() account.ID {
+	return account.IDOf(e.Username, e.ServerURL)
+}
+
+// Accounts are those whose logins this integration spends.
+func (e IntegrationEntry) Accounts() []account.ID {
+	accounts := []account.ID{e.Account()}
+	if e.Standby != nil {
+		accounts = append(accounts, account.IDOf(e.Standby.Username, e.ServerURL))
+	}
+	return accounts
+}
+
+// ToAccount is the entry in the words of the decisions.
+func (e IntegrationEntry) ToAccount(name string) account.Integration {
+	probes := map[oracle.Module]string{}
+	for module, probe := range e.Probes {
+		probes[oracle.Module(module)] = probe
+	}
+	return account.Integration{
+		Name: name, ID: e.ID, CredentialVersion: e.CredentialVersion, LoginRevision: e.LoginRevision, ServerURL: e.ServerURL, Username: e.Username, NoPassword: e.NoPassword,
+		BecameCurrent: e.BecameCurrent, Modules: e.Modules, Probes: probes, PasswordSet: e.PasswordSetTime, Directory: e.Directory,
+		PausedUntil: e.PausedUntil, PauseReason: e.PauseReason, Modified: e.Modified, Rotation: e.rotationState(),
+	}
+}
+
+// standbyToAccount is the other account of a pair in the words of the decisions.
+func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
+	integration := e.ToAccount(name)
+	integration.LoginRevision, integration.Username, integration.PasswordSet = e.Standby.LoginRevision, e.Standby.Username, e.Standby.PasswordSetTime
+	integration.BecameCurrent = e.Standby.PasswordSetTime
+	integration.Rotation.Standby, integration.Rotation.Kept = true, e.Standby.Kept()
+	integration.Rotation.KeptUntil, _ = e.Standby.keptUntil()
+	integration.Rotation.LoggedIn, integration.Rotation.Previous = e.Standby.LoggedIn, e.Standby.Previous != ""
+	return integration
+}
+
+// Method says who sets the password.
+func (e IntegrationEntry) Method() account.Method {
+	switch {
+	case e.Directory != "":
+		return account.MethodDirectory
+	case e.SelfManaged:
+		return account.MethodSelf
+	}
+	return account.MethodNone
+}
+
+func (e IntegrationEntry) rotationState() account.RotationStatus {
+	passwords := e.PasswordsEntry
+	if e.Standby != nil {
+		passwords = *e.Standby
+	}
+	state := e.Rotation.state(passwords)
+	state.Method, state.Pair, state.Kept = e.Method(), e.Standby != nil, e.Kept()
+	state.KeptUntil, _ = e.keptUntil()
+	state.LoggedIn, state.Previous = e.LoggedIn, e.Previous != ""
+	return state
+}
+
+// Clone keeps a merge from writing into the entry that memory holds.
+func (e IntegrationEntry) Clone() IntegrationEntry {
+	e.Modules, e.Probes = slices.Clone(e.Modules), maps.Clone(e.Probes)
+	e.Candidates = slices.Clone(e.Candidates)
+	if e.Standby != nil {
+		standby := *e.Standby
+		standby.Candidates = slices.Clone(standby.Candidates)
+		e.Standby = &standby
+	}
+	return e
+}
+
+// ErrDamaged is an entry that this engine did not write so.
+var ErrDamaged = errors.New("this version of the engine did not write the entry: delete the name to remove it")
+
+// storageError is an error of Vault's storage, so that whoever sent a request is never blamed for it.
+type storageError struct{ error }
+
+func (e storageError) Unwrap() error { return e.error }
+
+// StorageFailed says whether an error is one of Vault's storage.
+func StorageFailed(err error) bool {
+	var failed storageError
+	return errors.As(err, &failed)
+}
+
+// disk reads and writes entries.
+type disk struct {
+	storage logical.Storage
+	creds   *credsCache // hears of every write; nil: nobody does
+}
+
+// get reads an entry into target and says whether there was one.
+func (d disk) get(ctx context.Context, key string, target versioned) (bool, error) {
+	entry, err := d.storage.Get(ctx, key)
+	if err != nil {
+		return false, fmt.Errorf("read %s from storage: %w", kind(key), storageError{err})
+	}
+	if entry == nil {
+		return false, nil
+	}
+	if err := entry.DecodeJSON(target); err != nil {
+		// The decoder's own error may quote what it read.
+		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
+	}
+	if found := *target.stored(); found > storageVersion {
+		return false, fmt.Errorf("read %s from storage: it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
+			kind(key), found, storageVersion)
+	}
+	return true, nil
+}
+
+func (d disk) put(ctx context.Context, key string, value versioned) error {
+	*value.stored() = passwordVersion
+	if later, is := value.(interface{ firstVersion() int }); is {
+		*value.stored() = later.firstVersion()
+	}
+	entry, err := logical.StorageEntryJSON(key, value)
+	if err != nil {
+		return fmt.Errorf("encode %s for storage: %w", kind(key), err)
+	}
+	if err := d.creds.write(key, func() error { return d.storage.Put(ctx, entry) }); err != nil {
+		return fmt.Errorf("write %s to storage: %w", kind(key), storageError{err})
+	}
+	return nil
+}
+
+func (d disk) delete(ctx context.Context, key string) error {
+	if err := d.creds.write(key, func() error { return d.storage.Delete(ctx, key) }); err != nil {
+		return fmt.Errorf("delete %s from storage: %w", kind(key), storageError{err})
+	}
+	return nil
+}
+
+func (d disk) list(ctx context.Context, prefix string) ([]string, error) {
+	names, err := d.storage.List(ctx, prefix)
+	if err != nil {
+		return nil, fmt.Errorf("list %s in storage: %w", kind(prefix), storageError{err})
+	}
+	return names, nil
+}
+
+func (d disk) loadLedger(ctx context.Context, user account.ID) (account.Ledger, error) {
+	var entry ledgerEntry
+	_, err := d.get(ctx, ledgerKey(user), &entry)
+	return entry.Ledger, err
+}
+
+// ledgerKey hashes the account because user names may hold any character.
+func ledgerKey(user account.ID) string {
+	sum := sha256.Sum256([]byte(user))
+	return ledgerPrefix + hex.EncodeToString(sum[:])
+}
+
+// kind names an entry for people without its hash.
+func kind(key string) string {
+	if len(key) > len(ledgerPrefix) && key[:len(ledgerPrefix)] == ledgerPrefix {
+		return "a login ledger"
+	}
+	return key
+}
+
+// SealWrapped are the keys of storage that hold passwords or signing keys.
+func SealWrapped() []string {
+	return []string{integrationPrefix, directoryPrefix, signerPrefix, fingerprintKey}
+}

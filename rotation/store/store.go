@@ -1,0 +1,94 @@
+package store
+
+import (
+	"context"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/keylock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// Vault is the part of Vault that a Store reports to.
+type Vault interface {
+	logical.EventSender
+	Logger() hclog.Logger
+}
+
+// Store reads and writes the entries of one mount.
+type Store struct {
+	vault        Vault
+	disk         disk
+	cache        *Cache
+	creds        *credsCache
+	fingerprints fingerprinter
+	locks        keylock.Locks[Reference]
+	onChange     func(Reference)
+}
+
+// New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
+func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store {
+	creds := &credsCache{doubts: make(chan struct{}, 1)}
+	d := disk{storage, creds}
+	return &Store{
+		vault: vault, disk: d, creds: creds, onChange: onChange,
+		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
+		fingerprints: fingerprinter{disk: d, reading: make(chan struct{}, 1)},
+	}
+}
+
+// Cache returns the in-memory copy of the mount.
+func (s *Store) Cache() *Cache { return s.cache }
+
+// StartCaching lets Served keep passwords in memory. Only the active node may call it.
+func (s *Store) StartCaching() { s.creds.start() }
+
+// StopCaching removes all passwords from memory.
+func (s *Store) StopCaching() { s.creds.stop() }
+
+// Served returns an integration with the passwords that applications read. The caller must not modify the entry.
+func (s *Store) Served(ctx context.Context, name string) (IntegrationEntry, error) {
+	return s.creds.Read(ctx, name, s.Integration)
+}
+
+// Integration reads an integration with its passwords from storage.
+func (s *Store) Integration(ctx context.Context, name string) (entry IntegrationEntry, err error) {
+	err = s.read(ctx, IntegrationRef(name), &entry, usererror.UnknownIntegration)
+	return entry, err
+}
+
+// Directory reads a directory with its secret from storage.
+func (s *Store) Directory(ctx context.Context, name string) (entry DirectoryEntry, err error) {
+	err = s.read(ctx, DirectoryRef(name), &entry, usererror.UnknownDirectory)
+	return entry, err
+}
+
+// Signer reads a signer with its private keys from storage.
+func (s *Store) Signer(ctx context.Context, name string) (entry SignerEntry, err error) {
+	err = s.read(ctx, SignerRef(name), &entry, usererror.UnknownSigner)
+	return entry, err
+}
+
+func (s *Store) read(ctx context.Context, ref Reference, target versioned, notFound func(string) error) error {
+	found, err := s.disk.get(ctx, ref.key(), target)
+	if err == nil && !found {
+		return notFound(ref.Name)
+	}
+	return err
+}
+
+// Optional wraps a read, and reports a missing entry as false instead of an error.
+func Optional[T Entry](entry T, err error) (T, bool, error) {
+	if usererror.CodeOf(err) == usererror.NotFound {
+		return entry, false, nil
+	}
+	return entry, err == nil, err
+}
+
+// Fingerprint returns the keyed hash that identifies a user's password in the login ledger.
+func (s *Store) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
+	return s.fingerprints.of(ctx, user, password.Reveal())
+}

@@ -1,0 +1,221 @@
+package store
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// refreshTimeout limits the time to read an entry again after a failed write.
+const refreshTimeout = 2 * time.Second
+
+// Tx writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never
+// rolled back. Write the entry first, and its record or health second.
+type Tx struct {
+	store       *Store
+	stale       []Reference // entries to read again before they are unlocked
+	changed     []Reference // entries to report to the scheduler
+	afterUnlock func()
+}
+
+// Update is the only way to change an entry. It locks refs and calls change, which reads from the Store and writes through tx.
+// Then it reads the entries of failed writes again, because such a write may have been applied. Finally it releases the locks
+// and reports the changed entries to the scheduler.
+//
+// To avoid deadlocks, list refs in this order: integration, policy, directory, signer.
+func (s *Store) Update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
+	tx := &Tx{store: s}
+	err := tx.run(ctx, change, refs)
+	if err == nil && tx.afterUnlock != nil {
+		tx.afterUnlock()
+	}
+	for _, ref := range slices.Compact(tx.changed) {
+		s.onChange(ref)
+	}
+	return err
+}
+
+func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference) error {
+	for _, ref := range refs {
+		unlock, err := tx.store.locks.Lock(ctx, ref)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
+	err := change(tx)
+	for _, ref := range slices.Compact(tx.stale) {
+		tx.refresh(ctx, ref)
+	}
+	return err
+}
+
+// AfterUnlock makes a successful Update call f after it releases the locks, and before it tells the scheduler.
+func (tx *Tx) AfterUnlock(f func()) { tx.afterUnlock = f }
+
+// write stores value under one of ref's keys, or deletes the key if value is nil. Every write of a Tx goes through it.
+func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) (err error) {
+	if value == nil {
+		err = tx.store.disk.delete(ctx, key)
+	} else {
+		err = tx.store.disk.put(ctx, key, value)
+	}
+	if err != nil {
+		tx.stale = append(tx.stale, ref)
+	}
+	return err
+}
+
+// put stores an entry and then applies edit to the cache.
+func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cacheEdit) error {
+	if err := tx.write(ctx, ref, ref.key(), value); err != nil {
+		return err
+	}
+	tx.publish(edit)
+	return nil
+}
+
+func (tx *Tx) publish(edit cacheEdit) { tx.changed = append(tx.changed, tx.store.cache.apply(edit)...) }
+
+// refresh copies an entry from storage to the cache. If that fails, the whole cache is loaded again.
+func (tx *Tx) refresh(ctx context.Context, ref Reference) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), refreshTimeout)
+	defer cancel()
+	if ref.Kind == KindIntegration {
+		tx.store.creds.forgetOne(ref.Name)
+	}
+	edit, err := tx.store.cache.readKey(ctx, ref.key())
+	if err != nil {
+		tx.store.cache.invalidate()
+		return
+	}
+	tx.publish(edit)
+}
+
+// reload refreshes an entry that another process may have written.
+func (s *Store) reload(ctx context.Context, ref Reference) {
+	if ref.Kind == KindIntegration {
+		s.creds.forgetOne(ref.Name)
+	}
+	// Update fails only if a writer keeps the lock, and that writer updates the cache.
+	_ = s.Update(ctx, func(tx *Tx) error {
+		tx.refresh(ctx, ref)
+		return nil
+	}, ref)
+}
+
+// Delete removes an entry, even a damaged one, and then its record, history or health. If a crash leaves those behind, a new
+// entry of the same name ignores them, because they contain the old ID. Login ledgers are kept.
+func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
+	keys, name := []string{ref.key()}, ref.Name
+	var edit cacheEdit
+	switch ref.Kind {
+	case KindIntegration:
+		keys, edit = append(keys, recordPrefix+name, historyPrefix+name), removeIntegration(name)
+	case KindDirectory:
+		keys, edit = append(keys, healthPrefix+name), setDirectory(name, nil)
+	case KindSigner:
+		edit = setSigner(name, nil)
+	case KindPolicy:
+		edit = setPolicy(name, nil, false)
+	case kindSettings:
+		edit = setSettings(DefaultSettings())
+	}
+	_, existed := tx.store.cache.EntryOf(name)
+	for _, key := range keys {
+		if err := tx.write(ctx, ref, key, nil); err != nil {
+			return err
+		}
+	}
+	tx.publish(edit)
+	if ref.Kind == KindIntegration {
+		tx.store.cache.usage.forget(name)
+		if existed {
+			tx.store.sendEvent(ctx, eventDeleted, name, account.ReportedState{})
+		}
+	}
+	return nil
+}
+
+// PutIntegration stores an integration that an operator wrote. It also caches the records in after, so that status never shows
+// the new entry with old records. The caller stores those next, with PutRecords.
+func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after account.Snapshot) error {
+	name := after.Integration.Name
+	err := tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) {
+		if k.Entry, k.Record = entry, after.Record; after.Standby != nil {
+			k.checkResults = k.withStandby(after.Standby.Record)
+		}
+	}))
+	if err == nil {
+		tx.store.sendEvent(ctx, eventWritten, name, after.Record.Reported)
+	}
+	return err
+}
+
+// PutRecords stores the records in after, with an event for each difference from before.
+func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, change account.Change) error {
+	results, err := tx.writeRecords(ctx, before, after, change)
+	if err == nil {
+		tx.publish(editIntegration(after.Integration.Name, func(k *CachedIntegration) { k.checkResults = results }))
+	}
+	return err
+}
+
+// writeRecords is PutRecords without the cache update. Events that no longer fit into the record move to the history first, so
+// a crash can leave an event in both places but never loses it.
+func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
+	s, name, id := tx.store, after.Integration.Name, after.Integration.ID
+	cached, _ := s.cache.Cached(name)
+	recent, older := cached.Recent.Recently(id, account.EventsOf(before, after, after.Record.Reported, change)...)
+	if len(older) > 0 {
+		history, err := s.History(ctx, name)
+		if err != nil {
+			tx.stale = append(tx.stale, IntegrationRef(name))
+			return checkResults{}, err
+		}
+		if err := tx.write(ctx, IntegrationRef(name), historyPrefix+name, &historyEntry{History: history.With(id, older...)}); err != nil {
+			return checkResults{}, err
+		}
+	}
+	entry := recordEntry{Record: after.Record, Readers: s.cache.PasswordReaders(name), TokenRead: after.Usage.Token, Events: recent.Events}
+	if after.Standby != nil {
+		entry.Standby = new(after.Standby.Record)
+	}
+	if after.Token != nil {
+		entry.Token = new(after.Token.Record)
+	}
+	if err := tx.write(ctx, IntegrationRef(name), recordPrefix+name, &entry); err != nil {
+		return checkResults{}, err
+	}
+	s.announce(ctx, name, before.Current().Reported, after.Record.Reported)
+	results := entry.results()
+	results.Recent = recent
+	return results, nil
+}
+
+// PutDirectory stores a directory.
+func (tx *Tx) PutDirectory(ctx context.Context, name string, entry DirectoryEntry) error {
+	cached, _ := tx.store.cache.Directory(name)
+	cached.Entry = entry
+	return tx.put(ctx, DirectoryRef(name), &entry, setDirectory(name, &cached))
+}
+
+// PutHealth stores a directory's health after a look-up.
+func (tx *Tx) PutHealth(ctx context.Context, name string, look oracle.LookUp, now time.Time) error {
+	cached, _ := tx.store.cache.Directory(name)
+	health, _ := cached.Health.After(cached.Entry.ToAccount(name), look, now)
+	err := tx.write(ctx, DirectoryRef(name), healthPrefix+name, &healthEntry{DirectoryID: cached.Entry.ID, Health: health})
+	if err == nil {
+		tx.publish(setHealth(name, health))
+	}
+	return err
+}
+
+// PutSigner stores a signer.
+func (tx *Tx) PutSigner(ctx context.Context, name string, entry SignerEntry) error {
+	entry.Writes++
+	return tx.put(ctx, SignerRef(name), &entry, setSigner(name, &entry))
+}

@@ -1,0 +1,247 @@
+package store
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// maxPasswordReaders is how many are named: enough to find who has not moved to tokens yet.
+const maxPasswordReaders = 20
+
+// Reader is who reads a password. Those that memory knows are stored with each check, so that a restart forgets an hour at most.
+type Reader struct {
+	Name   string    `json:"display_name"` // as Vault shows it
+	Entity string    `json:"entity_id,omitempty"`
+	Time   time.Time `json:"time"` // of the last read
+}
+
+// withReader notes a read.
+func withReader(readers []Reader, one Reader) []Reader {
+	at := slices.IndexFunc(readers, func(r Reader) bool { return r.Name == one.Name && r.Entity == one.Entity })
+	switch {
+	case at >= 0:
+		if one.Time.After(readers[at].Time) {
+			readers[at].Time = one.Time
+		}
+	case len(readers) < maxPasswordReaders:
+		readers = append(readers, one)
+	default:
+		oldest := 0
+		for i, r := range readers {
+			if r.Time.Before(readers[oldest].Time) {
+				oldest = i
+			}
+		}
+		if one.Time.After(readers[oldest].Time) {
+			readers[oldest] = one
+		}
+	}
+	return readers
+}
+
+// PasswordReaders are the last who read an integration's password, the latest first: those stored, and those since.
+func (c *Cache) PasswordReaders(name string) []Reader {
+	stored, _ := c.Cached(name)
+	return c.usage.withReaders(name, stored.readers)
+}
+
+// withReaders joins what memory counted to what was stored.
+func (u *usage) withReaders(name string, stored []Reader) []Reader {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r, found := u.byName[name]
+	if !found && len(stored) == 0 {
+		return nil
+	}
+	all := slices.Clone(stored)
+	if found {
+		for _, reader := range r.readers {
+			all = withReader(all, reader)
+		}
+	}
+	slices.SortFunc(all, func(a, z Reader) int { return z.Time.Compare(a.Time) })
+	return all
+}
+
+const (
+	// usageHours is how far back reads are counted.
+	usageHours = 24
+	// maxReaders bounds the entities remembered of one integration and hour; past it the count is a floor.
+	maxReaders = 1000
+)
+
+// usage counts who reads credentials, in memory only: a storage write for each read would cost more than
+// the read. It starts anew with the process. Its zero value is ready.
+type usage struct {
+	mu     sync.Mutex
+	since  time.Time
+	byName map[string]*reads
+}
+
+type reads struct {
+	last    time.Time
+	token   time.Time     // the last request for a token
+	watched time.Time     // the last read that asked for the password state
+	hours   []hourOfReads // those with reads, in no order, at most usageHours: most names are read in few
+	readers []Reader      // the last, in no order
+}
+
+type hourOfReads struct {
+	hour    int64 // hours since 1970
+	count   int64
+	readers map[string]bool
+}
+
+// UsageReport is usage as status shows it.
+type UsageReport struct {
+	LastRead   time.Time
+	Reads24h   int64
+	Readers24h int
+	Since      time.Time
+}
+
+// Read notes one read by a Vault entity, and under which name Vault shows it; entity is empty for a root token. It reports whether
+// this is the first read for a day.
+func (u *usage) Read(name, entity, shown string, now time.Time) (first bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r := u.reads(name, now)
+	first = now.Sub(r.last) > account.Day
+	r.last = now
+	r.readers = withReader(r.readers, Reader{shown, entity, now.UTC().Truncate(time.Second)})
+	slot := r.in(now.Unix() / 3600)
+	slot.count++
+	if len(slot.readers) < maxReaders {
+		slot.readers[entity] = true
+	}
+	return first
+}
+
+func (u *usage) reads(name string, now time.Time) *reads {
+	u.start(now)
+	if u.byName[name] == nil {
+		u.byName[name] = &reads{}
+	}
+	return u.byName[name]
+}
+
+// readToken records a request for a token, and reports whether it is the first for a day.
+func (u *usage) readToken(name string, now time.Time) (first bool) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r := u.reads(name, now)
+	first, r.token = now.Sub(r.token) > account.Day, now
+	return first
+}
+
+// lastReads returns the later of the stored and the counted reads.
+func (u *usage) lastReads(name string, stored checkResults) account.Usage {
+	last := account.Usage{Token: stored.tokenRead}
+	for _, reader := range stored.readers {
+		last.Password = clock.Later(last.Password, reader.Time)
+	}
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found {
+		last.Password, last.Token = clock.Later(last.Password, r.last), clock.Later(last.Token, r.token)
+	}
+	return account.Usage{Password: last.Password.UTC().Truncate(time.Second), Token: last.Token.UTC().Truncate(time.Second)}
+}
+
+// RecordPasswordRead records a reader. With a signer, the severity depends on what applications read.
+func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
+	if s.cache.usage.Read(name, entity, displayName, time.Now()) && entry.Signer != "" {
+		s.onChange(IntegrationRef(name))
+	}
+}
+
+// RecordTokenRead records that an application asked for a token, whether or not it got one.
+func (s *Store) RecordTokenRead(name string) {
+	if s.cache.usage.readToken(name, time.Now()) {
+		s.onChange(IntegrationRef(name))
+	}
+}
+
+// recordWatch records that a reader of the password asked for its state.
+func (u *usage) recordWatch(name string, now time.Time) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found {
+		r.watched = now
+	}
+}
+
+// watched reports whether a reader may still rely on a password state that it read.
+func (u *usage) watched(name string, now time.Time) bool {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	r, found := u.byName[name]
+	return found && now.Sub(r.watched) < account.RotationNotice
+}
+
+// in is the place of an hour: its own, that of one which is past, or a new one.
+func (r *reads) in(hour int64) *hourOfReads {
+	free := len(r.hours)
+	for i := range r.hours {
+		switch slot := &r.hours[i]; {
+		case slot.hour == hour:
+			return slot
+		case hour-slot.hour >= usageHours:
+			free = i
+		}
+	}
+	fresh := hourOfReads{hour: hour, readers: map[string]bool{}}
+	if free == len(r.hours) && free < usageHours {
+		r.hours = append(r.hours, fresh)
+	} else {
+		free %= usageHours // a clock that went back may leave more than a day's hours
+		r.hours[free] = fresh
+	}
+	return &r.hours[free]
+}
+
+func (u *usage) start(now time.Time) {
+	if u.byName == nil {
+		u.byName, u.since = map[string]*reads{}, now
+	}
+}
+
+// Of reports the last 24 hours of one integration.
+func (u *usage) Of(name string, now time.Time) UsageReport {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	u.start(now)
+	report := UsageReport{Since: u.since}
+	r, found := u.byName[name]
+	if !found {
+		return report
+	}
+	report.LastRead = r.last
+	readers := map[string]bool{}
+	for _, slot := range r.hours {
+		if now.Unix()/3600-slot.hour < usageHours {
+			report.Reads24h += slot.count
+			for reader := range slot.readers {
+				readers[reader] = true
+			}
+		}
+	}
+	report.Readers24h = len(readers)
+	return report
+}
+
+func (u *usage) forget(name string) {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	delete(u.byName, name)
+}
+
+// Usage returns the reads of an integration's password in the last 24 hours.
+func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.Of(name, now) }
+
+// RecordWatch records that a reader asked for the state of a password.
+func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, time.Now()) }

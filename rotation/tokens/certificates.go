@@ -1,0 +1,106 @@
+package tokens
+
+import (
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// CertificateKeeper lets identity domains trust certificates, with a directory's token in hand.
+type CertificateKeeper interface {
+	ImportCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
+	RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
+}
+
+// importKey lets the signer's directory put the next certificate into the identity domain. One that it could not is left to a
+// person, and tried again an hour later.
+func (m *Manager) importKey(ctx context.Context, name string, now time.Time) error {
+	signer, err := m.store.Signer(ctx, name)
+	if err != nil {
+		return err
+	}
+	key, found := signer.Key(account.KeyNext)
+	if !found {
+		return nil
+	}
+	answer := m.withDirectoryToken(ctx, signer, key, m.oracle.ImportCertificate)
+	done := answer.Outcome == oracle.Rows
+	failure := ""
+	if !done {
+		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
+		m.vault.Logger().Warn("a certificate could not be imported into the identity domain", "signer", name, "alias", key.Alias, "error", account.AnswerWords(answer))
+	}
+	late, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	_, err = m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		for i, k := range s.Keys {
+			if k.Alias == key.Alias {
+				s.Keys[i].Imported, s.Keys[i].ImportTried, s.Keys[i].Tried = done || k.Imported, now, time.Time{}
+				s.Keys[i].DirectoryError = failure
+			}
+		}
+		return s, nil
+	})
+	if usererror.Is(err) && done { // the signer was deleted meanwhile, and nobody else knows of this certificate
+		m.removeCertificate(ctx, signer, key)
+	}
+	return err
+}
+
+// certRemovalTimeout bounds what a domain that hangs can hold up.
+const certRemovalTimeout = 20 * time.Second
+
+// removeCertificates takes every certificate of a signer out of its domain, as far as its directory can.
+func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEntry) Distrust {
+	limited, cancel := context.WithTimeout(ctx, certRemovalTimeout)
+	defer cancel()
+	var result Distrust
+	asks := signer.Signer.Directory != ""
+	for _, key := range signer.Keys {
+		if asks {
+			answer := m.removeCertificate(limited, signer, key)
+			if answer.Outcome == oracle.Rows {
+				continue
+			}
+			result.Why = account.AnswerWords(answer)
+			asks = answer.Delivery == oracle.Answered // else the next one would only wait as long
+		}
+		result.Left = append(result.Left, key.Alias)
+	}
+	return result
+}
+
+// removeCertificate takes the certificate of a key out of the domain.
+func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntry, key store.SigningKey) oracle.Answer {
+	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
+}
+
+// withDirectoryToken does something with a certificate by the token of the signer's directory, and logs that in where it has none.
+func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
+	do func(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool),
+) oracle.Answer {
+	certificate := oracle.Certificate{ClientID: signer.Signer.ClientID, Alias: key.Alias, DER: key.Certificate}
+	stored, directory, _, err := m.store.LoadDirectory(ctx, signer.Signer.Directory)
+	if err == nil {
+		err = store.CheckSameDomain(signer, stored)
+	}
+	if err != nil {
+		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()}
+	}
+	if answer, done := do(ctx, directory, certificate); done {
+		return answer
+	}
+	if answer := m.directories.LogIn(ctx, signer.Signer.Directory); answer.Outcome != oracle.Rows && answer.Outcome != oracle.NoRows {
+		return answer
+	}
+	answer, _ := do(ctx, directory, certificate)
+	if answer.Outcome == "" {
+		return oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.NotSent, Detail: "the directory got no token in time"}
+	}
+	return answer
+}

@@ -1,0 +1,78 @@
+package tokens
+
+import (
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/sha256"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/base64"
+	"encoding/hex"
+	"fmt"
+	"math/big"
+	"regexp"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+const (
+	// signingBits is what every guide uses with an identity domain.
+	signingBits = 2048
+	// serialBits is the length of a certificate's number.
+	serialBits = 127
+	// certificateBackdate is for a domain whose clock is behind ours.
+	certificateBackdate = time.Hour
+	// aliasName is how much of a signer's name its aliases begin with: Oracle's limit is not known, and 50 is safe.
+	aliasName = 24
+)
+
+// withNewKey adds a key that nobody trusts yet.
+func withNewKey(s store.SignerEntry, name string, now time.Time) (store.SignerEntry, error) {
+	key, err := newSigningKey(aliasOf(name), s.Signer.CertificateTTL, now)
+	if err != nil {
+		return s, err
+	}
+	s.Keys = append(s.Keys, key)
+	return s, nil
+}
+
+var notInAlias = regexp.MustCompile(`[^A-Za-z0-9-]+`)
+
+// aliasOf names a certificate in Oracle's console, so that people see whose it is; no two are the same.
+func aliasOf(name string) string {
+	plain := notInAlias.ReplaceAllString(name, "-")
+	return fmt.Sprintf("vault-%s-%s", strings.Trim(plain[:min(len(plain), aliasName)], "-"), strings.ToLower(rand.Text()[:8]))
+}
+
+// newSigningKey makes a key and a certificate that it signed itself. The private half never leaves the mount.
+func newSigningKey(alias string, lasts time.Duration, now time.Time) (store.SigningKey, error) {
+	private, err := rsa.GenerateKey(rand.Reader, signingBits)
+	if err != nil {
+		return store.SigningKey{}, fmt.Errorf("make a signing key: %w", err)
+	}
+	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), serialBits))
+	if err != nil {
+		return store.SigningKey{}, fmt.Errorf("number a certificate: %w", err)
+	}
+	ends := now.Add(lasts).UTC().Truncate(time.Second)
+	template := &x509.Certificate{
+		SerialNumber: serial, Subject: pkix.Name{CommonName: alias}, NotBefore: now.Add(-certificateBackdate), NotAfter: ends,
+		KeyUsage: x509.KeyUsageDigitalSignature, BasicConstraintsValid: true,
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
+	if err != nil {
+		return store.SigningKey{}, fmt.Errorf("sign a certificate: %w", err)
+	}
+	sealed, err := x509.MarshalPKCS8PrivateKey(private)
+	if err != nil {
+		return store.SigningKey{}, fmt.Errorf("store a signing key: %w", err)
+	}
+	sum := sha256.Sum256(der)
+	return store.SigningKey{
+		SigningKey:  account.SigningKey{Alias: alias, Phase: account.KeyNext, SHA256: hex.EncodeToString(sum[:]), NotAfter: ends},
+		Certificate: base64.StdEncoding.EncodeToString(der), Private: base64.StdEncoding.EncodeToString(sealed),
+	}, nil
+}

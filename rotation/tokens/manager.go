@@ -1,0 +1,44 @@
+package tokens
+
+import (
+	"context"
+
+	"github.com/hashicorp/go-hclog"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// Domain sends requests to identity domains.
+type Domain interface {
+	Issuer
+	CertificateKeeper
+}
+
+// Node is the Vault node on which a Manager runs.
+type Node interface {
+	Logger() hclog.Logger
+	WriteSafeReplicationState() bool
+}
+
+// DirectoryLogins logs a directory's client in, under the lockout guard.
+type DirectoryLogins interface {
+	LogIn(ctx context.Context, name string) oracle.Answer
+}
+
+// Manager maintains the signers of a mount and gets tokens with them.
+type Manager struct {
+	vault       Node
+	store       *store.Store
+	cache       *store.Cache
+	jobs        *jobs.Group
+	oracle      Domain
+	directories DirectoryLogins
+	tokens      userTokens
+}
+
+// NewManager returns a Manager with an empty token cache.
+func NewManager(vault Node, entries *store.Store, group *jobs.Group, domain Domain, directories DirectoryLogins) *Manager {
+	return &Manager{vault: vault, store: entries, cache: entries.Cache(), jobs: group, oracle: domain, directories: directories}
+}

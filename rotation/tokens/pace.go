@@ -1,0 +1,160 @@
+package tokens
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+)
+
+// An identity domain allows 40 token requests a second and 1,000 a minute. The pace leaves room for the logins of directories, and
+// for requests that the network delays.
+const (
+	burstSize   = 8
+	burstPeriod = time.Second / 4
+	perMinute   = 950
+)
+
+const (
+	// answerTime is the least time that a request is given for its answer after it has waited.
+	answerTime = 5 * time.Second
+	// longThrottle is how long a domain may answer nothing but 429 before that counts as an outage.
+	longThrottle = 5 * time.Minute
+	// tokenAttempts and firstBackoff bound the retries after a transient failure. The backoff doubles.
+	tokenAttempts = 4
+	firstBackoff  = time.Second / 4
+)
+
+// PacedError reports that the domain's rate limit left no time for a token request. It is no evidence about the signer or the user.
+type PacedError struct{ RetryAt time.Time }
+
+func (e PacedError) Error() string {
+	wait := max(0, time.Until(e.RetryAt)).Truncate(time.Second) + time.Second
+	return fmt.Sprintf("token requests are throttled by the identity domain's rate limit: try again in %s", wait)
+}
+
+// pacer schedules the token requests to one identity domain. Its zero value is ready.
+type pacer struct {
+	mu             sync.Mutex
+	slots          []time.Time   // the last perMinute reservations, in order
+	pausedUntil    time.Time     // set by a 429 or by Retry-After
+	pauseCause     oracle.Answer // the answer that set pausedUntil
+	throttledSince time.Time     // the first of an unbroken series of 429s
+}
+
+// reserve returns the time at which a request may be sent. If that is too near the deadline, it reserves nothing and returns an error.
+func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	at, n := clock.Later(now, p.pausedUntil), len(p.slots)
+	if n >= burstSize {
+		at = clock.Later(at, p.slots[n-burstSize].Add(burstPeriod))
+	}
+	if n == perMinute {
+		at = clock.Later(at, p.slots[0].Add(time.Minute))
+	}
+	if at.After(now) && at.Add(answerTime).After(deadline) {
+		return at, p.delayErrorLocked(now, at)
+	}
+	p.slots = append(p.slots[max(0, n+1-perMinute):], at)
+	return at, nil
+}
+
+// delayError returns the error for a caller who cannot wait until at: a NoTokenError during an outage, otherwise a PacedError.
+func (p *pacer) delayError(now, at time.Time) error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.delayErrorLocked(now, at)
+}
+
+func (p *pacer) delayErrorLocked(now, at time.Time) error {
+	long := !p.throttledSince.IsZero() && p.pausedUntil.Sub(p.throttledSince) > longThrottle
+	if now.Before(p.pausedUntil) && (long || p.pauseCause.Outcome != oracle.Throttled) {
+		cause := p.pauseCause
+		cause.RetryAfter = at.Sub(now)
+		return NoTokenError{Answer: cause}
+	}
+	return PacedError{at}
+}
+
+func (p *pacer) paused(now time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return now.Before(p.pausedUntil)
+}
+
+// observe pauses all requests if an answer asks for it. Without Retry-After, the pause grows as long as the 429s last.
+func (p *pacer) observe(answer oracle.Answer, now time.Time) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	pause := answer.RetryAfter
+	switch {
+	case answer.Outcome != oracle.Throttled:
+		p.throttledSince = time.Time{}
+	case p.throttledSince.IsZero():
+		p.throttledSince = now
+	}
+	if answer.Outcome == oracle.Throttled && pause == 0 {
+		pause = min(max(time.Second, now.Sub(p.throttledSince)), askPause)
+	}
+	if until := now.Add(pause); pause > 0 && until.After(p.pausedUntil) {
+		p.pausedUntil, p.pauseCause = until, answer
+	}
+}
+
+// pacedClient requests tokens at a domain's pace. Its contexts must have a deadline.
+type pacedClient struct {
+	client   Issuer
+	pacer    *pacer
+	attempts int                              // per token, not counting 429s
+	onDelay  func(until time.Time, err error) // optional; err is for readers who give up meanwhile
+}
+
+// token requests one token, with new assertions for each attempt.
+func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, error) {
+	for failures := 0; ; {
+		if err := c.wait(ctx); err != nil {
+			return oracle.UserToken{}, err
+		}
+		token, refusal, answer := c.client.UserToken(ctx, request)
+		c.pacer.observe(answer, time.Now())
+		if answer.Outcome == oracle.Rows {
+			return token, nil
+		}
+		if answer.Outcome == oracle.Throttled {
+			continue
+		}
+		failures++
+		transient := answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.NoConnection || answer.Outcome == oracle.Timeout ||
+			answer.Outcome == oracle.UnexpectedContent && answer.Delivery != oracle.NotSent // such as a truncated body
+		if refusal != oracle.NotRefused || !transient || failures >= c.attempts || !jobs.Sleep(ctx, firstBackoff<<(failures-1)) {
+			return oracle.UserToken{}, NoTokenError{refusal, answer}
+		}
+	}
+}
+
+// wait blocks until a request may be sent.
+func (c pacedClient) wait(ctx context.Context) error {
+	deadline, _ := ctx.Deadline()
+	for {
+		now := time.Now()
+		at, err := c.pacer.reserve(now, deadline)
+		if err != nil || !at.After(now) {
+			return err
+		}
+		err = c.pacer.delayError(now, at)
+		if c.onDelay != nil {
+			c.onDelay(at, err)
+		}
+		if !jobs.Sleep(ctx, at.Sub(now)) {
+			return err
+		}
+		if !c.pacer.paused(time.Now()) { // a pause may have begun since the reservation
+			return nil
+		}
+	}
+}

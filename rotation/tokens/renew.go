@@ -1,0 +1,202 @@
+package tokens
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// What the engine does for a signer by itself, one step at a time. Each step is stored before the next one, so that any process
+// can go on: no key that the domain trusts is forgotten before another one gets tokens.
+
+// StepSigner does what is due, one step after the other: what was imported is tried at once.
+func (m *Manager) StepSigner(ctx context.Context, name string) error {
+	for range len(account.SignerSteps()) {
+		signer, found := m.cache.Signer(name)
+		if !found {
+			return nil
+		}
+		now := time.Now().UTC()
+		step, at := signer.ToAccount().Next(now)
+		if step == account.SignerRests || at.After(now) {
+			return nil
+		}
+		limited, cancel := m.jobs.LoginContext(ctx) // for each step, so that a slow one does not fail the next
+		err := m.doSigner(limited, name, step, now)
+		cancel()
+		if err != nil || ctx.Err() != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (m *Manager) doSigner(ctx context.Context, name string, step account.SignerStep, now time.Time) error {
+	switch step {
+	case account.MakeKey:
+		return m.makeNextKey(ctx, name, now)
+	case account.TryKey:
+		_, err := m.TrySigner(ctx, name)
+		return err
+	case account.DestroyKey:
+		return m.destroyKeys(ctx, name, now)
+	case account.ImportKey:
+		return m.importKey(ctx, name, now)
+	case account.SignerRests:
+	}
+	return nil
+}
+
+// makeNextKey gives a signer its next key, unless there is one by now.
+func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) error {
+	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		next, waits := s.Key(account.KeyNext)
+		if waits && !s.Signer.Stale(next.SigningKey, now) {
+			return s, ErrSignerChanged
+		}
+		if !next.ImportTried.IsZero() { // its certificate may be in the domain
+			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
+		}
+		s.Keys = slices.DeleteFunc(slices.Clone(s.Keys), func(k store.SigningKey) bool { return k.Phase == account.KeyNext })
+		m.vault.Logger().Info("a signer was given its next key", "signer", name)
+		s, err := withNewKey(s, name, now)
+		if err == nil && s.Signer.LostTrust() {
+			s.Keys[len(s.Keys)-1].Unplanned = now
+		}
+		return s, err
+	})
+	return err
+}
+
+// RenewSigner makes the next key now, for a person. One that waits to be trusted is kept, unless discard says that it may be known to
+// others: then it is destroyed in the same write, and its alias is what it gives. Its certificate leaves the domain as that of a
+// retired key does.
+func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (discarded string, err error) {
+	if err := m.cache.Load(ctx); err != nil {
+		return "", err
+	}
+	now := time.Now().UTC()
+	if !discard {
+		if err := m.makeNextKey(ctx, name, now); !errors.Is(err, ErrSignerChanged) {
+			return "", err
+		}
+		return "", nil
+	}
+	_, err = m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		if next, waits := s.Key(account.KeyNext); waits {
+			discarded = next.Alias
+			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
+		}
+		m.vault.Logger().Info("a signer was given its next key by a person", "signer", name, "discarded", discarded)
+		return withNewKey(s, name, now)
+	})
+	return discarded, err
+}
+
+// destroyKeys destroys the retired keys whose tokens have expired. The signer's directory removes their certificates from the domain;
+// without one, the signer's message asks a person to.
+func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) error {
+	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		for i, k := range s.Keys {
+			if k.Phase == account.KeyRetired && !k.Over.After(now) {
+				s.Keys[i].Private, s.Keys[i].Destroyed, s.Keys[i].ImportTried = "", true, now
+			}
+		}
+		return s, nil
+	})
+	if err != nil {
+		return err
+	}
+	var gone []string
+	failures := map[string]string{}
+	for _, k := range signer.Keys {
+		if !k.Destroyed {
+			continue
+		}
+		removed := false
+		if signer.Signer.Directory != "" {
+			answer := m.removeCertificate(ctx, signer, k)
+			if removed = answer.Outcome == oracle.Rows; !removed {
+				failures[k.Alias] = account.DirectoryFailure(signer.Signer.Directory, answer)
+				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerWords(answer))
+			}
+		}
+		if removed || signer.Signer.MayForget(k.SigningKey, now) {
+			gone = append(gone, k.Alias)
+		}
+	}
+	if len(gone)+len(failures) == 0 {
+		return nil
+	}
+	late, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	_, err = m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
+		for i, k := range s.Keys {
+			if failure, failed := failures[k.Alias]; failed {
+				s.Keys[i].DirectoryError = failure
+			}
+		}
+		return s, nil
+	})
+	return err
+}
+
+// SignerTrial is the result of a trial of a signer's keys.
+type SignerTrial struct {
+	Warnings []string // one for each key that got no token, or why the domain was not asked
+}
+
+// TrySigner requests a token with the next key, which becomes current if it gets one, and otherwise with the current key.
+func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, error) {
+	return m.trySignerAs(ctx, name, "")
+}
+
+// trySignerAs is TrySigner with the user to name first, if user is not empty.
+func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTrial, error) {
+	signer, err := m.store.Signer(ctx, name)
+	if err != nil || !signer.Signer.Configured() {
+		return SignerTrial{}, err
+	}
+	trial := m.newKeyTrial(signer, account.KeyNext, account.KeyCurrent)
+	users := trial.candidates(m.cache, name)
+	if user != "" {
+		users = slices.Insert(users, 0, user)
+	}
+	if len(users) == 0 {
+		return SignerTrial{[]string{account.NoTrialUser(name)}}, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
+			return s.WithoutUser(clock.Now()), true
+		})
+	}
+	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
+	defer cancel()
+	var result SignerTrial
+	var paced PacedError
+	var notBefore time.Time // an unfinished trial leaves keys due, and must not be repeated in a loop
+	if err := trial.tryUsers(limited, users); errors.As(err, &paced) {
+		result.Warnings, notBefore = []string{paced.Error()}, paced.RetryAt.UTC()
+	} else if err != nil {
+		notBefore = clock.Now().Add(time.Minute)
+	}
+	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // says nothing about the domain
+		return result, fmt.Errorf("try the signer's keys: %w", err)
+	}
+	for _, key := range signer.Keys {
+		if r, asked := trial.results[key.Alias]; asked && r.Answer.Outcome != oracle.Rows {
+			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
+		}
+	}
+	return result, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
+		s = s.AfterTrial(trial.results, clock.Now())
+		s.Health.NextTrial = notBefore
+		return s, true
+	})
+}

@@ -1,0 +1,124 @@
+package tokens
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// ErrSignerChanged ends a change of a signer that was decided on another one than is stored.
+var ErrSignerChanged = errors.New("the signer was written meanwhile")
+
+// WriteSigner stores what change makes of a signer. A new one gets its first key at once, so that its certificate can be read.
+// So does one with another address, whose old keys the same write destroys.
+func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old store.SignerEntry, found bool) (store.SignerEntry, error)) error {
+	if err := m.cache.Load(ctx); err != nil {
+		return err
+	}
+	return m.store.Update(ctx, func(tx *store.Tx) error {
+		old, found, err := store.Optional(m.store.Signer(ctx, name))
+		if err != nil {
+			return err
+		}
+		next, err := change(old.Clone(), found)
+		if err != nil {
+			return err
+		}
+		if err := checkSigner(m.cache, next); err != nil {
+			return err
+		}
+		if next.Signer.URL != old.Signer.URL {
+			next.Keys = nil // the new address could use their assertions at the old domain
+		}
+		if len(next.Keys) == 0 {
+			if next, err = withNewKey(next, name, time.Now()); err != nil {
+				return err
+			}
+		}
+		next.Modified = time.Now().UTC()
+		return tx.PutSigner(ctx, name, next)
+	}, store.SignerRef(name))
+}
+
+// checkSigner returns an error if a signer does not fit the mount's settings and directories.
+func checkSigner(c *store.Cache, s store.SignerEntry) error {
+	if err := store.CheckEntry(c, s); err != nil || s.Signer.Directory == "" {
+		return err
+	}
+	directory, _ := c.Directory(s.Signer.Directory)
+	return store.CheckSameDomain(s, directory.Entry.ToAccount(s.Signer.Directory))
+}
+
+// Distrust is what a deleted signer leaves in its identity domain.
+type Distrust struct {
+	Left []string // the aliases of certificates that it may still trust
+	Why  string   // the signer's directory could not remove them; empty: it has none
+}
+
+// DeleteSigner takes the certificates of a signer out of its identity domain, where its directory can, and then forgets it with its
+// keys. If this process ends in between, the signer is there as before, and its directory can import another certificate. What the
+// domain does not do keeps nobody from deleting.
+func (m *Manager) DeleteSigner(ctx context.Context, name string) (Distrust, error) {
+	if err := m.cache.Load(ctx); err != nil {
+		return Distrust{}, err
+	}
+	var left Distrust
+	err := m.store.Update(ctx, func(tx *store.Tx) error {
+		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil {
+			return err
+		}
+		signer, err := m.store.Signer(ctx, name)
+		if err != nil && !usererror.Is(err) && !errors.Is(err, store.ErrDamaged) { // what is gone or unreadable is deleted by its name
+			return err
+		}
+		left = m.removeCertificates(ctx, signer)
+		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil { // somebody began to use it meanwhile
+			return err
+		}
+		return tx.Delete(ctx, store.SignerRef(name))
+	}, store.SignerRef(name))
+	return left, err
+}
+
+// PinPod stores in a signer the first pod that has accepted its tokens, as the records of its integrations show. It also runs
+// before an integration is changed or deleted, so that the evidence is not lost after a crash or an upgrade.
+func (m *Manager) PinPod(ctx context.Context, name string) error {
+	if signer, found := m.cache.Signer(name); !found || signer.Signer.Pod != "" {
+		return nil
+	}
+	for _, integration := range m.cache.UsersOfSigner(name) {
+		if snapshot, _ := m.cache.Snapshot(integration); !snapshot.TokenRecord().LastSuccess.IsZero() {
+			_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+				s.Signer.Pod = cmp.Or(s.Signer.Pod, snapshot.Integration.ServerURL)
+				return s, nil
+			})
+			return err
+		}
+	}
+	return nil
+}
+
+// TryPinPod is PinPod after a record was stored. The next check or write repeats a failed attempt.
+func (m *Manager) TryPinPod(ctx context.Context, name string) {
+	if err := m.PinPod(ctx, name); err != nil {
+		m.vault.Logger().Error("the pod of a signer could not be stored", "signer", name, "error", err)
+	}
+}
+
+// changeSigner applies change to a stored signer, and stores the result unless change returns an error.
+func (m *Manager) changeSigner(ctx context.Context, name string, change func(store.SignerEntry) (store.SignerEntry, error)) (entry store.SignerEntry, err error) {
+	err = m.store.Update(ctx, func(tx *store.Tx) error {
+		if entry, err = m.store.Signer(ctx, name); err != nil {
+			return err
+		}
+		if entry, err = change(entry); err != nil {
+			return err
+		}
+		return tx.PutSigner(ctx, name, entry)
+	}, store.SignerRef(name))
+	return entry, err
+}

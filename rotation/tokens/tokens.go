@@ -1,0 +1,235 @@
+package tokens
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// Issuer asks identity domains for tokens of their users, and pods with them.
+type Issuer interface {
+	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
+}
+
+// patience is how long a reader waits for a new token while the cached one is still valid.
+const patience = 3 * time.Second
+
+// NoTokenError is why there is no token to serve.
+type NoTokenError struct {
+	Refusal oracle.Refusal
+	Answer  oracle.Answer
+}
+
+// DomainGaveNone says whether an error is that of an identity domain that gave no token.
+func DomainGaveNone(err error) bool {
+	var none NoTokenError
+	return errors.As(err, &none)
+}
+
+func (e NoTokenError) Error() string {
+	words := account.AnswerWords(e.Answer)
+	if e.Refusal == oracle.NotRefused {
+		return "the identity domain could not be queried for a token (" + words + "): try again in " + max(askPause, e.Answer.RetryAfter).Round(time.Second).String()
+	}
+	return fmt.Sprintf("the identity domain issued no token (%s)", words)
+}
+
+// UserToken returns a token of an integration's user that is valid for atLeast, from the cache or the domain. All readers of a user
+// share one request, which outlives them. If it fails, the cached token is served until it expires.
+func (m *Manager) UserToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
+	for {
+		signer, err := m.permittedSigner(ctx, name, entry)
+		if err != nil {
+			return oracle.UserToken{}, err
+		}
+		owner := ownerOf(signer, entry)
+		kept := m.tokens.of(owner)
+		if known := m.tokens.peek(kept); known.serves(atLeast) {
+			return known.token, nil
+		}
+		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
+			return oracle.UserToken{}, usererror.New(usererror.SignerUntrusted, "the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
+		}
+		token, err := m.tokens.await(ctx, kept, m.ask(ctx, name, entry, kept, atLeast))
+		if err != nil {
+			return oracle.UserToken{}, err
+		}
+		// The signer may have been written during the wait.
+		if signer, err = m.permittedSigner(ctx, name, entry); err == nil && ownerOf(signer, entry) == owner {
+			return token, nil
+		}
+	}
+}
+
+// await waits for a request and returns the token that is valid then. It gives up shortly before the deadline, so that the error
+// still reaches the reader.
+func (t *userTokens) await(ctx context.Context, kept *cachedToken, flight *tokenFlight) (oracle.UserToken, error) {
+	const replyTime = 100 * time.Millisecond
+	limit := jobs.LoginTimeout + jobs.SaveTimeout
+	if known := t.peek(kept); known.token.Left(time.Now()) > patience {
+		if time.Until(known.delayedUntil) > patience {
+			return known.token, nil
+		}
+		limit = patience
+	}
+	if deadline, bounded := ctx.Deadline(); bounded {
+		limit = min(limit, time.Until(deadline)-replyTime)
+	}
+	var err error
+	select {
+	case <-flight.done:
+		err = flight.err
+	case <-time.After(limit):
+	case <-ctx.Done():
+	}
+	switch known := t.peek(kept); {
+	case known.lives():
+		return known.token, nil
+	case err != nil:
+	case time.Since(known.delayedUntil) < answerTime:
+		err = known.delayErr
+	default:
+		err = NoTokenError{Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "the identity domain did not answer in time"}}
+	}
+	return oracle.UserToken{}, err
+}
+
+// ask returns the user's request in progress, and starts one if there is none.
+func (m *Manager) ask(ctx context.Context, name string, entry store.IntegrationEntry, kept *cachedToken, atLeast time.Duration) *tokenFlight {
+	flight, isNew := m.tokens.join(kept)
+	if !isNew {
+		return flight
+	}
+	own, _ := jobs.WithOwnIndex(ctx)
+	err := m.jobs.Go(func() {
+		limited, cancel := m.jobs.LoginContext(own)
+		defer cancel()
+		if m.tokens.peek(kept).serves(atLeast) { // cached since the reader looked
+			m.tokens.end(kept, nil)
+			return
+		}
+		m.tokens.end(kept, m.askToken(limited, name, entry, kept))
+	})
+	if err != nil {
+		m.tokens.end(kept, err)
+	}
+	return flight
+}
+
+// askToken requests a token and caches the result, unless a recent failure is cached.
+func (m *Manager) askToken(ctx context.Context, name string, entry store.IntegrationEntry, kept *cachedToken) error {
+	if known := m.tokens.peek(kept); time.Since(known.failed) < askPause {
+		return known.err
+	}
+	signer, err := m.store.Signer(ctx, entry.Signer)
+	if err != nil {
+		return err
+	}
+	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil { // written since the reader looked
+		return usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
+	}
+	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
+	trial.client.onDelay = func(until time.Time, err error) {
+		m.tokens.set(kept, func(k *cachedToken) { k.delayedUntil, k.delayErr = until, err })
+	}
+	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
+	m.tokens.set(kept, func(k *cachedToken) {
+		if err == nil {
+			k.token, k.got, k.failed, k.err = token, time.Now(), time.Time{}, nil
+		} else if DomainGaveNone(err) {
+			k.failed, k.err = time.Now(), err
+		}
+	})
+	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
+	if _, changed := decide(signer.ToAccount()); changed {
+		// The token is valid whether or not this can be stored.
+		if err := m.saveTrial(ctx, entry.Signer, trial, decide); err != nil && !errors.Is(err, ErrSignerChanged) {
+			m.vault.Logger().Error("the health of a signer could not be stored", "signer", entry.Signer, "error", err)
+		}
+	}
+	return err
+}
+
+// ForgetToken makes the next reader get a new token: the pod refused this one.
+func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserToken) {
+	signer, found := m.cache.Signer(entry.Signer)
+	if !found {
+		return
+	}
+	kept := m.tokens.of(ownerOf(signer, entry))
+	m.tokens.set(kept, func(k *cachedToken) {
+		if k.token.Token.Equal(refused.Token) {
+			k.token = oracle.UserToken{}
+		}
+	})
+}
+
+// saveTrial stores what decide concludes from a trial, on the node that may write. If the trial got a token, the cached failures of
+// the signer's users are dropped.
+func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
+	asked := trial.signer.Signer
+	if trial.issued {
+		m.tokens.dropFailures(asked.ID)
+	}
+	if !m.vault.WriteSafeReplicationState() {
+		return nil
+	}
+	late, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	_, err := m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		next, changed := decide(s.ToAccount())
+		if s.Signer.ID != asked.ID || s.Signer.Revision != asked.Revision || !changed {
+			return s, ErrSignerChanged
+		}
+		latest := m.tokens.claimLatest(asked.ID, trial.sequence)
+		before, _ := s.Key(account.KeyCurrent)
+		if current, _ := next.Key(account.KeyCurrent); current.Alias != before.Alias {
+			m.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", current.Alias)
+		} else if !latest { // a slow answer must not overwrite a newer one
+			next.Health = s.Signer.Health
+		}
+		if next.Health.State != s.Signer.Health.State {
+			m.vault.Logger().Info("signer changed state", "signer", name, "from", string(s.Signer.Health.State), "to", string(next.Health.State))
+		}
+		return s.WithState(next), nil
+	})
+	return err
+}
+
+// TokenLife is how long a token of an integration's signer lives.
+func (m *Manager) TokenLife(entry store.IntegrationEntry) time.Duration {
+	signer, _ := m.cache.Signer(entry.Signer)
+	return signer.Signer.TokenTTL
+}
+
+// CachedToken is the token that memory holds; zero: none.
+func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
+	signer, found := m.cache.Signer(entry.Signer)
+	if !found {
+		return oracle.UserToken{}
+	}
+	return m.tokens.peek(m.tokens.of(ownerOf(signer, entry))).token
+}
+
+// permittedSigner returns an integration's signer, or an error if it may not serve the integration.
+func (m *Manager) permittedSigner(ctx context.Context, name string, entry store.IntegrationEntry) (store.SignerEntry, error) {
+	if err := m.cache.Load(ctx); err != nil {
+		return store.SignerEntry{}, err
+	}
+	signer, found := m.cache.Signer(entry.Signer)
+	if !found {
+		return signer, usererror.New(usererror.NoSigner, "integration %q has no access by tokens: add a signer first", name)
+	}
+	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil {
+		return signer, usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
+	}
+	return signer, nil
+}

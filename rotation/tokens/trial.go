@@ -1,0 +1,198 @@
+package tokens
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// maxTrialUsers bounds the users whom one trial names. The next trial begins with those who were left out.
+const maxTrialUsers = 10
+
+// keyTrial requests tokens with a signer's keys until the domain issues one. It tells a refused user from a refused key by naming
+// other users.
+type keyTrial struct {
+	signer  store.SignerEntry
+	cache   *userTokens
+	client  pacedClient
+	request func(store.SignerEntry, store.SigningKey, string) oracle.TokenRequest
+
+	keys     []store.SigningKey           // those still worth trying, in order
+	results  map[string]account.KeyResult // the last answer for each key, by alias
+	users    []string                     // who was named
+	issued   bool
+	sequence int64 // of the last request
+}
+
+// tryUser returns a user's token from the first key that gets one. If all are refused, it returns the first refusal.
+func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserToken, error) {
+	t.users = append(t.users, username)
+	user := signerUser{t.signer.Signer.ID, username}
+	var refused error
+	keys := slices.Clone(t.keys)
+	for i, key := range keys {
+		t.sequence = t.cache.sequence.Add(1)
+		token, err := t.client.token(ctx, t.request(t.signer, key, username))
+		var none NoTokenError
+		switch {
+		case err == nil:
+			t.issued, t.results[key.Alias] = true, account.KeyResult{User: username, Answer: oracle.Answer{Outcome: oracle.Rows}}
+			t.cache.setResult(user, userResult{issued: time.Now()})
+			return token, nil
+		case !errors.As(err, &none):
+			return token, err
+		}
+		t.results[key.Alias] = account.KeyResult{User: username, Refusal: none.Refusal, Answer: none.Answer}
+		switch {
+		case none.Refusal == oracle.NotRefused:
+			for _, untried := range keys[i+1:] { // the domain is down for them too
+				t.results[untried.Alias] = t.results[key.Alias]
+			}
+			return token, err
+		case none.Refusal.MayConcernUser():
+			t.cache.setResult(user, userResult{refused: time.Now()})
+		default:
+			t.keys = slices.DeleteFunc(t.keys, func(k store.SigningKey) bool { return k.Alias == key.Alias })
+		}
+		refused = cmp.Or(refused, err)
+	}
+	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
+}
+
+// tryUsers names one user after another while the refusals may be about the user. It returns an error if the domain could not be
+// asked to the end; such refusals then prove nothing and are dropped.
+func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
+	for _, username := range usernames {
+		if t.issued || len(t.keys) == 0 || len(t.users) == maxTrialUsers {
+			break
+		}
+		if slices.Contains(t.users, username) {
+			continue
+		}
+		if _, err := t.tryUser(ctx, username); err != nil && !isTokenRefusal(err) {
+			t.dropUserRefusals()
+			return err
+		}
+	}
+	return nil
+}
+
+// dropUserRefusals removes the results that may be about a user rather than a key.
+func (t *keyTrial) dropUserRefusals() {
+	for alias, result := range t.results {
+		if result.Refusal.MayConcernUser() {
+			delete(t.results, alias)
+		}
+	}
+}
+
+// tokenFor returns a reader's token. After a refusal it cross-checks with other users, so that only results about the keys remain.
+func (t *keyTrial) tokenFor(ctx context.Context, username string, candidates func() []string) (oracle.UserToken, error) {
+	token, err := t.tryUser(ctx, username)
+	if !isTokenRefusal(err) || len(t.keys) == 0 || !t.cache.claimCrossCheck(t.signer.Signer.ID) {
+		t.dropUserRefusals()
+		return token, err
+	}
+	users := candidates()
+	_ = t.tryUsers(ctx, users) // the reader is told of the refusal either way
+	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(time.Now())) {
+		t.dropUserRefusals()
+	}
+	return token, err
+}
+
+func isTokenRefusal(err error) bool {
+	var none NoTokenError
+	return errors.As(err, &none) && none.Refusal != oracle.NotRefused
+}
+
+// candidates returns the users whom the signer may name: first those who got a token most recently, last those who were refused
+// most recently. It never makes up a name from a pattern.
+func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
+	var users []string
+	last := map[string]userResult{}
+	add := func(username string, stored *account.Record) {
+		if _, listed := last[username]; listed {
+			return
+		}
+		result, found := t.cache.lastResult(signerUser{t.signer.Signer.ID, username})
+		switch {
+		case found || stored == nil:
+		case stored.Cause == account.ReasonTokenDenied:
+			result.refused = stored.LastCheck
+		default:
+			result.issued = stored.LastSuccess
+		}
+		users, last[username] = append(users, username), result
+	}
+	others := mount.NamesWith(func(e store.IntegrationEntry) bool { return e.Signer != signerName })
+	for _, name := range append(mount.UsersOfSigner(signerName), others...) {
+		cached, found := mount.Cached(name)
+		if !found || store.SignerServes(t.signer.Signer, name, cached.Entry, cached.Entry.Username) != nil {
+			continue
+		}
+		if cached.Entry.Signer != signerName {
+			cached.Token = nil
+		}
+		add(cached.Entry.Username, cached.Token)
+	}
+	for _, pattern := range t.signer.Signer.AllowedUsernames {
+		if !strings.Contains(pattern, "*") {
+			add(pattern, nil)
+		}
+	}
+	slices.SortStableFunc(users, func(a, b string) int {
+		return cmp.Or(last[a].refused.Compare(last[b].refused), last[b].issued.Compare(last[a].issued))
+	})
+	return users
+}
+
+// signerEndpoint is where a signer's domain is asked.
+func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
+	return oracle.Endpoint{ServerURL: s.Signer.URL, CACert: s.CACert, AllowedHosts: m.cache.Settings().AllowedHosts, Timeout: s.Timeout}
+}
+
+// tokenRequest asks for a token of a user with one of the signer's keys.
+func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, username string) oracle.TokenRequest {
+	return oracle.TokenRequest{
+		Endpoint: m.signerEndpoint(s), ClientID: s.Signer.ClientID, Scope: s.Signer.Scope, Audience: s.Signer.Audience,
+		Key: oracle.SigningKey{Alias: key.Alias, Private: secret.New(key.Private)}, Username: username, Life: s.Signer.TokenTTL,
+	}
+}
+
+// EstablishTrust lets the identity domain take a signer's first key with a token of this user. A signer that may name users by a pattern
+// only has nobody to name before the first integration is written.
+func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
+	signer, _ := m.cache.Signer(entry.Signer)
+	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // else whoever asks for the token says so
+	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
+		return nil
+	}
+	_, err := m.trySignerAs(ctx, entry.Signer, entry.Username)
+	return err
+}
+
+// newKeyTrial returns a trial of the keys in the given phases.
+func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPhase) *keyTrial {
+	t := &keyTrial{
+		signer: signer, cache: &m.tokens, request: m.tokenRequest, results: map[string]account.KeyResult{}, sequence: m.tokens.sequence.Add(1),
+		client: pacedClient{client: m.oracle, pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
+	}
+	if signer.Signer.Health.State == account.SignerUnreachable { // the failure is known to last
+		t.client.attempts = 1
+	}
+	for _, phase := range phases {
+		if key, found := signer.Key(phase); found {
+			t.keys = append(t.keys, key)
+		}
+	}
+	return t
+}
