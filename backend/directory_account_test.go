@@ -114,7 +114,7 @@ func TestAnAnswerOfTheDirectoryBeforeIsDropped(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 			m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
-			store := backend.EngineOf(m.Backend)
+			store := backend.EngineOf(m.Backend).Store()
 			seen, _, _, err := store.LoadDirectory(t.Context(), "d")
 			mounttest.Must(t, err)
 			change(m)

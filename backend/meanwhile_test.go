@@ -54,7 +54,7 @@ func TestAResultOfThePasswordBeforeIsDropped(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
 			m.Write()
-			store := backend.EngineOf(m.Backend)
+			store := backend.EngineOf(m.Backend).Store()
 			seen, _, err := store.LoadIntegration(t.Context(), "gl", "")
 			mounttest.Must(t, err)
 			change(m)

@@ -96,7 +96,7 @@ func (b *backend) configRead(ctx context.Context, _ request) (*logical.Response,
 }
 
 func (b *backend) configWrite(ctx context.Context, req request) (*logical.Response, error) {
-	err := b.engine.ChangeSettings(ctx, func(config store.Settings) (store.Settings, error) { return mergeConfig(config, req.fields) })
+	err := b.engine.Store().ChangeSettings(ctx, func(config store.Settings) (store.Settings, error) { return mergeConfig(config, req.fields) })
 	if err != nil {
 		return nil, err
 	}
@@ -157,7 +157,7 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 }
 
 func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.ResetSettings(ctx); err != nil {
+	if err := b.engine.Store().ResetSettings(ctx); err != nil {
 		return nil, err
 	}
 	return b.cutOffAnswer(), nil

@@ -102,9 +102,9 @@ works only there.
 // readCredential returns an integration with its password, and records the reader. The state is empty unless the request
 // asks for it.
 func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, state account.PasswordState, err error) {
-	entry, err = b.engine.Served(ctx, req.name)
+	entry, err = b.engine.Store().Served(ctx, req.name)
 	if err == nil && !entry.NoPassword {
-		b.engine.RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
+		b.engine.Store().RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
 		if get(req.fields, "watch", false) {
 			entry, state, err = b.engine.WatchPassword(ctx, req.name, actorOf(req.Request), get(req.fields, "refused_version", 0))
 		}
@@ -149,7 +149,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 }
 
 func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, err := b.engine.Served(ctx, req.name)
+	entry, err := b.engine.Store().Served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

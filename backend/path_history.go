@@ -43,7 +43,7 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	history, err := b.engine.History(ctx, req.name)
+	history, err := b.engine.Store().History(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

@@ -271,7 +271,7 @@ func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 func (b *backend) changePolicy(ctx context.Context, req request) (warnings []string, err error) {
-	err = b.engine.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
+	err = b.engine.Store().ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return old, usererror.UnknownPolicy(req.name)
 		}
@@ -286,7 +286,7 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.RemovePolicy(ctx, req.name); err != nil {
+	if err := b.engine.Store().RemovePolicy(ctx, req.name); err != nil {
 		return nil, err
 	}
 	return b.tellManager(ctx, req), nil

@@ -62,7 +62,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if atLeast > maxMinTTL {
 		return nil, usererror.BadRequest("min_ttl must be at most 1h, the longest lifetime of a token")
 	}
-	entry, err := b.engine.Served(ctx, req.name)
+	entry, err := b.engine.Store().Served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		// Package client falls back to the password on the words "has no access tokens": Vault's errors carry no code.
 		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s", req.name, req.name)
 	}
-	b.engine.RecordTokenRead(req.name)
+	b.engine.Store().RecordTokenRead(req.name)
 	token, err := b.engine.Tokens().UserToken(ctx, req.name, entry, atLeast)
 	if err != nil {
 		return nil, err

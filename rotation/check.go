@@ -42,20 +42,19 @@ type Checker struct {
 	running map[string]int // checks by name: of a pair, two
 }
 
-// NewChecker gives a checker over a store, a verifier, and the ways to ask Oracle and the directories.
+// NewChecker returns a Checker.
 func NewChecker(integrations Integrations, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient) *Checker {
 	return &Checker{integrations: integrations, verifier: verifier, surveyor: surveyor, directories: directories, running: map[string]int{}}
 }
 
-// Running says whether a check of this name is under way in this process: what the login ledger shows by then is not
-// what the check comes to.
+// Running reports whether this process is checking the integration.
 func (c *Checker) Running(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.running[name] > 0
 }
 
-// begin notes a check, until end is called.
+// begin marks a check as running until end is called.
 func (c *Checker) begin(name string) (end func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -75,7 +74,7 @@ var ErrOtherAccount = errors.New("the integration got another user or pod during
 // errRotating ends a check of a password that may not be the live one.
 var errRotating = errors.New("a rotation is running")
 
-// CheckOptions say how a check is made, and for whom.
+// CheckOptions configure a check.
 type CheckOptions struct {
 	By             account.Initiator
 	Side           account.Side // whose password; the current account's when empty
@@ -85,8 +84,8 @@ type CheckOptions struct {
 	Permit         sweep.Permit // among those that ask Oracle; nil: the check needs none, or has it
 }
 
-// CheckBoth checks an integration by token and by password, as far as it has them, both accounts of a pair at once, and after a
-// refused login tries what may have been set late.
+// CheckBoth checks an integration's token and passwords. If a password is refused, it tries the candidates that Oracle may have
+// set late.
 func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	entry, _ := e.cache.EntryOf(name)
 	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
@@ -129,7 +128,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	return !due.IsZero() && !due.After(now)
 }
 
-// restsPassword says whether a check by token has just shown that the engine does not try the password now.
+// restsPassword reports whether the token check's result makes the engine skip the password.
 func (e *Engine) restsPassword(name string, by account.Initiator) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	return found && by != account.ByPerson && snapshot.PasswordRests()
@@ -177,8 +176,8 @@ func (e *Engine) keptMayBeLive(name string, side account.Side) bool {
 	return found && kept > 0 && snapshot.StoredRefused()
 }
 
-// Check verifies one integration once and stores what it found. The decision says whether a login was
-// spent. An error is about storage; whatever Oracle did is in the record.
+// Check verifies one account and stores the result. The decision tells whether a login was allowed. Oracle's failures go into the
+// record, and are not returned as errors.
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
 	verification, seen, err := c.verify(ctx, name, options)
@@ -213,8 +212,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	return verification.Decision, nil
 }
 
-// verify spends the login of a check, on what is loaded when its turn has come: until then the integration may be written,
-// deleted, or forbidden.
+// verify logs in for a check. It loads the integration after locking the account, because it may change during the wait.
 func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
 	user, err := c.integrations.AccountOf(ctx, name, options.Side)
 	if err != nil {
@@ -236,7 +234,7 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 	return verification, seen, err
 }
 
-// attempt is what a check tries.
+// attempt builds the login attempt for a check.
 func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, options CheckOptions) Attempt {
 	plans := s.Integration.Plans()
 	if options.LeastPrivilege {

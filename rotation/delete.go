@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// DeleteDirectory forgets a directory, also one that cannot be read. Its ledger of refused logins stays.
+// DeleteDirectory deletes a directory, even a damaged one. Its failed logins stay in the ledger.
 func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) error {
 	if err := w.cache.Load(ctx); err != nil {
 		return err
@@ -34,8 +34,8 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 	}, store.DirectoryRef(name))
 }
 
-// DeleteIntegration forgets an integration, also one that cannot be read. Its ledger of refused logins
-// stays: creating it anew must not reset what Oracle still counts.
+// DeleteIntegration deletes an integration, even a damaged one. Its failed logins stay in the ledger, because Oracle still counts
+// them.
 func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool) error {
 	if err := w.cache.Load(ctx); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 	}, store.IntegrationRef(name))
 }
 
-// forgetAccount drops the login ledger of a user who is gone, where nothing of it protects the user.
+// forgetAccount deletes the ledger of an unused account, unless it records failed logins.
 func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string) {
 	if w.cache.UsesAccount(user) {
 		return // a directory may log in as the user of an integration

@@ -28,7 +28,7 @@ type LookUps interface {
 	ForgetToken(directory oracle.Directory)
 }
 
-// DirectoryClient asks directories about users, and spends their own logins under the guard.
+// DirectoryClient looks up users in directories. The lockout guard covers each directory's own logins.
 type DirectoryClient struct {
 	directories Directories
 	lookUps     LookUps
@@ -37,16 +37,15 @@ type DirectoryClient struct {
 	logError    func(text string, args ...any)
 }
 
-// NewDirectoryClient gives a client for a mount's directories. detach gives the context of a login, which outlives the check that asked for it:
-// a login called off because a check had no more time would be kept as unanswered, and two of them hold the
-// directory. complain gets what went wrong beside an answer.
+// NewDirectoryClient returns a DirectoryClient. The context from detach lets a login outlive its check: a canceled login counts as
+// unanswered, and two of those put the directory on hold.
 func NewDirectoryClient(directories Directories, lookUps LookUps, verifier *Verifier,
 	detach func(context.Context) (context.Context, context.CancelFunc), logError func(text string, args ...any),
 ) *DirectoryClient {
 	return &DirectoryClient{directories, lookUps, verifier, detach, logError}
 }
 
-// Looker gives a way to ask an integration's directory; nil when it has none.
+// Looker returns a function that looks up the integration's user, or nil if the integration has no directory.
 func (c *DirectoryClient) Looker(i account.Integration) Look {
 	if i.Directory == "" {
 		return nil
@@ -61,7 +60,7 @@ func (c *DirectoryClient) Looker(i account.Integration) Look {
 	}
 }
 
-// timedLookUp is what a look-up came to, and when.
+// timedLookUp is the result of a look-up, with the time of its answer.
 type timedLookUp struct {
 	oracle.LookUp
 	at time.Time
@@ -69,16 +68,16 @@ type timedLookUp struct {
 
 func (l timedLookUp) seen() Seen { return Seen{l.Status, l.at} }
 
-// errAnotherDirectory is said of a directory that was deleted and created while an integration was checked.
+// errAnotherDirectory means that the directory was deleted and created again during a check.
 var errAnotherDirectory = errors.New("the directory was replaced by another one meanwhile")
 
-// errDirectoryRotating keeps a directory quiet whose own password may not be the live one.
+// errDirectoryRotating prevents logins with a directory password that may have been replaced.
 var errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with its reconcile path")
 
 // errDirectoryHeld: the guard lets the directory spend no login of its own.
 var errDirectoryHeld = errors.New("the lockout guard holds the directory's own login: read the directory for the next step")
 
-// isPermission says whether a directory must not be used for a user, which asking again does not change.
+// isPermission reports whether err means that the directory may not serve the user. A retry would not help.
 func isPermission(err error) bool {
 	for _, forbids := range []error{account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed} {
 		if errors.Is(err, forbids) {
@@ -131,7 +130,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 	}
 }
 
-// permitted reads an integration's directory, and whether it may be asked about this user now.
+// permitted loads an integration's directory, and returns an error if it may not be used for the user now.
 func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
 	d, target, policy, err := c.directories.LoadDirectory(ctx, i.Directory)
 	switch {
@@ -147,13 +146,13 @@ func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) 
 	return d, target, policy, err
 }
 
-// answer is what a look-up came to.
+// answer is the result of a background look-up.
 type answer struct {
 	look timedLookUp
 	err  error
 }
 
-// note remembers how the directory answered. The answer itself holds whether or not that can be stored.
+// note stores a directory's health. A failure is only logged, because the answer is still valid.
 func (c *DirectoryClient) note(ctx context.Context, d account.Directory, look oracle.LookUp) {
 	late, cancel := jobs.SaveContext(ctx) // a look-up that hung took all of ctx
 	defer cancel()
@@ -162,8 +161,7 @@ func (c *DirectoryClient) note(ctx context.Context, d account.Directory, look or
 	}
 }
 
-// LogIn gives an identity domain's client a token, under the guard, by looking up a user that the directory permits. The answer says
-// what that came to.
+// LogIn gets a token for an identity domain's client by looking up a permitted user, under the lockout guard.
 func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
 	load := func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 		return c.directories.LoadDirectory(ctx, name)
@@ -183,8 +181,7 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 	return look.Answer
 }
 
-// Verify spends one login of a directory that is about to be stored, by looking a user up. A token in hand
-// would say nothing about the secret.
+// Verify tests a directory's secret by looking up a user. It discards the cached token to force a login.
 func (c *DirectoryClient) Verify(ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string) (oracle.LookUp, account.Decision, error) {
 	c.lookUps.ForgetToken(target)
 	look, decision, err := c.verify(ctx, d.Account(), account.ByPerson, username, func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
@@ -193,7 +190,7 @@ func (c *DirectoryClient) Verify(ctx context.Context, d account.Directory, targe
 	return look.LookUp, decision, err
 }
 
-// verify looks a user up with one login of a directory, which load gives when its turn has come.
+// verify looks up a user with one login. It calls load after locking the directory's account.
 func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by account.Initiator, username string,
 	load func(context.Context) (account.Directory, oracle.Directory, account.Policy, error),
 ) (timedLookUp, account.Decision, error) {

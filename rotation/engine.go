@@ -19,7 +19,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// Oracle is what the engine asks of Oracle.
+// Oracle is the set of requests that the engine sends to Oracle.
 type Oracle interface {
 	Pinger
 	Surveyor
@@ -30,7 +30,7 @@ type Oracle interface {
 	tokens.CertificateKeeper
 }
 
-// Host is what the engine needs of Vault besides storage.
+// Host is the part of Vault that the engine uses, apart from storage.
 type Host interface {
 	logical.EventSender
 	Logger() hclog.Logger
@@ -127,7 +127,7 @@ func (e *Engine) Stop(context.Context) {
 // Forget invalidates a storage key that another node wrote.
 func (e *Engine) Forget(_ context.Context, key string) { e.store.Forget(key) }
 
-// Cache returns the in-memory copy of the mount, which contains no secrets.
+// Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 func (e *Engine) Cache() *store.Cache { return e.cache }
 
 // Writer returns the operations that write and delete integrations and directories.
@@ -139,41 +139,8 @@ func (e *Engine) Tokens() *tokens.Manager { return e.tokens }
 // Sweeper returns the scheduler.
 func (e *Engine) Sweeper() *sweep.Sweeper { return e.sweeper }
 
-// Served returns an integration with the passwords that applications read. The caller must not modify the entry.
-func (e *Engine) Served(ctx context.Context, name string) (store.IntegrationEntry, error) {
-	return e.store.Served(ctx, name)
-}
-
-// RecordPasswordRead records that a Vault entity read a password.
-func (e *Engine) RecordPasswordRead(name string, entry store.IntegrationEntry, entity, displayName string) {
-	e.store.RecordPasswordRead(name, entry, entity, displayName)
-}
-
-// RecordTokenRead records that an application asked for a token.
-func (e *Engine) RecordTokenRead(name string) { e.store.RecordTokenRead(name) }
-
-// History returns the events that no longer fit into an integration's record.
-func (e *Engine) History(ctx context.Context, name string) (account.History, error) {
-	return e.store.History(ctx, name)
-}
-
-// ChangeSettings applies change to the settings and stores the result.
-func (e *Engine) ChangeSettings(ctx context.Context, change func(store.Settings) (store.Settings, error)) error {
-	return e.store.ChangeSettings(ctx, change)
-}
-
-// ResetSettings restores the default settings.
-func (e *Engine) ResetSettings(ctx context.Context) error { return e.store.ResetSettings(ctx) }
-
-// ChangePolicy applies change to a policy and stores the result.
-func (e *Engine) ChangePolicy(ctx context.Context, name string, change func(old account.Policy, found bool) (account.Policy, error)) error {
-	return e.store.ChangePolicy(ctx, name, change)
-}
-
-// RemovePolicy deletes an unused policy, or resets the default policy.
-func (e *Engine) RemovePolicy(ctx context.Context, name string) error {
-	return e.store.RemovePolicy(ctx, name)
-}
+// Store returns the stored entries of the mount.
+func (e *Engine) Store() *store.Store { return e.store }
 
 // CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (e *Engine) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
@@ -200,7 +167,7 @@ func (e *Engine) RotateNow(ctx context.Context, owner account.Owner, o RotateOpt
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Rotate(ctx, owner, o) })
 }
 
-// runDetached does work that goes on when its request has no more time.
+// runDetached runs work in the background and waits up to rotateWait. If the work takes longer, it returns a zero Outcome.
 func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Outcome, error)) (Outcome, error) {
 	type ended struct {
 		outcome Outcome
@@ -231,7 +198,7 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 	}
 }
 
-// PolicyInTurn does something with a policy as it is stored when its turn has come.
+// PolicyInTurn takes the lock named turn, and calls do with the current policy.
 func (e *Engine) PolicyInTurn(ctx context.Context, turn, name string, do func(account.Policy) error) error {
 	unlock, err := e.locks.Lock(ctx, turn)
 	if err != nil {

@@ -20,8 +20,7 @@ type passwordSource struct {
 	jitter func() float64
 }
 
-// Draw implements rotation.PasswordSource: by the Vault password policy that the owner's policy names, else by the
-// built-in generator and what the identity domain's rules ask beside.
+// Draw generates a password with the configured Vault password policy, or else with the built-in generator.
 func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error) {
 	rules, policy := p.passwordRules(cred, username), cred.Policy.PasswordPolicy
 	if policy == "" {
@@ -42,8 +41,7 @@ func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, user
 	return password, nil
 }
 
-// passwordRules are those of the policy, and of the identity domain where it shows them: what it said to this rotation, else
-// what it said last.
+// passwordRules combines the policy's length with the latest known rules of the identity domain.
 func (p *passwordSource) passwordRules(cred account.Credential, username string) generator.Rules {
 	rules := generator.Rules{Length: cred.Policy.PasswordLength, Username: username}
 	d := cred.PasswordRules
@@ -76,8 +74,8 @@ func randomJitter() float64 {
 	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter) //nolint:gosec // G404: it spreads retries and keeps no secret
 }
 
-// draw makes a new password by the rules that the directory showed last. Where none can be made by those, it asks whether they
-// are still in force: without that, rules that were mended would hold until the next check.
+// draw generates a password. If the directory's cached rules allow none, it reads them again, because they may have been
+// corrected.
 func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Value, error) {
 	username := cred.Rotating().Username
 	password, err := r.source.Draw(ctx, cred, username)
@@ -96,9 +94,8 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Val
 	return r.source.Draw(ctx, cred, username)
 }
 
-// redrawn gives a rotation another password where the directory has changed its rules since they were read to draw the one
-// that is prepared. Nothing of that was sent, and the new one is stored with the step that sends it. One that an earlier
-// rotation sent stays: it may be live already.
+// redrawn replaces the prepared password if the directory's rules have changed. A password that was ever sent is kept, because it
+// may already be valid.
 func (r *Rotator) redrawn(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
 	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
 		return cred, nil

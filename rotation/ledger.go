@@ -15,8 +15,7 @@ type Ledgers interface {
 	DeleteLedger(ctx context.Context, user account.ID) error
 }
 
-// open reads the ledger. What a clock wrote that was ahead is corrected
-// in storage before it is used: corrected in memory only, the hold would begin anew with each look.
+// open reads a ledger and corrects timestamps in the future. It stores the correction, or else each read would restart the hold.
 func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
 	ledger, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
@@ -32,7 +31,7 @@ func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, e
 	return ledger, nil
 }
 
-// amend changes the login ledger beside a login. The caller holds the account's lock.
+// amend applies a change to the stored ledger. The caller holds the account's lock.
 func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.Ledger) account.Ledger) error {
 	ledger, err := v.ledgers.LoadLedger(ctx, user)
 	if err != nil {
@@ -44,9 +43,8 @@ func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.L
 	return nil
 }
 
-// PasswordWritten notes on the account that a person wrote a password without verifying it: where the guard
-// holds the engine back, one login of that person's budget may try it by schedule. It returns false when
-// Oracle has refused this very password lately, so that nothing tries it.
+// PasswordWritten records an unverified password, so that a scheduled check may try it once on the operator's budget. It returns
+// false if Oracle recently refused that password.
 func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
@@ -68,7 +66,7 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	return !known, nil
 }
 
-// CountReset notes on the account that a person says that Oracle counts its refused logins from 0 again.
+// CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
@@ -78,8 +76,7 @@ func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy accou
 	return v.amend(ctx, user, func(l account.Ledger) account.Ledger { return l.CountReset(policy, clock.Now()) })
 }
 
-// Forget drops the account of a user whose integration is gone, unless it holds a login that Oracle may
-// still count.
+// Forget deletes a user's ledger, unless it has a login that Oracle may still count.
 func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {

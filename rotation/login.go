@@ -22,14 +22,14 @@ type Pinger interface {
 	Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer
 }
 
-// Verifier spends logins under the guard. It is the only one that does.
+// Verifier sends logins under the lockout guard. Every login goes through it.
 type Verifier struct {
 	pinger  Pinger
 	ledgers Ledgers
 	locks   keylock.Locks[account.ID]
 }
 
-// NewVerifier gives a verifier over a way to ping and a store of ledgers.
+// NewVerifier returns a Verifier.
 func NewVerifier(pinger Pinger, ledgers Ledgers) *Verifier {
 	return &Verifier{pinger: pinger, ledgers: ledgers}
 }
@@ -65,14 +65,11 @@ type Attempt struct {
 	BeforeSend func(ctx context.Context) error
 }
 
-// minLoginTime is what a login gets to be answered, where its timeout is not shorter. One that begins with less,
-// because it waited for another, would be called off and kept as unanswered for nothing.
+// minLoginTime is the least time that must remain to start a login. With less, it might be canceled and count as unanswered.
 const minLoginTime = 20 * time.Second
 
-// Verify spends at most one refused login to learn whether a credential logs in. When its turn has come, it
-// asks prepare what to try, and the directory, if there is one, what it knows of the user. The deadline of
-// ctx is the deadline of the login's charge. An error says that the guard's ledger, or what to try, could
-// not be read or written; what Oracle said is then not to be used.
+// Verify tests a credential with at most one failed login. It locks the account and then calls prepare. The context must have a
+// deadline. After an error, the result must not be used.
 func (v *Verifier) Verify(ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error)) (account.Verification, error) {
 	deadline, bounded := ctx.Deadline()
 	if !bounded {
@@ -96,12 +93,12 @@ func (v *Verifier) Verify(ctx context.Context, user account.ID, by account.Initi
 	return v.attempt(ctx, user, by, a)
 }
 
-// notNow is an attempt whose turn did not come in time.
+// notNow returns the result for an attempt that timed out before it could start.
 func notNow() account.Verification {
 	return account.Verification{Decision: account.Decision{Denial: account.DenyInFlight, Until: clock.Now()}}
 }
 
-// attempt asks the directory, then the guard, then Oracle, and the directory again where that can tell more.
+// attempt queries the directory, asks the guard, logs in, and queries the directory again if needed.
 func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
 	stored, err := v.open(ctx, user)
 	if err != nil {
@@ -144,11 +141,10 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	return verification, nil
 }
 
-// errAnotherLogin is what stands in the way of a login that sets a password.
+// errAnotherLogin prevents a password change while another process is logging in.
 var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
 
-// change spends a login that sets a password. The guard is not asked: the password that it carries has logged in
-// right before, under the same lock. What is charged all the same is another process's login.
+// change sends a login that sets a password. It skips the guard, because the old password was just verified under the same lock.
 func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
 	stored, err := v.open(ctx, user)
 	if err != nil {
@@ -181,7 +177,7 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 	return decision
 }
 
-// login charges, asks and settles.
+// login records a charge in the ledger, logs in, and records the result.
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
@@ -203,7 +199,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	return err
 }
 
-// beforeSend waits for the attempt's permit, and asks whether it still holds.
+// beforeSend waits for the permit and calls a.BeforeSend.
 func (a Attempt) beforeSend(ctx context.Context) error {
 	if err := a.takePermit(ctx); err != nil {
 		return err
@@ -221,8 +217,7 @@ func (a Attempt) takePermit(ctx context.Context) error {
 	return a.Permit.Take(ctx)
 }
 
-// ask pings where it has to, then surveys. pinged says whether the pod answered a ping. A ping takes
-// half of the time at most, so that the login has the rest.
+// ask logs in, after a ping if requested. The ping may use half of the remaining time.
 func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
 	if ping {
 		deadline, _ := ctx.Deadline()
@@ -236,7 +231,7 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 	return a.Login(ctx), ping
 }
 
-// settle applies what a login came to to the ledger as it is stored by then.
+// settle reads the ledger again and stores the result of a login in it.
 func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
 	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -259,8 +254,8 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	return ledger, nil
 }
 
-// VerifyToken asks a pod with a token, and charges what it refuses like a login. Where too many were refused, it asks the attempt's
-// directory first whether another one could lock the account.
+// VerifyToken probes a pod with a token, and counts a refusal as a failed login. After several refusals, it first asks the
+// directory whether another could lock the account.
 func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings) (oracle.Findings, account.Decision, error) {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {

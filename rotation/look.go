@@ -20,14 +20,13 @@ const (
 // Look asks a directory about the attempt's user, and says whether it answered.
 type Look func(ctx context.Context) (Seen, bool)
 
-// Seen is what a directory showed of a user, and when its answer came: what it is stored with may come much later, in a
-// process that was stopped in between.
+// Seen is a user's status in a directory, with the time of the answer. A suspended process may store it much later.
 type Seen struct {
 	Status oracle.UserStatus
 	At     time.Time
 }
 
-// lookOnly asks the directory and takes over what it says. The caller holds the account's lock.
+// lookOnly queries the directory and stores the answer. The caller holds the account's lock.
 func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) error {
 	stored, err := v.open(ctx, user)
 	if err != nil {
@@ -40,8 +39,8 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 	return v.note(ctx, user, ledger)
 }
 
-// firstLook asks the directory before a login. Like any request it leaves only after a write of storage, so that a
-// backend that may not write any more falls silent. What it gives is not stored yet.
+// firstLook queries the directory before a login, and returns the updated ledger without storing it. It writes to storage first,
+// so that a node that is no longer active sends no request.
 func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	if clock.Now().Sub(a.Stored) > justStored {
 		if err := v.ledgers.StoreLedger(ctx, user, stored); err != nil {
@@ -51,7 +50,7 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 	return v.look(ctx, user, a, a.applicable(stored), nil)
 }
 
-// secondLook asks the directory after a login, right after that was settled. Without it, what the login said still holds.
+// secondLook queries the directory after a login. If that fails, the login's result stands.
 func (v *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger) {
 	a.PasswordSet = false // noted with the charge
 	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
@@ -60,7 +59,7 @@ func (v *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, v
 	}
 }
 
-// note stores what a directory said.
+// note stores a ledger after a look-up.
 func (v *Verifier) note(ctx context.Context, user account.ID, ledger account.Ledger) error {
 	if err := v.ledgers.StoreLedger(ctx, user, ledger); err != nil {
 		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
@@ -68,9 +67,8 @@ func (v *Verifier) note(ctx context.Context, user account.ID, ledger account.Led
 	return nil
 }
 
-// look asks the directory and takes over what it says; saw, where there is one, notes whether it saw the login
-// before it. Without an answer its last word holds no more. seen is the ledger from before; what is stored by then
-// is what counts.
+// look queries the directory and applies the answer to a freshly read ledger. Without an answer, the last observation stops
+// counting. If saw is not nil, it records whether the directory noticed the preceding login.
 func (v *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
@@ -94,7 +92,7 @@ func (v *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen ac
 	return ledger, answered, nil
 }
 
-// applicable is a ledger as far as it holds for this attempt.
+// applicable returns the ledger without the observations that do not apply to this attempt.
 func (a Attempt) applicable(l account.Ledger) account.Ledger {
 	if a.PasswordSet {
 		l = l.PasswordSet()

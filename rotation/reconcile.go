@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Reconciled is what a statement came to.
+// Reconciled is the result of Reconcile.
 type Reconciled struct {
 	Outcome
 	// Missing: there is no such password to try. Decision and Login say what became of the one login.
@@ -19,8 +19,7 @@ type Reconciled struct {
 	Findings oracle.Findings
 }
 
-// Reconcile verifies by one login which password is live, as a person states it, and ends the rotation that was under
-// way. Refused, nothing changes.
+// Reconcile tests the password that an operator says is valid. If Oracle accepts it, it is stored and the rotation ends.
 func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
 	var result Reconciled
 	outcome, err := r.with(ctx, owner, o.Side, func(cred account.Credential) (Outcome, error) {
@@ -54,7 +53,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 	return result, err
 }
 
-// takeOver stores a verified statement. That the new password of a rotation logs in is its promotion.
+// takeOver stores the password that Reconcile verified. If it is the rotation's new password, the rotation counts as successful.
 func (r *Rotator) takeOver(ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification) error {
 	step := store.Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(cred.Side(o.Side).Stored)}
 	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared

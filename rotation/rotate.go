@@ -14,8 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// maxDrawn is how many passwords one rotation draws: the first, and two more when Oracle's rules refuse it. A rule
-// that refuses three refuses the generator.
+// maxDrawn limits the passwords generated in one rotation. If Oracle's rules refuse three, more are unlikely to pass.
 const maxDrawn = 3
 
 // RotateOptions say for whom a password is rotated.
@@ -26,8 +25,8 @@ type RotateOptions struct {
 	Permitted func(account.Credential) error
 }
 
-// Rotate changes a owner's password, as far as that gets within ctx; what is not settled then is settled later.
-// One that is under way is carried on with instead. An error is about storage, or says that nothing was begun.
+// Rotate changes an owner's password, or continues an unfinished rotation. Work left when ctx ends is resumed later. An error
+// means that storage failed or that the rotation did not start.
 func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
 	return r.with(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		if o.Permitted != nil {
@@ -57,8 +56,8 @@ func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (account.
 	return ledger.ObservedBy(cred.Watcher()), nil
 }
 
-// prepare stores a new password before anything of it is sent. What was sent before and never answered is sent
-// again instead of another one: the fewer passwords may be live, the better.
+// prepare stores the new password before it is sent. It reuses a password whose request was never answered, to keep the number of
+// possibly valid passwords low.
 func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, drawn int) (Outcome, error) {
 	now := clock.Now()
 	var password secret.Value
@@ -83,7 +82,7 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 	return r.send(ctx, next)
 }
 
-// send asks who sets the password, stores that it is sent, and sends it once.
+// send looks up the user, stores the phase "sent", and sends the password once.
 func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, error) {
 	before, err := r.ledger(ctx, cred)
 	if err != nil {
@@ -113,14 +112,13 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	return r.sendOnce(ctx, cred, seen.Status)
 }
 
-// blocksLogins says whether a directory shows that nobody logs in as a user.
+// blocksLogins reports whether the user is locked or inactive.
 func blocksLogins(status oracle.UserStatus) bool {
 	return status.Locked == oracle.Yes || status.Active == oracle.No
 }
 
-// recordLockState notes on the login ledger that the directory showed a lock, or that one is over: an unlock has to be
-// waited after, also where the directory is silent when it is asked again for the login. before is the account from before
-// it was asked: what happened since is later.
+// recordLockState records a lock or unlock in the ledger, so that the delay after an unlock applies even if the next look-up
+// fails. The argument before is the ledger from before the look-up.
 func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before account.Ledger, seen Seen) error {
 	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
@@ -170,8 +168,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	return r.notSet(ctx, sent, outcome)
 }
 
-// notSet is a request of which it is certain that it set nothing. Where an earlier one for the same password was not
-// answered, that is no less open.
+// notSet handles a request that certainly set no password. An earlier unanswered request may still have set it.
 func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.Sends > 1 {
 		return r.byLogin(ctx, cred)
@@ -184,8 +181,7 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 	return r.fail(ctx, cred, cred.Settled(), outcome, nil)
 }
 
-// unanswered is a request that perhaps set the password. Nothing of it leaves any more, so that it can be settled as
-// soon as Oracle has had the time to carry it out.
+// unanswered handles a request that may have set the password. The rotation resumes once Oracle has had time to process it.
 func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
 	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -220,12 +216,11 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	return r.verifySet(ctx, cred, p)
 }
 
-// propagationDelay is how long an environment may take until it logs in with a password of which it, or the identity domain
-// before it, said that it is set.
+// propagationDelay is how long a pod may refuse a password after Oracle has confirmed the change.
 const propagationDelay = 5 * time.Second
 
-// verifyNow spends a login on a password that was set just now. Where a refusal would leave somebody with a dead one, and a
-// second login is allowed, it is asked once more after the time that an environment may be late.
+// verifyNow tests a password that was just set. If p.twice is set and the guard allows it, a refusal is retried after
+// propagationDelay.
 func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
 	result, err := r.verify(ctx, cred, p)
 	if err != nil || !p.twice || result.Decision.Denial != account.Allowed || result.Findings.Login != oracle.LoginRefused {
@@ -242,7 +237,7 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 	return again, err
 }
 
-// verifySet verifies a password that Oracle said it set; p says by whom.
+// verifySet tests a password whose change Oracle confirmed, and stores the result.
 func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p verification) (Outcome, error) {
 	passwords := *cred.Rotating()
 	p.passwords, p.password, p.set = passwords, cred.Progress.Password, true
@@ -278,7 +273,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	return r.stillUnverified(ctx, cred, outcome)
 }
 
-// stillUnverified is a password that Oracle said it set, when no login could say more.
+// stillUnverified stores that Oracle confirmed the change, but that no login has verified it yet.
 func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	outcome.Error = account.NotProved
 	now := clock.Now()
@@ -308,7 +303,7 @@ func (r *Rotator) promote(ctx context.Context, cred account.Credential, password
 	return Outcome{}, err
 }
 
-// fail stores that a rotation came to nothing, and when it is tried again.
+// fail stores a rotation's failure and the time of its retry.
 func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outcome Outcome, result *account.Verification) (Outcome, error) {
 	now := clock.Now()
 	next = next.Failed(outcome.Error, outcome.Detail, r.source.Jitter(), now)

@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Credentials keeps owners of passwords.
+// Credentials loads and stores the passwords of integrations and directories.
 type Credentials interface {
 	LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error)
 	// SaveCredential stores what became of passwords and phase, in one write, and then what moved says of it. It is
@@ -23,10 +23,10 @@ type Credentials interface {
 	SaveCredential(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error)
 }
 
-// ErrRunning is said to a second call while one is running.
+// ErrRunning is returned if a rotation of the same owner is running.
 var ErrRunning = errors.New("a rotation of this name is already running")
 
-// PasswordSource is what a rotation needs besides passwords and logins.
+// PasswordSource supplies a rotation with passwords, fingerprints and jitter.
 type PasswordSource interface {
 	// Draw makes a password by the owner's policy.
 	Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error)
@@ -36,7 +36,7 @@ type PasswordSource interface {
 	Jitter() float64
 }
 
-// Rotator changes passwords in Oracle, and settles what became of that.
+// Rotator changes passwords in Oracle, and resolves interrupted changes.
 type Rotator struct {
 	credentials Credentials
 	verifier    *Verifier
@@ -49,14 +49,14 @@ type Rotator struct {
 	running map[account.Owner]bool
 }
 
-// NewRotator gives a rotator over a store of owners, and the ways to ask Oracle and the directories.
+// NewRotator returns a Rotator.
 func NewRotator(credentials Credentials, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordSource) *Rotator {
 	return &Rotator{
 		credentials: credentials, verifier: verifier, surveyor: surveyor, directories: directories, setter: setter, source: source, running: map[account.Owner]bool{},
 	}
 }
 
-// Outcome is what a call of the rotator came to; the owner's status says the rest.
+// Outcome is the result of a call to the Rotator.
 type Outcome struct {
 	Error  account.Failure // why it did not begin, or came to nothing
 	Denial account.Denial  // why the guard let no login leave
@@ -72,7 +72,7 @@ func (r *Rotator) Running(owner account.Owner) bool {
 	return r.running[owner]
 }
 
-// with does work on a owner while nobody else rotates it, or logs in as the account of that side.
+// with calls work while it excludes other rotations of the owner, and other logins of the account on that side.
 func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Side, work func(cred account.Credential) (Outcome, error)) (Outcome, error) {
 	r.mu.Lock()
 	if r.running[owner] {
@@ -114,8 +114,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 	return work(cred)
 }
 
-// save stores a step and gives the owner as it now is. It outlives the request's context: what Oracle did has to
-// be remembered.
+// save stores a step and returns the updated credential, even if ctx has ended.
 func (r *Rotator) save(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error) {
 	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -168,7 +167,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verific
 	return r.verifier.attempt(limited, user, p.by, a)
 }
 
-// checkNotOvertaken says whether a rotation is where this process left it: a process may sleep, and others go on.
+// checkNotOvertaken returns ErrOvertaken if another process has continued the rotation.
 func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential) error {
 	now, err := r.credentials.LoadCredential(ctx, cred.Owner)
 	if err != nil {

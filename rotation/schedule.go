@@ -20,7 +20,7 @@ const (
 	stateSaveTimeout = 10 * time.Second
 )
 
-// Do implements sweep.Work: the check or the rotation if it is due, else only what time alone has changed.
+// Do implements sweep.Work. It runs the due check or rotation, or stores a state change caused by time.
 func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
 	result := sweep.Result{Name: name, Action: account.ActionSkip}
 	if err := e.cache.Load(ctx); err != nil {
@@ -77,8 +77,8 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 	}
 }
 
-// due lists what may be due, or be shown in another way, by now. Whenever the mount was read from storage, everything
-// is placed anew.
+// due returns the entries whose work or state change may be due. After each load of the cache, it first schedules all entries
+// again.
 func (e *Engine) due(now time.Time) []string {
 	e.placing.Lock()
 	if load := e.cache.LoadCount(); e.placed != load {
@@ -114,8 +114,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	return sweep.Times{Host: snapshot.Integration.ServerURL, Due: due, Wake: wake, Slot: snapshot.NextSlot(now)}, true
 }
 
-// busy says whether a check or a rotation is about to tell how an integration is: what its logins and the directory show
-// on the way is no event.
+// busy reports whether a check or rotation is running. Its intermediate states must not become events.
 func (e *Engine) busy(name string) bool {
 	return e.checker.Running(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
 }
@@ -138,7 +137,7 @@ func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit swe
 	return e.withState(result), err
 }
 
-// withState adds how the integration is by now.
+// withState adds the integration's current state to result.
 func (e *Engine) withState(result sweep.Result) sweep.Result {
 	if after, found := e.cache.Snapshot(result.Name); found {
 		_, verdict := account.StateAt(after, time.Now())
@@ -150,7 +149,7 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 	return result
 }
 
-// saveReportedState stores what time alone has changed, without any request to Oracle.
+// saveReportedState stores a state change that needed no check, such as an expiry.
 func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, stateSaveTimeout)
 	defer cancel()
@@ -173,7 +172,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 	}, store.IntegrationRef(name))
 }
 
-// sweepRotation begins a rotation by schedule, or carries one on.
+// sweepRotation starts a scheduled rotation or continues an unfinished one.
 func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
 	result.Action = account.ActionRotate
 	if err := permit.Take(ctx); err != nil {
@@ -197,10 +196,10 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	return e.withState(result), err
 }
 
-// errNotDue ends a rotation that somebody else made, or put off, while it waited for its turn.
+// errNotDue means that a rotation was done or postponed while this one waited for the lock.
 var errNotDue = errors.New("the rotation is not due any more")
 
-// stillDue asks again once the turn has come: a person may have rotated meanwhile.
+// stillDue returns errNotDue if the rotation is no longer due, for example because an operator has just rotated.
 func (e *Engine) stillDue(cred account.Credential) error {
 	snapshot, found := e.cache.Snapshot(cred.Owner.Name)
 	now := time.Now()
@@ -213,7 +212,7 @@ func (e *Engine) stillDue(cred account.Credential) error {
 	return nil
 }
 
-// signerTimes is when a signer needs something.
+// signerTimes returns when a signer's next step is due.
 func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
 	signer, found := e.cache.Signer(name)
 	if !found {
@@ -237,7 +236,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	return result
 }
 
-// BringUpToDate gives a new revision to what time alone has changed since it was last stored.
+// BringUpToDate marks the integrations whose state has changed with time, so that the next report includes them.
 func (e *Engine) BringUpToDate(now time.Time) {
 	var moved []string
 	for _, name := range e.due(now) {
@@ -252,7 +251,7 @@ func (e *Engine) BringUpToDate(now time.Time) {
 	e.cache.MarkChanged(moved)
 }
 
-// Plan says what is due and what would become of it, the longest overdue first.
+// Plan returns the due work, the longest overdue first.
 func (e *Engine) Plan(now time.Time) []sweep.Result {
 	var plan []sweep.Result
 	for _, name := range slices.Sorted(slices.Values(e.due(now))) {
@@ -281,7 +280,7 @@ func (e *Engine) Plan(now time.Time) []sweep.Result {
 	return plan
 }
 
-// Plan says whether an integration is due by its schedule, and what a sweep would do with it.
+// Plan returns the action that a sweep would take for an integration, and whether it is due.
 func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
 	action, at := s.Due(now)
 	slot := s.NextSlot(now)

@@ -16,8 +16,7 @@ type Setter interface {
 	SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.Setting, bool)
 }
 
-// find asks who sets the password for its own name of the user, and when the password was last set. A user who sets
-// it by itself verifies its password with this: it is a login.
+// find looks up the user's ID and password date. For a self-managed user, this also verifies the current password.
 func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
 	if cred.Method == account.MethodSelf {
 		return r.findSelf(ctx, cred)
@@ -44,7 +43,7 @@ func found(look timedLookUp) (Seen, Outcome, error) {
 	return look.seen(), Outcome{}, nil
 }
 
-// directoryError tells a permission that was withdrawn from a directory that could not be asked.
+// directoryError distinguishes a withdrawn permission from an unreachable directory.
 func directoryError(err error) account.Failure {
 	if isPermission(err) {
 		return account.DirectoryForbids
@@ -86,7 +85,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	return found(look)
 }
 
-// set sends the new password, once. What it returns is certain: whatever is not is unknown.
+// set sends the new password once. An uncertain result is oracle.SetUnknown.
 func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
 	limited, cancel := context.WithDeadline(ctx, cred.Progress.Deadline)
 	defer cancel()
@@ -119,8 +118,7 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	return setting, nil // what Oracle said counts, also where its charge could not be settled
 }
 
-// setPassword sends a password through an integration's directory. The permission is asked once more: it may have
-// been withdrawn since. An error is one before anything was sent.
+// setPassword sends a password through the directory, after checking the permission again. An error means that nothing was sent.
 func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value) (oracle.Setting, error) {
 	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Resume carries on with a rotation that is under way, by whatever process it was begun.
+// Resume continues an unfinished rotation, which another process may have started.
 func (r *Rotator) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
 	return r.with(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) { return r.resume(ctx, cred, o) })
 }
@@ -47,7 +47,7 @@ func settling(by account.Initiator) account.Initiator {
 	return account.BySettling
 }
 
-// resumePrepared sends what another process prepared, if that is still wanted: nothing of it was sent.
+// resumePrepared sends a password that was stored but never sent, if the rotation is still allowed.
 func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, now time.Time) (Outcome, error) {
 	ledger, err := r.ledger(ctx, cred)
 	if err != nil {
@@ -63,7 +63,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	return r.send(ctx, cred)
 }
 
-// settle finds out whether a password was set whose request was not answered, at the least price (protocol B5).
+// settle finds out whether an unanswered request set the password, with as few logins as possible.
 func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
 	cred.Progress.Lost = true // whoever sent it, nobody knows of an answer
 	if cred.Method != account.MethodDirectory {
@@ -96,7 +96,7 @@ func (r *Rotator) byLogin(ctx context.Context, cred account.Credential) (Outcome
 	return r.settleBy(ctx, cred, account.BySettling)
 }
 
-// settleBy tries the new password, then the stored one, each until Oracle has refused it in this rotation.
+// settleBy tries the new password and then the stored one. It skips a password that Oracle has refused during this rotation.
 func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
 	user := cred.Account(*cred.Rotating())
 	if err := r.verifier.amend(ctx, user, account.Ledger.ChangeSettled); err != nil {
@@ -127,7 +127,7 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 	return r.unresolved(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 }
 
-// look asks the directory about the account that rotates, without a login of that.
+// look queries the directory about the rotating account, without logging in as that account.
 func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 	if cred.Owner.Kind != account.OwnerIntegration || cred.Integration.Directory == "" {
 		return nil
@@ -184,7 +184,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 	return outcome, false, err
 }
 
-// later leaves a rotation as it is, and says when it is looked at again.
+// later schedules another attempt to resolve the rotation.
 func (r *Rotator) later(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
 	next := cred.Waits(r.source.Jitter(), now)
@@ -196,7 +196,7 @@ func (r *Rotator) later(ctx context.Context, cred account.Credential, outcome Ou
 	return outcome, err
 }
 
-// unresolved leaves the rest to a person: everything is kept.
+// unresolved keeps all passwords and leaves the decision to an operator.
 func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.InPhase() == account.PhaseUnresolved {
 		return r.later(ctx, cred, outcome)
@@ -208,8 +208,8 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 	return outcome, err
 }
 
-// TryKept tries what may have been set late, when the stored password was refused: the newest first, as far as the
-// engine's budget goes. stillRefused is asked once the turn has come: meanwhile a person may have verified another one.
+// TryKept tries the candidates that Oracle may have set late, newest first, within the engine's budget. It calls stillRefused
+// after locking, because an operator may have repaired the password.
 func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
 	return r.with(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)

@@ -17,7 +17,7 @@ import (
 // tokenChecker checks that an integration's tokens open its pod.
 type tokenChecker struct{ services }
 
-// checkToken checks access by tokens and stores what it found. Whatever it came to, the next check is scheduled.
+// checkToken checks token access, stores the result, and schedules the next check.
 func (c *tokenChecker) checkToken(ctx context.Context, name string, options CheckOptions) error {
 	limited, cancel := c.jobs.LoginContext(ctx)
 	defer cancel()
@@ -67,7 +67,7 @@ var errTokenYields = errors.New("no token is tested before the password")
 // tokenCheckLimit bounds the wait for a token, and the requests with it, so that a domain that hangs leaves time for the password's.
 const tokenCheckLimit = 15 * time.Second
 
-// tokenVerification is what a check by token came to.
+// tokenVerification is the result of a token check.
 type tokenVerification struct {
 	findings oracle.Findings
 	refusal  oracle.Refusal // the domain gave no token
@@ -76,15 +76,15 @@ type tokenVerification struct {
 	held     bool           // the domain gave a token, and the guard kept it from the pod
 }
 
-// unasked is the answer to a check that asked nobody.
+// unasked returns the result of a check that sent no request.
 func unasked(err error) tokenVerification {
 	return tokenVerification{err: err, findings: oracle.Findings{
 		Login: oracle.LoginUnproved, Cause: oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: err.Error()},
 	}}
 }
 
-// verifyByToken gets a token of an integration's user, and asks the selected modules with it. Where the pod refuses one that was
-// kept, it may have been called back: then a fresh one says how things are.
+// verifyByToken probes the modules with the user's token. If the pod refuses a cached token, which may be revoked, it tries a new
+// one.
 func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, plans []oracle.Plan) tokenVerification {
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
@@ -134,7 +134,7 @@ func (c *tokenChecker) surveyByToken(ctx context.Context, name string, entry sto
 	return tokenVerification{findings: findings}
 }
 
-// saveTokenRecord stores what a check by token found, unless the access is another one by now.
+// saveTokenRecord stores the result of a token check, unless the user or signer has changed.
 func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of account.Subject, change account.Change) error {
 	return c.store.Update(ctx, func(tx *store.Tx) error {
 		stored, found := c.cache.Cached(name)

@@ -19,14 +19,14 @@ type Writer struct {
 	tokenChecker *tokenChecker
 }
 
-// Write says who writes what, and how.
+// Write holds the options of a write request.
 type Write struct {
 	Name, Actor string
 	Verify      bool // by a login, before anything is stored
 	HasCAS      bool // the writer has seen what is replaced
 }
 
-// IntegrationChange is an integration as a write would have it.
+// IntegrationChange is a proposed integration, with the verifications that it needs.
 type IntegrationChange struct {
 	// Unconfirmed says that another user takes the place of the stored one, and that nobody confirmed it; nil: none does.
 	Unconfirmed  error
@@ -42,8 +42,8 @@ type IntegrationChange struct {
 	Warnings            []string
 }
 
-// WriteIntegration verifies what change makes of an integration, then stores it. Whatever goes wrong before the store leaves
-// everything as it was, but for the login ledger, which remembers what Oracle counted.
+// WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
+// login ledger, and leaves the integration's fields unchanged.
 func (w *Writer) WriteIntegration(ctx context.Context, req Write, change func(old store.IntegrationEntry, found bool) (IntegrationChange, error)) (IntegrationChange, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return IntegrationChange{}, err
@@ -119,8 +119,7 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 	return made, nil
 }
 
-// commit stores the entry and then its record. A process that dies between the two leaves a record of
-// another revision, which is not believed: the integration shows as unchecked, and the next check verifies it.
+// commit stores the entry and then its record. After a crash in between, the integration shows as unchecked until its next check.
 func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name
 	// The locks of the references keep them from being deleted, and two integrations from taking one user of a signer.
@@ -154,7 +153,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 	}, append([]store.Reference{store.IntegrationRef(name)}, m.Entry.References()...)...)
 }
 
-// checkUnchanged holds what a write was decided on against what is the case when it is stored.
+// checkUnchanged repeats a write's checks under the lock, and returns an error after a concurrent write.
 func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next store.IntegrationEntry) error {
 	stored, _, err := store.Optional(w.store.Integration(ctx, name))
 	if err != nil {
@@ -169,8 +168,7 @@ func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next sto
 	return w.claimAll(next, name)
 }
 
-// permitTry lets the schedule try a password that was stored without a login, where the guard holds the
-// engine back: on the budget of the person who wrote it.
+// permitTry lets a scheduled check try an unverified password during a hold, on the operator's budget.
 func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange) {
 	policy, _ := w.cache.Policy(m.Entry.Policy)
 	user := account.IDOf(passwords.Username, m.Entry.ServerURL)
@@ -203,7 +201,7 @@ func errHeldBy(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
 
-// giveRevisions gives new revisions where something changed that a login depends on, and notes what the verifications showed.
+// giveRevisions assigns new login revisions to changed accounts, and marks verified passwords.
 func (m *IntegrationChange) giveRevisions(verifications verifications) {
 	made := max(m.Entry.LoginRevision, m.Entry.Rotation.LastLoginRevision)
 	if m.Entry.Standby != nil {
@@ -226,7 +224,7 @@ func (m *IntegrationChange) giveRevisions(verifications verifications) {
 	}
 }
 
-// after is the integration with the record that belongs to what a write stores.
+// after returns the integration's snapshot after the write, with its new records.
 func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) account.Snapshot {
 	old, verification := before.Current(), verifications.current
 	known, _ := w.cache.Cached(name)
@@ -262,7 +260,7 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	return after
 }
 
-// afterStandby is the other account of a pair after a write.
+// afterStandby updates the standby account's record after a write.
 func (w *Writer) afterStandby(after *account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) {
 	switch {
 	case after.Standby == nil:
@@ -300,8 +298,8 @@ func (w *Writer) notReplaced(ctx context.Context, req Write, old store.Integrati
 	return nil
 }
 
-// replaced says whether a rotation has replaced the password that somebody writes. The one before the stored one is there
-// to be compared with, also where an earlier version of the engine has rotated.
+// replaced denies a password that a rotation has replaced. It also compares the previous password, which older releases did not
+// record in the ledger.
 func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL string, next store.PasswordsEntry, nextURL string) (account.Decision, error) {
 	user := account.IDOf(next.Username, nextURL)
 	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(next.Password))
@@ -322,7 +320,7 @@ func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL 
 	return account.Decision{Denial: account.DenyReplaced, Since: at}, nil
 }
 
-// errReplaced says what to do, also to a person who really has set the old password again.
+// errReplaced returns the error for a replaced password, with the way to override it.
 func errReplaced(d account.Decision, field, name string, old store.IntegrationEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, add cas=0", account.Denied(d))

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// DirectoryChange is a directory as a write would have it.
+// DirectoryChange is a proposed directory, with the verification that it needs.
 type DirectoryChange struct {
 	// Unconfirmed says that another user takes the place of the stored one, and that nobody confirmed it; nil: none does.
 	Unconfirmed  error
@@ -23,7 +23,7 @@ type DirectoryChange struct {
 	Warnings     []string
 }
 
-// WriteDirectory verifies what change makes of a directory, then stores it.
+// WriteDirectory applies change to a directory, verifies the result, and stores it.
 func (w *Writer) WriteDirectory(ctx context.Context, req Write, change func(old store.DirectoryEntry, found bool) (DirectoryChange, error)) (DirectoryChange, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return DirectoryChange{}, err
@@ -115,7 +115,7 @@ func (w *Writer) secretNotReplaced(ctx context.Context, req Write, old store.Dir
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit password; if somebody set the old one again in Oracle, write it to directories/%s/reconcile action=adopt", account.Denied(decision), req.Name)
 }
 
-// directoryRefusal is why a verified write is not stored.
+// directoryRefusal returns an error if the look-up's result prevents the write.
 func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 	userField, secretField := store.SecretOf(entry.Kind)
 	switch {

@@ -45,7 +45,7 @@ func standbyError(err error) error {
 	return &marked
 }
 
-// verifyAccount spends one login on an account as it would be stored. What keeps it from being stored is the error.
+// verifyAccount tests an account with one login, and returns an error if it must not be stored.
 func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry) (*account.Verification, error) {
 	var policy account.Policy
 	fingerprint, err := w.store.Fingerprint(ctx, integration.Account(), secret.New(passwords.Password))
@@ -79,8 +79,7 @@ func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 	return &verification, nil
 }
 
-// checkSoon notes that a write that was not stored has shown that the stored password logs in, and makes a check due
-// at once: the status may say otherwise.
+// checkSoon makes a check due, because a rejected write has shown that the stored password works.
 func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledger) {
 	snapshot, found := w.cache.Snapshot(name)
 	if !found {
@@ -96,8 +95,8 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledg
 	}
 }
 
-// withFormerDirectory is the entry with the directory that is asked before its login: one that is taken off by the same write
-// still has its word, or a single write could get past it.
+// withFormerDirectory returns next with the directory that the write removes. Otherwise one write could bypass a lock that the
+// directory shows.
 func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.IntegrationEntry {
 	if next.Directory == "" && old.Account() == next.Account() {
 		next.Directory = old.Directory
@@ -105,7 +104,7 @@ func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.Int
 	return next
 }
 
-// refusal is why a verified write is not stored.
+// refusal returns an error if the login's result prevents the write.
 func refusal(verification account.Verification, policy account.Policy, serverURL string) error {
 	f := verification.Findings
 	switch f.Login {

@@ -110,9 +110,8 @@ func SaveContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), SaveTimeout)
 }
 
-// WithOwnIndex is the context of work that runs beside its request, or outlives it. After each write Vault's SDK notes the index
-// of storage in the context, without a lock, and the client is told it with the answer: Vault Enterprise then reads nothing older.
-// Call ended when the request has waited for the work, so that its client is told the work's index too.
+// WithOwnIndex returns a context with its own copy of Vault's storage index, which the SDK updates without a lock. Call ended
+// after waiting for the work: it merges the index back, so that Vault Enterprise gives the client no older data.
 func WithOwnIndex(ctx context.Context) (own context.Context, ended func()) {
 	request := logical.IndexStateFromContext(ctx)
 	if request == nil {

@@ -12,11 +12,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// maxTombstones bounds the deleted names that are remembered for report; past it a report starts anew.
+// maxTombstones limits the deleted names kept for incremental reports. Beyond it, the next report is a full one.
 const maxTombstones = 10_000
 
-// Cache is the mount in memory, without passwords: what status, report and the sweep ask. It is read from
-// storage once, and every write of this process goes to storage first and then here.
+// Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 type Cache struct {
 	disk     disk
 	logError func(text string, args ...any) // into Vault's log
@@ -50,7 +49,7 @@ type change struct {
 	name     string
 }
 
-// mountData is what storage holds.
+// mountData holds the cached entries and their indexes.
 type mountData struct {
 	config               Settings
 	policies             map[string]account.Policy
@@ -71,7 +70,7 @@ type CachedIntegration struct {
 	revision int64
 }
 
-// checkResults is what the entry of an integration's record holds.
+// checkResults is the cached form of a recordEntry.
 type checkResults struct {
 	Record account.Record
 	other  *account.Record // of the other account of a pair; nil: none, which is most of a large mount
@@ -90,13 +89,13 @@ func (r checkResults) standby() account.Record {
 	return *r.other
 }
 
-// withStandby is what is known with another record of a pair's other account.
+// withStandby returns a copy with the standby account's record replaced.
 func (r checkResults) withStandby(record account.Record) checkResults {
 	r.other = &record
 	return r
 }
 
-// Policy gives a policy by name; default always exists.
+// Policy returns the named policy. The default policy always exists.
 func (c *Cache) Policy(name string) (account.Policy, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -111,7 +110,7 @@ func (c *Cache) policyLocked(name string) (account.Policy, bool) {
 	return p, found
 }
 
-// Snapshot gives what a decision about an integration needs.
+// Snapshot returns the input for decisions about an integration.
 func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -122,7 +121,7 @@ func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	return c.snapshotOf(name, k), true
 }
 
-// Cached gives what memory holds of an integration.
+// Cached returns an integration with its records.
 func (c *Cache) Cached(name string) (CachedIntegration, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -143,7 +142,7 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	return snapshot
 }
 
-// tokenAccess is an integration's access by tokens; nil: it has none.
+// tokenAccess returns an integration's token access, or nil if it has no signer.
 func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAccess {
 	if k.Entry.Signer == "" {
 		return nil
@@ -182,7 +181,7 @@ func (c *Cache) SnapshotWith(name string, entry IntegrationEntry) account.Snapsh
 	return c.SnapshotOfCached(name, CachedIntegration{Entry: entry})
 }
 
-// SnapshotOfCached is Snapshot of what memory held, or is about to.
+// SnapshotOfCached is like Snapshot, but uses k in place of the cached integration.
 func (c *Cache) SnapshotOfCached(name string, k CachedIntegration) account.Snapshot {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -224,8 +223,7 @@ func (c *Cache) NamesWith(fits func(IntegrationEntry) bool) []string {
 	return names
 }
 
-// Claim reserves an account for an integration while it is written, and names who holds it if somebody
-// else does.
+// Claim reserves an account for an integration during a write. If another integration owns the account, Claim returns its name.
 func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -236,8 +234,7 @@ func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool)
 	return name, true
 }
 
-// Release ends a write of name, whatever became of it: of the accounts that its entry had and should have, name keeps
-// those that it holds by what is stored. Nobody else's are looked at, so that a write costs the same in a mount of any size.
+// Release ends the claims of a write. The integration keeps only the accounts of its stored entry.
 func (c *Cache) Release(name string, was, should IntegrationEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -248,7 +245,7 @@ func (c *Cache) Release(name string, was, should IntegrationEntry) {
 	c.disown(name, slices.Concat(was.Accounts(), should.Accounts()), held)
 }
 
-// disown takes accounts from name, but for those that it holds. The caller holds mu.
+// disown releases an integration's accounts, except those in held. The caller holds c.mu.
 func (c *Cache) disown(name string, accounts, held []account.ID) {
 	for _, user := range accounts {
 		if c.owners[user] == name && !slices.Contains(held, user) {
@@ -257,8 +254,7 @@ func (c *Cache) disown(name string, accounts, held []account.ID) {
 	}
 }
 
-// MarkChanged marks integrations as changed without a change of their own: their policy or the mount's settings
-// were written, or time moved them.
+// MarkChanged includes the named integrations in the next incremental report.
 func (c *Cache) MarkChanged(names []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -287,7 +283,7 @@ func (c *Cache) nextRevision(name string) int64 {
 // spareChanges keeps small mounts from tidying their changes all the time.
 const spareChanges = 1000
 
-// revisionOf is the last revision of a name, whether it is there or was deleted; 0: it did not change since the load.
+// revisionOf returns the last revision of an existing or deleted integration.
 func (c *Cache) revisionOf(name string) int64 {
 	return max(c.integrations[name].revision, c.deleted[name])
 }

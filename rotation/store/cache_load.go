@@ -12,11 +12,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// maxLoads is how often a load begins anew because something was written meanwhile, before it says so.
+// maxLoads limits how often Load starts over because of concurrent writes.
 const maxLoads = 3
 
-// Load reads the mount from storage if that has not been done. One reads, the others wait, each no
-// longer than its context. What memory held before stays until the whole is read.
+// Load reads the mount from storage unless the cache is current. Concurrent callers wait for one read. The old contents stay
+// available until it is complete.
 func (c *Cache) Load(ctx context.Context) error {
 	if c.isLoaded() {
 		return nil
@@ -55,14 +55,14 @@ func (c *Cache) isLoaded() bool {
 	return c.loaded && len(c.stale) == 0
 }
 
-// onlyStale says whether memory holds the whole mount, but for some keys that are to be read again.
+// onlyStale reports whether the mount is loaded, so that only stale keys need to be read.
 func (c *Cache) onlyStale() bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.loaded
 }
 
-// beginLoad is counts for a load of the whole: what was stale before is read with it.
+// beginLoad clears the stale keys before a full load, and returns the counters that install compares.
 func (c *Cache) beginLoad() (writes, drops int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -70,7 +70,7 @@ func (c *Cache) beginLoad() (writes, drops int64) {
 	return c.writes, c.drops
 }
 
-// LoadCount names what is in memory by the load that it came with.
+// LoadCount returns a number that grows with each full or partial load.
 func (c *Cache) LoadCount() int64 {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -117,8 +117,8 @@ func emptyMount() mountData {
 	}
 }
 
-// install takes over what was read, unless something was written since. Where memory was dropped since, that is enough
-// for whoever asked before, and the next question reads again.
+// install replaces the cache's contents, or returns false if a write happened during the load. After a concurrent invalidation the
+// contents are installed, but the next Load reads them again.
 func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -135,7 +135,7 @@ func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	return true
 }
 
-// invalidate forgets that storage was read; the next question reads it again, at the latest that of learn.
+// invalidate makes the next Load read the whole mount.
 func (c *Cache) invalidate() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -172,7 +172,7 @@ func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, f
 	return entry, found, err
 }
 
-// readRecord reads what checks found. Those that cannot be read are none: the next check makes new ones.
+// readRecord reads an integration's check results. A damaged record counts as empty, and the next check replaces it.
 func (c *Cache) readRecord(ctx context.Context, name string) (checkResults, error) {
 	var entry recordEntry
 	_, err := c.disk.get(ctx, recordPrefix+name, &entry)
@@ -183,7 +183,7 @@ func (c *Cache) readRecord(ctx context.Context, name string) (checkResults, erro
 	return entry.results(), err
 }
 
-// signal leaves word for somebody who may be busy; word that is there already is enough.
+// signal sends on a channel without blocking.
 func signal(to chan<- struct{}) {
 	select {
 	case to <- struct{}{}:

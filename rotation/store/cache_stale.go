@@ -10,8 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// Forget is called where another node wrote a key of storage: what memory holds of it is old. A performance standby hears
-// of every check of the active node in this way, so only that key is read again.
+// Forget invalidates a key that another node wrote. A performance standby is told of every check, so only that key is read again.
 func (s *Store) Forget(key string) {
 	kind, name, _ := strings.Cut(key, "/")
 	switch kind + "/" {
@@ -34,10 +33,10 @@ func (s *Store) Forget(key string) {
 	}
 }
 
-// maxStale bounds the keys that are noted on a node that nobody asks; past it the whole mount is read.
+// maxStale limits the stale keys that an idle node collects. Beyond it, the whole mount is read again.
 const maxStale = 10_000
 
-// markStale notes that what memory holds of a key is old; the next question reads it again.
+// markStale makes the next Load read a key again.
 func (c *Cache) markStale(key string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -53,8 +52,7 @@ func (c *Cache) markStale(key string) {
 	signal(c.dropped)
 }
 
-// refresh reads the stale keys again, and takes them over unless something was written since. What became old meanwhile stays
-// noted: it is new enough for whoever asked before.
+// refresh reads the stale keys and caches them, unless a write happened meanwhile. Keys that were invalidated again stay stale.
 func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	c.mu.RLock()
 	before, noted := c.writes, maps.Clone(c.stale)
@@ -81,7 +79,7 @@ func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	return true, nil
 }
 
-// accountOfLedger is whose ledger a key was, which says it by a hash only. The caller holds mu.
+// accountOfLedger returns the account whose hash is in key. The caller holds c.mu.
 func (c *Cache) accountOfLedger(key string) account.ID {
 	for user := range c.ledgers {
 		if ledgerKey(user) == key {

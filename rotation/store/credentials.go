@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Step is what a stored step of a rotation tells. Its zero value is a step on the way, of which nothing is told.
+// Step describes the event for a stored step of a rotation. The zero value is an intermediate step without an event.
 type Step struct {
 	Kind         account.EventKind // empty: a step on the way
 	Actor        string
@@ -31,7 +31,7 @@ const (
 	eventRotateFailed logical.EventType = "oracle-financials/rotate-fail"
 )
 
-// LoadCredential implements rotation.Credentials. It asks storage, not memory: passwords are changed on the answer.
+// LoadCredential reads an owner's passwords from storage. A rotation must not rely on the cache.
 func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
 	if err := s.cache.Load(ctx); err != nil {
 		return account.Credential{}, err
@@ -49,7 +49,7 @@ func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (accoun
 	return s.credentialOf(owner, entry), nil
 }
 
-// credentialOf is an integration's passwords with what surrounds them.
+// credentialOf combines an integration's passwords with its policy, ledger and endpoint.
 func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.PasswordsEntry, entry.Standby)
 	snapshot := s.cache.SnapshotWith(owner.Name, entry)
@@ -71,8 +71,7 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	return cred
 }
 
-// matches says whether a step that was decided on a credential can be stored: nobody wrote anything meanwhile on which
-// it depends.
+// matches reports whether the fields that a rotation depends on are unchanged since seen.
 func (e IntegrationEntry) matches(seen account.Credential) bool {
 	if e.ID != seen.ID || e.Rotation.Revision != seen.Revision || e.ServerURL != seen.ServerURL || e.CACert != seen.Endpoint.CACert ||
 		e.Method() != seen.Method || e.Directory != seen.Integration.Directory || (e.Standby == nil) != (seen.Standby == nil) {
@@ -84,7 +83,7 @@ func (e IntegrationEntry) matches(seen account.Credential) bool {
 	return same(e.PasswordsEntry, seen.Current) && (e.Standby == nil || same(*e.Standby, *seen.Standby))
 }
 
-// withPasswords is the entry with what a step made of its passwords. What applications read moves as one.
+// withPasswords returns the entry with the passwords and the progress of cred.
 func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) IntegrationEntry {
 	next := e.Clone()
 	if next.Standby != nil && next.Username != cred.Current.Username {
@@ -106,8 +105,8 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 	return next
 }
 
-// recordStep stores what is shown after a step that is told of. was is the login ledger of who rotates, from before the
-// rotation: what it showed on the way was never the case.
+// recordStep stores the record and event of a step. It compares with was, the ledger from before the rotation, so that
+// intermediate states cause no events.
 func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step) error {
 	records := old
 	if entry.Standby != nil && entry.Username != stored.Username { // the accounts changed places; what is shown did not
@@ -144,7 +143,7 @@ func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedI
 	return nil
 }
 
-// withVerification is what is known of an integration after a login of its rotation.
+// withVerification returns k with the result of the step's login.
 func (c *Cache) withVerification(name string, k CachedIntegration, step Step) CachedIntegration {
 	snapshot := c.SnapshotOfCached(name, k)
 	if step.Side == account.SideStandby && snapshot.Standby != nil {
@@ -158,7 +157,7 @@ func (c *Cache) withVerification(name string, k CachedIntegration, step Step) Ca
 	return k
 }
 
-// announceRotation tells Vault's event bus and log that a password was promoted, or that a rotation came to nothing.
+// announceRotation logs a finished or failed rotation and sends its event.
 func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 	snapshot, found := s.cache.Snapshot(name)
 	if !found {

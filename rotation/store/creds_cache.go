@@ -9,13 +9,9 @@ import (
 	"time"
 )
 
-// credsCache keeps in memory the credentials that were read, so that reading one again asks storage nothing: that one question
-// would cost a third of the reads that a plugin can answer. It is on only where this process alone writes, on the active
-// node. It never holds what is older than storage: a credential leaves before a write of it begins, nothing comes in
-// while one is under way, and after a write whose outcome is not known storage is asked until another succeeds.
-//
-// A process that was stopped for a while, with its machine or alone, may have been replaced, and others may have written. It
-// finds that out later than its readers ask; so what is kept holds only as long as reads follow each other closely.
+// credsCache keeps served passwords in the active node's memory, because reading storage costs a third of the throughput. An entry
+// is removed before each write, and is not cached again until a write has succeeded. A suspended process may have been replaced
+// without knowing it, so the cache is also cleared after a pause between reads.
 type credsCache struct {
 	mu       sync.RWMutex
 	on       bool
@@ -27,7 +23,7 @@ type credsCache struct {
 	doubts   chan struct{} // holds one: a name became doubtful
 }
 
-// start begins to keep what is read.
+// start enables the cache.
 func (s *credsCache) start() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -35,7 +31,7 @@ func (s *credsCache) start() {
 	s.changes++
 }
 
-// stop forgets everything and keeps nothing more.
+// stop clears and disables the cache.
 func (s *credsCache) stop() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -43,7 +39,7 @@ func (s *credsCache) stop() {
 	s.changes++
 }
 
-// forget forgets everything: somebody else may have written.
+// forget clears the cache.
 func (s *credsCache) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -53,7 +49,7 @@ func (s *credsCache) forget() {
 	s.changes++
 }
 
-// forgetOne forgets one credential: storage holds another one than this process wrote.
+// forgetOne removes one entry.
 func (s *credsCache) forgetOne(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -61,16 +57,16 @@ func (s *credsCache) forgetOne(name string) {
 	s.changes++
 }
 
-// readsApart is the longest pause between two reads after which memory is believed. It is not longer than raft's shortest
-// election takes, before which no other node can have written.
+// readsApart is the pause between reads that clears the cache. Raft cannot elect another writer in less time.
 const readsApart = time.Second
 
-// paused is how long nobody read, by that clock which says more: the monotonic one may stand still while the machine sleeps.
+// paused returns the elapsed time by the monotonic or the wall clock, whichever is longer. The monotonic clock may stop during
+// sleep.
 func paused(last, now time.Time) time.Duration {
 	return max(now.Sub(last), now.Round(0).Sub(last.Round(0)).Abs())
 }
 
-// awake notes that somebody reads, and forgets everything when nobody did for too long.
+// awake records a read, and clears the cache if the previous read was too long ago.
 func (s *credsCache) awake(now time.Time) {
 	s.mu.RLock()
 	pause := paused(s.last, now)
@@ -87,7 +83,7 @@ func (s *credsCache) awake(now time.Time) {
 	s.last = now
 }
 
-// Read gives an entry from memory, else by load, and keeps it then. What it gives is shared and must not be changed.
+// Read returns a cached entry, or loads and caches it. The caller must not modify the entry.
 func (s *credsCache) Read(ctx context.Context, name string, load func(context.Context, string) (IntegrationEntry, error)) (IntegrationEntry, error) {
 	s.awake(time.Now())
 	s.mu.RLock()
@@ -109,15 +105,14 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 	return entry, nil
 }
 
-// onlyServed is the entry without the passwords that nobody reads.
+// onlyServed returns the entry with only the passwords that applications read.
 func (e IntegrationEntry) onlyServed() IntegrationEntry {
 	kept := e.withoutPassword()
 	kept.Password, kept.ProxyPassword = e.Password, e.ProxyPassword
 	return kept
 }
 
-// write is around every write to storage: of an integration it takes the old credential away before, and lets the new
-// one be read after.
+// write calls do. If key belongs to an integration, that entry is kept out of the cache meanwhile.
 func (s *credsCache) write(key string, do func() error) error {
 	name, is := strings.CutPrefix(key, integrationPrefix)
 	if !is || s == nil {

@@ -12,11 +12,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// directoryRetries is how often a transient failure of a look-up is tried again: the check that asked waits
-// for it, and the next check asks anew.
+// directoryRetries is low, because a check waits for the look-up and the next check repeats it anyway.
 const directoryRetries = 1
 
-// DirectoryEntry is everything of a directory that changes together.
+// DirectoryEntry is the stored form of a directory.
 type DirectoryEntry struct {
 	version
 	ID                 string               `json:"id"`
@@ -60,7 +59,7 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 	}
 }
 
-// withPasswords takes over what a rotation made of them.
+// withPasswords returns the entry with the passwords and the progress of cred.
 func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	passwords := e.Passwords().with(cred.Current)
 	if passwords.Password != e.Secret {
@@ -72,17 +71,17 @@ func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	return e
 }
 
-// OpenRotation says whether which of its own passwords is live is not settled.
+// OpenRotation reports whether an unfinished rotation leaves the directory's valid password unknown.
 func (e DirectoryEntry) OpenRotation() bool { return e.Rotation.state(e.Passwords()).Open() }
 
-// Clone keeps a change from writing into the entry that memory holds.
+// Clone returns a copy that can be modified without affecting the cache.
 func (e DirectoryEntry) Clone() DirectoryEntry {
 	e.AllowedUsernames, e.AllowedServerHosts = slices.Clone(e.AllowedUsernames), slices.Clone(e.AllowedServerHosts)
 	e.AllowedIntegrations, e.Candidates = slices.Clone(e.AllowedIntegrations), slices.Clone(e.Candidates)
 	return e
 }
 
-// ToAccount is the entry in the words of the decisions.
+// ToAccount converts the entry to its type in package account.
 func (e DirectoryEntry) ToAccount(name string) account.Directory {
 	return account.Directory{
 		Name: name, ID: e.ID, LoginRevision: e.LoginRevision, Kind: e.Kind, URL: e.URL, User: e.User,
@@ -91,7 +90,7 @@ func (e DirectoryEntry) ToAccount(name string) account.Directory {
 	}
 }
 
-// DirectoryLogin is what a request to the directory needs.
+// DirectoryLogin returns the endpoint and the login for requests to a directory.
 func (c *Cache) DirectoryLogin(d DirectoryEntry) oracle.Directory {
 	return oracle.Directory{
 		Kind: d.Kind,
@@ -109,7 +108,7 @@ type CachedDirectory struct {
 	Health account.Health
 }
 
-// Directory gives what memory holds of a directory.
+// Directory returns a directory without its secret.
 func (c *Cache) Directory(name string) (CachedDirectory, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -117,7 +116,7 @@ func (c *Cache) Directory(name string) (CachedDirectory, bool) {
 	return k, found
 }
 
-// watcherOf is the ID of the directory that the integration of an account names; empty: none.
+// watcherOf returns the ID of the directory used by the account's integration, or "" if there is none.
 func (c *Cache) watcherOf(user account.ID) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -146,15 +145,14 @@ func (c *Cache) sharedLocked(accounts []account.ID) bool {
 	})
 }
 
-// LedgerOf is the account of a directory's own logins.
+// LedgerOf returns a user's cached login ledger.
 func (c *Cache) LedgerOf(user account.ID) account.Ledger {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.ledgers[user]
 }
 
-// LoadDirectory implements rotation.Directories. Unlike a served password, the secret is read for each
-// use and not kept.
+// LoadDirectory reads a directory with its login and policy. The secret is never cached.
 func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directory, oracle.Directory, account.Policy, error) {
 	entry, err := s.Directory(ctx, name)
 	if err != nil {
@@ -165,7 +163,7 @@ func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directo
 	return directory, s.cache.DirectoryLogin(entry), policy, err
 }
 
-// Fingerprinted is an entry, whose secret is at hand, in the words of the decisions.
+// Fingerprinted converts an entry to an account.Directory that includes the fingerprint of its secret.
 func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryEntry) (account.Directory, error) {
 	directory := entry.ToAccount(name)
 	directory.WatchedBy = s.cache.watcherOf(directory.Account())
@@ -174,7 +172,7 @@ func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryE
 	return directory, err
 }
 
-// SaveHealth implements rotation.Directories.
+// SaveHealth records the result of a look-up, unless the directory's login has changed since seen.
 func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look oracle.LookUp, now time.Time) error {
 	return s.Update(ctx, func(tx *Tx) error {
 		known, found := s.cache.Directory(seen.Name)
@@ -202,8 +200,7 @@ func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look ora
 	}, DirectoryRef(seen.Name))
 }
 
-// noteDirectoryLogin notes with the passwords that the stored one has logged in, once. The caller holds the name's
-// lock.
+// noteDirectoryLogin marks a directory's stored password as verified.
 func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Directory) error {
 	entry, found, err := Optional(s.Directory(ctx, seen.Name))
 	if err != nil || !found || entry.ID != seen.ID || entry.LoginRevision != seen.LoginRevision {
@@ -214,7 +211,7 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Dir
 	return tx.PutDirectory(ctx, seen.Name, entry)
 }
 
-// DirectoryStatus says how a directory is.
+// DirectoryStatus returns the status of a directory.
 func (c *Cache) DirectoryStatus(name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
 	d, policy := k.Entry.ToAccount(name), c.directoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
@@ -273,8 +270,8 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 	}
 }
 
-// ProbeUser is whom to look up as a verification: a name that the directory permits, for "no such user" is an answer
-// too, and on some pods anybody may look up himself.
+// ProbeUser returns the name to look up when testing a directory. It need not exist. The directory's own user is the last choice,
+// because some pods let all users look up themselves.
 func ProbeUser(entry DirectoryEntry) string {
 	for _, pattern := range entry.AllowedUsernames {
 		name := strings.ReplaceAll(pattern, "*", "")

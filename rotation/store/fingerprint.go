@@ -11,8 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// fingerprinter make keyed hashes of passwords, with a key of the mount's own in storage. Whoever reads a
-// ledger without that key can't tell whether a guess is right.
+// fingerprinter hashes passwords with a stored key of the mount, so that a ledger alone cannot be used to test guesses.
 type fingerprinter struct {
 	disk    disk
 	reading chan struct{} // holds one: who fills it reads storage, or makes the key
@@ -22,8 +21,7 @@ type fingerprinter struct {
 	drops int
 }
 
-// of stands for a user's password. The account is part of it, so that two users with the same password do
-// not show that they have.
+// of returns a password's fingerprint. It includes the account, to hide that two users share a password.
 func (f *fingerprinter) of(ctx context.Context, user account.ID, password string) (account.Fingerprint, error) {
 	key, err := f.loadSalt(ctx)
 	if err != nil {
@@ -32,7 +30,7 @@ func (f *fingerprinter) of(ctx context.Context, user account.ID, password string
 	return account.Fingerprint(key.GetHMAC(string(user) + "\x00" + password)), nil
 }
 
-// loadSalt gives the key. Nobody waits longer than ctx for another's read.
+// loadSalt returns the key, which it reads or creates on first use.
 func (f *fingerprinter) loadSalt(ctx context.Context) (*salt.Salt, error) {
 	if key, _ := f.known(); key != nil {
 		return key, nil

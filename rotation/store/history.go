@@ -17,7 +17,7 @@ const (
 	eventDeleted logical.EventType = "oracle-financials/integration-delete"
 )
 
-// History reads the events that are no longer stored with the record. Those that cannot be read are none.
+// History returns the events that no longer fit into the record. A damaged history counts as empty.
 func (s *Store) History(ctx context.Context, name string) (account.History, error) {
 	var entry historyEntry
 	_, err := s.disk.get(ctx, historyPrefix+name, &entry)
@@ -37,7 +37,7 @@ func (s *Store) announce(ctx context.Context, name string, before, after account
 	s.sendEvent(ctx, eventState, name, after)
 }
 
-// sendEvent tells Vault's event bus. Nobody waits for it: whoever must miss nothing follows event_seq.
+// sendEvent publishes a Vault event. Delivery is not guaranteed: consumers that need every event follow event_seq.
 func (s *Store) sendEvent(ctx context.Context, kind logical.EventType, name string, shown account.ReportedState) {
 	path := "status/" + name
 	if kind != eventState {

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// StoredLogin is what a check needs besides the snapshot: where to log in, and the secret.
+// StoredLogin holds the endpoint and the password for a check.
 type StoredLogin struct {
 	Endpoint    oracle.Endpoint
 	Login       oracle.Login
@@ -110,8 +110,8 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	}, IntegrationRef(name))
 }
 
-// noteLogin notes with the passwords that the stored one has logged in, once: from then on it is kept when another
-// is written, and the user may be rotated.
+// noteLogin marks the stored password as verified. This allows rotation, and keeps the password as the previous one when it is
+// replaced.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(seen.Integration)
 	if passwords == nil || passwords.verifiedAlready(at) {
@@ -130,8 +130,7 @@ func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account
 	return stored, tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
 }
 
-// passwordsOf gives the passwords of the account that an integration in the words of the decisions speaks of; nil: they
-// are others by now.
+// passwordsOf returns the passwords of the account in seen, or nil if they have changed since.
 func (e *IntegrationEntry) passwordsOf(seen account.Integration) *PasswordsEntry {
 	switch {
 	case e.ID != seen.ID:

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// PasswordsEntry is every password of one user that may be the live one.
+// PasswordsEntry holds all passwords of a user that may be valid.
 type PasswordsEntry struct {
 	Username          string           `json:"username"`
 	Password          string           `json:"password"`
@@ -30,7 +30,7 @@ type candidateEntry struct {
 	Acknowledged bool      `json:"acknowledged,omitempty"`
 }
 
-// redacted stands in memory for a password that is stored, where only that there is one matters.
+// redacted replaces a password in the cache, where only its presence matters.
 const redacted = "*"
 
 func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
@@ -77,8 +77,7 @@ func (e PasswordsEntry) keptUntil() (last, full time.Time) {
 	return account.KeptUntil(e.ToAccount().Candidates)
 }
 
-// with takes over what a rotation made of the passwords. What others noted meanwhile of the same password stays: that it
-// logged in, and when somebody says it was set.
+// with returns the entry updated from passwords. An unchanged password keeps its date and its verified flag.
 func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	if e.Password != passwords.Stored.Reveal() {
 		e.PasswordSetTime, e.PasswordSetSource, e.LoggedIn, e.Own = passwords.Set, SetAssumed, false, passwords.Own
@@ -95,7 +94,7 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	return e
 }
 
-// verifiedAlready says whether a login with the stored password tells nothing new of what is kept.
+// verifiedAlready reports whether a successful login would leave the entry unchanged.
 func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
 	verified := e.ToAccount().Verified(now)
 	return e.LoggedIn && e.KnownUser && len(verified.Candidates) == len(e.Candidates) &&
@@ -107,7 +106,7 @@ func (e PasswordsEntry) loggedIn(now time.Time) PasswordsEntry {
 	return e.with(e.ToAccount().Verified(now))
 }
 
-// rotationEntry is what is stored of an owner's rotations. The password of the one under way is text here and nowhere else.
+// rotationEntry is the stored state of an owner's rotations.
 type rotationEntry struct {
 	account.Rotations
 	Progress *progressEntry `json:"turn,omitempty"` // nil: none is under way
@@ -146,7 +145,7 @@ func progressOf(progress account.Progress) *progressEntry {
 // Phase is where the rotation stands.
 func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 
-// state is where it stands, for the account that it changes.
+// state returns the rotation status for the account with these passwords.
 func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
 	last, full := passwords.keptUntil()
@@ -157,14 +156,14 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	}
 }
 
-// with takes over what a step made of the rotation.
+// with returns the entry with the rotation state of cred.
 func (e rotationEntry) with(cred account.Credential) rotationEntry {
 	next := rotationEntry{cred.Rotations, progressOf(cred.Progress)}
 	next.LastLoginRevision = max(e.LastLoginRevision, cred.LastLoginRevision)
 	return next
 }
 
-// credential is the stored part of an owner in the words of the decisions.
+// credential converts the stored fields to an account.Credential.
 func (e rotationEntry) credential(owner account.Owner, id string, current PasswordsEntry, standby *PasswordsEntry) account.Credential {
 	cred := account.Credential{Owner: owner, ID: id, Current: current.ToAccount(), Progress: e.progress(), Rotations: e.Rotations}
 	if standby != nil {
@@ -174,8 +173,8 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 	return cred
 }
 
-// KeptPasswords is what of the passwords before is kept. Renamed is said of any other spelling, same of the same account
-// over the same trust.
+// KeptPasswords returns next with the old passwords that must survive a write. The flag renamed means that the user name's
+// spelling changed, and same that the account and its certificate authority did not.
 func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
 		next.LoggedIn, next.KnownUser = false, false

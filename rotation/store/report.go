@@ -20,7 +20,7 @@ func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
 	})
 }
 
-// Listing is what a report says of a mount at one instant.
+// Listing names the integrations in a report.
 type Listing struct {
 	Full    bool     // it is everything, and not what changed
 	Names   []string // what is reported, in order
@@ -28,8 +28,8 @@ type Listing struct {
 	Token   string // names this instant for report's since
 }
 
-// Changed lists what changed since the token of an earlier listing, and what was deleted; everything, where they cannot be
-// compared. Both under one lock: another epoch may begin at any time.
+// Changed returns the integrations changed or deleted since an earlier listing. If its token is from another epoch, it returns
+// all.
 func (c *Cache) Changed(since string) (Listing, error) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -54,8 +54,7 @@ func (c *Cache) Changed(since string) (Listing, error) {
 	return all, nil
 }
 
-// comparable reads the revision of an earlier listing. One of another epoch, of another process that is, cannot be compared:
-// then it is negative. The caller holds mu.
+// comparable returns the revision in a listing's token, or -1 if it is from another epoch. The caller holds c.mu.
 func (c *Cache) comparable(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil
@@ -71,9 +70,7 @@ func (c *Cache) comparable(text string) (revision int64, err error) {
 	return revision, nil
 }
 
-// tally remembers the state of every integration and counts them, so that counting a mount costs as much as what changed
-// in it. What a state depends on either gives the integration a new revision or comes up by time, and then it gets one,
-// too. Its zero value is ready.
+// tally counts integrations by state and access. It recounts only those with a new revision. Its zero value is ready.
 type tally struct {
 	mu       sync.Mutex
 	epoch    string
@@ -83,7 +80,7 @@ type tally struct {
 	access   map[account.Access]int
 }
 
-// counted is as what an integration was counted.
+// counted is the state and access under which an integration was last counted.
 type counted struct {
 	state  account.State
 	access account.Access
@@ -107,7 +104,7 @@ func (t *tally) Counts(v *Cache, judge func(account.Snapshot) account.State) (st
 	return numbers(t.states), numbers(t.access)
 }
 
-// numbers are counts as an answer; what there is none of is left out.
+// numbers converts counts to response data, without zeros.
 func numbers[Key ~string](counts map[Key]int) map[string]any {
 	all := map[string]any{}
 	for key, n := range counts {

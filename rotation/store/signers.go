@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// SignerEntry is everything of a signer that changes together.
+// SignerEntry is the stored form of a signer and its keys.
 type SignerEntry struct {
 	version
 	Signer   account.Signer `json:"signer"`
@@ -33,7 +33,7 @@ type SigningKey struct {
 
 func (e *SignerEntry) firstVersion() int { return tokenVersion }
 
-// ToAccount is the signer in the words of the decisions.
+// ToAccount converts the entry to its type in package account.
 func (e SignerEntry) ToAccount() account.Signer {
 	signer := e.Signer
 	signer.Keys = make([]account.SigningKey, len(e.Keys))
@@ -43,7 +43,7 @@ func (e SignerEntry) ToAccount() account.Signer {
 	return signer
 }
 
-// StateSince is since when the signer is as it is: a write makes it one that is yet to prove itself.
+// StateSince returns when the signer entered its current state.
 func (e SignerEntry) StateSince() time.Time {
 	if e.ToAccount().State() == account.SignerUnproven {
 		return e.Modified
@@ -51,8 +51,7 @@ func (e SignerEntry) StateSince() time.Time {
 	return e.Signer.Health.Since
 }
 
-// WithState takes over what was decided on a signer. A key that it has no more is forgotten, and one that is destroyed is kept as a
-// certificate only.
+// WithState returns the entry updated from s. It drops keys that s lacks, and the private part of destroyed keys.
 func (e SignerEntry) WithState(s account.Signer) SignerEntry {
 	var kept []SigningKey
 	for _, k := range e.Keys {
@@ -76,7 +75,7 @@ func (e SignerEntry) withoutSecrets() SignerEntry {
 	return e
 }
 
-// Clone keeps a change from writing into the entry that memory holds.
+// Clone returns a copy that can be modified without affecting the cache.
 func (e SignerEntry) Clone() SignerEntry {
 	e.Keys = slices.Clone(e.Keys)
 	e.Signer.AllowedUsernames, e.Signer.AllowedServerHosts = slices.Clone(e.Signer.AllowedUsernames), slices.Clone(e.Signer.AllowedServerHosts)
@@ -93,7 +92,7 @@ func (e SignerEntry) Key(phase account.KeyPhase) (SigningKey, bool) {
 	return e.Keys[at], true
 }
 
-// Signer gives what memory holds of a signer, without its keys.
+// Signer returns a signer without its private keys.
 func (c *Cache) Signer(name string) (SignerEntry, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -129,5 +128,5 @@ func (k SigningKey) der() []byte {
 	return der
 }
 
-// thumbprint is by SHA-1 because Oracle's console shows that one; nothing is trusted by it.
+// thumbprint uses SHA-1 to match Oracle's console. It is only displayed.
 func thumbprint(der []byte) [sha1.Size]byte { return sha1.Sum(der) } //nolint:gosec // as above

@@ -68,7 +68,7 @@ type policyEntry struct {
 	Policy account.Policy `json:"policy"`
 }
 
-// IntegrationEntry is everything that changes together when a credential changes.
+// IntegrationEntry is the stored form of an integration. All its passwords change in one write.
 type IntegrationEntry struct {
 	version
 	ID                string            `json:"id"`
@@ -147,7 +147,7 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 	return e
 }
 
-// firstVersion is the lowest version that says all of the entry. An earlier engine would not know that there is no password.
+// firstVersion returns the lowest storage version that can represent the entry.
 func (e *IntegrationEntry) firstVersion() int {
 	if e.Signer != "" || e.NoPassword {
 		return tokenVersion
@@ -179,7 +179,7 @@ func (e IntegrationEntry) Accounts() []account.ID {
 	return accounts
 }
 
-// ToAccount is the entry in the words of the decisions.
+// ToAccount converts the entry to its type in package account.
 func (e IntegrationEntry) ToAccount(name string) account.Integration {
 	probes := map[oracle.Module]string{}
 	for module, probe := range e.Probes {
@@ -192,7 +192,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 	}
 }
 
-// standbyToAccount is the other account of a pair in the words of the decisions.
+// standbyToAccount is ToAccount for the standby account of a pair.
 func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration := e.ToAccount(name)
 	integration.LoginRevision, integration.Username, integration.PasswordSet = e.Standby.LoginRevision, e.Standby.Username, e.Standby.PasswordSetTime
@@ -226,7 +226,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 	return state
 }
 
-// Clone keeps a merge from writing into the entry that memory holds.
+// Clone returns a copy that can be modified without affecting the cache.
 func (e IntegrationEntry) Clone() IntegrationEntry {
 	e.Modules, e.Probes = slices.Clone(e.Modules), maps.Clone(e.Probes)
 	e.Candidates = slices.Clone(e.Candidates)
@@ -238,10 +238,10 @@ func (e IntegrationEntry) Clone() IntegrationEntry {
 	return e
 }
 
-// ErrDamaged is an entry that this engine did not write so.
+// ErrDamaged means that a stored entry cannot be decoded.
 var ErrDamaged = errors.New("this version of the engine did not write the entry: delete the name to remove it")
 
-// storageError is an error of Vault's storage, so that whoever sent a request is never blamed for it.
+// storageError marks a failure of Vault's storage, so that it is not reported as the client's mistake.
 type storageError struct{ error }
 
 func (e storageError) Unwrap() error { return e.error }
@@ -320,7 +320,7 @@ func ledgerKey(user account.ID) string {
 	return ledgerPrefix + hex.EncodeToString(sum[:])
 }
 
-// kind names an entry for people without its hash.
+// kind returns the name of a key for error messages.
 func kind(key string) string {
 	if len(key) > len(ledgerPrefix) && key[:len(ledgerPrefix)] == ledgerPrefix {
 		return "a login ledger"

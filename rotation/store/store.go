@@ -40,7 +40,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 	}
 }
 
-// Cache returns the in-memory copy of the mount.
+// Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 func (s *Store) Cache() *Cache { return s.cache }
 
 // StartCaching lets Served keep passwords in memory. Only the active node may call it.

@@ -9,10 +9,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// maxPasswordReaders is how many are named: enough to find who has not moved to tokens yet.
+// maxPasswordReaders is enough to find the applications that have not moved to tokens yet.
 const maxPasswordReaders = 20
 
-// Reader is who reads a password. Those that memory knows are stored with each check, so that a restart forgets an hour at most.
+// Reader identifies a client that read a password. Readers are stored with each check.
 type Reader struct {
 	Name   string    `json:"display_name"` // as Vault shows it
 	Entity string    `json:"entity_id,omitempty"`
@@ -43,13 +43,13 @@ func withReader(readers []Reader, one Reader) []Reader {
 	return readers
 }
 
-// PasswordReaders are the last who read an integration's password, the latest first: those stored, and those since.
+// PasswordReaders returns the recent readers of a password, the latest first.
 func (c *Cache) PasswordReaders(name string) []Reader {
 	stored, _ := c.Cached(name)
 	return c.usage.withReaders(name, stored.readers)
 }
 
-// withReaders joins what memory counted to what was stored.
+// withReaders merges the stored readers with those in memory.
 func (u *usage) withReaders(name string, stored []Reader) []Reader {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -104,8 +104,7 @@ type UsageReport struct {
 	Since      time.Time
 }
 
-// Read notes one read by a Vault entity, and under which name Vault shows it; entity is empty for a root token. It reports whether
-// this is the first read for a day.
+// Read records a read, and reports whether it is the first for a day. The entity is empty for a root token.
 func (u *usage) Read(name, entity, shown string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -183,7 +182,7 @@ func (u *usage) watched(name string, now time.Time) bool {
 	return found && now.Sub(r.watched) < account.RotationNotice
 }
 
-// in is the place of an hour: its own, that of one which is past, or a new one.
+// in returns the counter for an hour. It reuses an expired counter if possible.
 func (r *reads) in(hour int64) *hourOfReads {
 	free := len(r.hours)
 	for i := range r.hours {

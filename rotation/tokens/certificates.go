@@ -11,14 +11,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// CertificateKeeper lets identity domains trust certificates, with a directory's token in hand.
+// CertificateKeeper imports and removes certificates with a directory's cached token.
 type CertificateKeeper interface {
 	ImportCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
 	RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
 }
 
-// importKey lets the signer's directory put the next certificate into the identity domain. One that it could not is left to a
-// person, and tried again an hour later.
+// importKey imports the next certificate through the signer's directory. A failed import is retried after an hour.
 func (m *Manager) importKey(ctx context.Context, name string, now time.Time) error {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil {
@@ -52,7 +51,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	return err
 }
 
-// certRemovalTimeout bounds what a domain that hangs can hold up.
+// certRemovalTimeout limits the time spent removing certificates.
 const certRemovalTimeout = 20 * time.Second
 
 // removeCertificates takes every certificate of a signer out of its domain, as far as its directory can.
@@ -80,7 +79,7 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// withDirectoryToken does something with a certificate by the token of the signer's directory, and logs that in where it has none.
+// withDirectoryToken calls do with the signer's directory, which logs in first if it has no token.
 func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
 	do func(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool),
 ) oracle.Answer {

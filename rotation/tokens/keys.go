@@ -41,7 +41,7 @@ func withNewKey(s store.SignerEntry, name string, now time.Time) (store.SignerEn
 
 var notInAlias = regexp.MustCompile(`[^A-Za-z0-9-]+`)
 
-// aliasOf names a certificate in Oracle's console, so that people see whose it is; no two are the same.
+// aliasOf returns a unique certificate alias that shows the signer's name in Oracle's console.
 func aliasOf(name string) string {
 	plain := notInAlias.ReplaceAllString(name, "-")
 	return fmt.Sprintf("vault-%s-%s", strings.Trim(plain[:min(len(plain), aliasName)], "-"), strings.ToLower(rand.Text()[:8]))

@@ -17,7 +17,7 @@ import (
 // What the engine does for a signer by itself, one step at a time. Each step is stored before the next one, so that any process
 // can go on: no key that the domain trusts is forgotten before another one gets tokens.
 
-// StepSigner does what is due, one step after the other: what was imported is tried at once.
+// StepSigner runs all due steps of a signer, so that an imported key is tried at once.
 func (m *Manager) StepSigner(ctx context.Context, name string) error {
 	for range len(account.SignerSteps()) {
 		signer, found := m.cache.Signer(name)
@@ -76,9 +76,8 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 	return err
 }
 
-// RenewSigner makes the next key now, for a person. One that waits to be trusted is kept, unless discard says that it may be known to
-// others: then it is destroyed in the same write, and its alias is what it gives. Its certificate leaves the domain as that of a
-// retired key does.
+// RenewSigner creates the next key. An existing next key is kept, unless discard is set: then it is destroyed in the same write,
+// its alias is returned, and its certificate is removed later.
 func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (discarded string, err error) {
 	if err := m.cache.Load(ctx); err != nil {
 		return "", err

@@ -10,11 +10,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// ErrSignerChanged ends a change of a signer that was decided on another one than is stored.
+// ErrSignerChanged means that a change was dropped because the signer was written meanwhile.
 var ErrSignerChanged = errors.New("the signer was written meanwhile")
 
-// WriteSigner stores what change makes of a signer. A new one gets its first key at once, so that its certificate can be read.
-// So does one with another address, whose old keys the same write destroys.
+// WriteSigner applies change to a signer and stores the result. A new signer gets its first key. A new address replaces all keys.
 func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old store.SignerEntry, found bool) (store.SignerEntry, error)) error {
 	if err := m.cache.Load(ctx); err != nil {
 		return err
@@ -53,15 +52,14 @@ func checkSigner(c *store.Cache, s store.SignerEntry) error {
 	return store.CheckSameDomain(s, directory.Entry.ToAccount(s.Signer.Directory))
 }
 
-// Distrust is what a deleted signer leaves in its identity domain.
+// Distrust lists the certificates that a deleted signer leaves in its identity domain.
 type Distrust struct {
 	Left []string // the aliases of certificates that it may still trust
 	Why  string   // the signer's directory could not remove them; empty: it has none
 }
 
-// DeleteSigner takes the certificates of a signer out of its identity domain, where its directory can, and then forgets it with its
-// keys. If this process ends in between, the signer is there as before, and its directory can import another certificate. What the
-// domain does not do keeps nobody from deleting.
+// DeleteSigner tries to remove a signer's certificates from its domain, and then deletes the signer even if that failed. After a
+// crash in between, the signer still exists and its directory can import a new certificate.
 func (m *Manager) DeleteSigner(ctx context.Context, name string) (Distrust, error) {
 	if err := m.cache.Load(ctx); err != nil {
 		return Distrust{}, err

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Issuer asks identity domains for tokens of their users, and pods with them.
+// Issuer requests user tokens from identity domains.
 type Issuer interface {
 	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
 }
@@ -22,7 +22,7 @@ type Issuer interface {
 // patience is how long a reader waits for a new token while the cached one is still valid.
 const patience = 3 * time.Second
 
-// NoTokenError is why there is no token to serve.
+// NoTokenError reports that the identity domain issued no token.
 type NoTokenError struct {
 	Refusal oracle.Refusal
 	Answer  oracle.Answer

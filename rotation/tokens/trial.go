@@ -168,8 +168,8 @@ func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, userna
 	}
 }
 
-// EstablishTrust lets the identity domain take a signer's first key with a token of this user. A signer that may name users by a pattern
-// only has nobody to name before the first integration is written.
+// EstablishTrust tries a signer's first key with this integration's user. A signer that allows only patterns has no user to try
+// before that.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
 	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // else whoever asks for the token says so
