@@ -25,9 +25,9 @@ type Integrations interface {
 	AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error)
 	// LoadIntegration reads an integration with the password of that account.
 	LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, store.StoredLogin, error)
-	// SaveRecord stores what change makes of the integration as it stands now, with the ledger as it is
-	// known to be. When the integration is another one by now, or has another password, nothing is stored:
-	// the result belongs to neither.
+	// SaveRecord applies change to the current record and stores the result.
+	// It stores nothing if the integration or its password has changed since seen,
+	// because the result would describe the old login.
 	SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error
 }
 
@@ -77,11 +77,11 @@ var errRotating = errors.New("a rotation is running")
 // CheckOptions configure a check.
 type CheckOptions struct {
 	By             account.Initiator
-	Side           account.Side // whose password; the current account's when empty
+	Side           account.Side // the account to check; the default is the current one
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Kind           account.EventKind
 	Actor          string
-	Permit         sweep.Permit // among those that ask Oracle; nil: the check needs none, or has it
+	Permit         sweep.Permit // limits concurrent requests; nil if not needed or already taken
 }
 
 // CheckBoth checks an integration's token and passwords. If a password is refused, it tries the candidates that Oracle may have
@@ -95,7 +95,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 		if err := options.Permit.Take(ctx); err != nil {
 			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil //nolint:nilerr // nothing was asked
 		}
-		options.Permit = nil // the first of two answers is not the last
+		options.Permit = nil // keep the permit until all requests are done
 	}
 	if byToken {
 		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.restsPassword(name, options.By) {
@@ -112,7 +112,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	return decision, err
 }
 
-// checksPassword says whether a check logs in with the password, too.
+// checksPassword reports whether a check logs in with the password, too.
 func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	switch {
@@ -165,7 +165,7 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	return decision, nil
 }
 
-// keptMayBeLive says whether the stored password was refused while there is one that Oracle may have set late.
+// keptMayBeLive reports whether the stored password was refused while there is one that Oracle may have set late.
 func (e *Engine) keptMayBeLive(name string, side account.Side) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	entry, _ := e.cache.EntryOf(name)
@@ -181,7 +181,7 @@ func (e *Engine) keptMayBeLive(name string, side account.Side) bool {
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
 	verification, seen, err := c.verify(ctx, name, options)
-	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson { // memory was old, and is no more; a person meant the other
+	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson { // the cache is refreshed now; an operator must ask again
 		verification, seen, err = c.verify(ctx, name, options)
 	}
 	if errors.Is(err, errRotating) {

@@ -114,12 +114,12 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 			return d, target, policy, err
 		})
 		answered <- answer{look, err}
-		if err == nil && look.Answer.Outcome != "" { // empty: the guard let no login leave, so nothing was learned
+		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
 			c.note(detached, d, look.LookUp)
 		}
 	}()
 	select {
-	case a := <-answered: // it holds, however long it takes to note how the directory is
+	case a := <-answered: // the answer is valid even if storing the health times out
 		select {
 		case <-noted:
 		case <-ctx.Done():

@@ -37,31 +37,31 @@ func NewVerifier(pinger Pinger, ledgers Ledgers) *Verifier {
 // Attempt is one credential to verify.
 type Attempt struct {
 	Subject           account.Subject // zero for a credential that is not stored
-	IntegrationID     string          // and CredentialVersion: which password it is, stored or about to be
+	IntegrationID     string          // identifies the password, together with CredentialVersion
 	CredentialVersion int
 	Endpoint          oracle.Endpoint
 	Fingerprint       account.Fingerprint // of the password
-	NotIfRejected     bool                // spend nothing on a password that Oracle refused lately
-	NotIfReplaced     bool                // nor on one that a rotation has replaced
+	NotIfRejected     bool                // skip a password that Oracle refused recently
+	NotIfReplaced     bool                // skip a password that a rotation has replaced
 	Rotation          bool                // a rotation set the password, or may have
-	Owner             string              // the ID of the owner, where several log in as one user; empty: there is one
+	Owner             string              // set if several owners may share the user
 	Policy            account.Policy
 	Login             func(ctx context.Context) oracle.Findings // spends the login
-	Permit            sweep.Permit                              // taken before anything is asked, left when the login was accepted and nothing more is; nil: it needs none
+	Permit            sweep.Permit                              // optional; held while requests are sent
 	Directory         string                                    // the ID of the directory that Look asks; empty: none
 	Look              Look                                      // nil: no directory
 	// PasswordSet: the engine has just set the password, or may have; what the directory said before is no evidence.
 	PasswordSet bool
-	// Stored is when something was last stored for this attempt, which a process that may not write any more could not
-	// have done; zero: nothing was.
+	// Stored is the time of this attempt's last write, which proves that the node was still active.
+	// It is zero if nothing was written.
 	Stored time.Time
 	// Released: a person says that the account is in order, as after an unlock, and no other password may be the live one.
 	Released bool
 	// Change: the login itself sets a password, with one that was verified right before.
 	Change bool
-	// Still is asked once the login is charged, before anything leaves: an error says that another process went on
-	// meanwhile, and then nothing does. Whoever goes on reads the login ledger after it has stored that it does,
-	// so that one of the two always sees the other. nil: nobody else carries this on.
+	// BeforeSend, if not nil, is called after the charge is stored. It cancels the login by returning an error
+	// if another process has taken over. That process writes before it reads the ledger, so one
+	// of the two always sees the other.
 	BeforeSend func(ctx context.Context) error
 }
 

@@ -13,7 +13,7 @@ import (
 const (
 	// lookLimit bounds asking a directory, so that one that hangs leaves time for the login.
 	lookLimit = 8 * time.Second
-	// justStored is for how long a write shows that this process may write: letting another one takes Vault as long.
+	// justStored is how long a write proves that this node is active. A failover takes at least as long.
 	justStored = 5 * time.Second
 )
 

@@ -13,7 +13,7 @@ import (
 // Reconciled is the result of Reconcile.
 type Reconciled struct {
 	Outcome
-	// Missing: there is no such password to try. Decision and Login say what became of the one login.
+	// Missing means that the requested password is not stored. Otherwise Decision and Findings describe the login.
 	Missing  bool
 	Decision account.Decision
 	Findings oracle.Findings
@@ -37,7 +37,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
-			// Who sends a password does not say that the account was unlocked: refused, it is held like one that is written.
+			// Sending a password does not claim an unlock, so a refusal starts a normal hold.
 			p.released = !p.fresh && cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
 		verified, err := r.verify(ctx, cred, p)
@@ -47,7 +47,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		}
 		return Outcome{}, r.takeOver(ctx, cred, o, password, &verified)
 	})
-	if outcome.Denial != account.Allowed { // its turn did not come
+	if outcome.Denial != account.Allowed { // the wait for the account's lock timed out
 		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
 	}
 	return result, err

@@ -21,7 +21,7 @@ const maxDrawn = 3
 type RotateOptions struct {
 	By    account.Initiator
 	Actor string
-	// Permitted is asked once the rotation's turn has come; nil: always.
+	// Permitted, if not nil, is called under the account's lock and can cancel the rotation.
 	Permitted func(account.Credential) error
 }
 
@@ -98,7 +98,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
 		return Outcome{}, err
 	}
-	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // its verification could not be had
+	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // the new password could not be verified
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
 	cred, err = r.redrawn(ctx, cred, before, seen.Status)
@@ -208,7 +208,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	}
 	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson}
 	if cred.Policy.OperatorLoginBudget == 1 && account.Allow(cred.Ledger, cred.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
-		p.by, p.twice = account.BySettling, false // people's only login is for the repair
+		p.by, p.twice = account.BySettling, false // keep the operator's only login for a repair
 	}
 	if cred.Awaited() && !p.twice && !jobs.Sleep(ctx, propagationDelay) {
 		return r.stillUnverified(ctx, cred, Outcome{})
@@ -231,7 +231,7 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 		return result, nil
 	}
 	again, err := r.verify(ctx, cred, p)
-	if err == nil && again.Decision.Denial != account.Allowed { // a directory said more meanwhile
+	if err == nil && again.Decision.Denial != account.Allowed { // the directory has since ruled out a second login
 		return result, nil
 	}
 	return again, err
@@ -241,11 +241,11 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p verification) (Outcome, error) {
 	passwords := *cred.Rotating()
 	p.passwords, p.password, p.set = passwords, cred.Progress.Password, true
-	if p.password.IsZero() { // promoted on Oracle's word
+	if p.password.IsZero() { // already served, because Oracle confirmed the change
 		p.password = passwords.Stored
 	}
-	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)) // a person's: the API may lag yet
-	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {                                               // refused again, it is the stored one that is rejected
+	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)) // an operator's retry may come before an unlock takes effect
+	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {                                               // a second refusal counts against the stored password
 		p.subject = cred.Subject(passwords)
 	}
 	result, err := r.verifyNow(ctx, cred, p)
@@ -313,7 +313,7 @@ func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outco
 	return outcome, err
 }
 
-// refusedSince says whether a login with a password was refused since then, and none accepted after it.
+// refusedSince reports whether a login with a password was refused since then, and none accepted after it.
 func (r *Rotator) refusedSince(ctx context.Context, cred account.Credential, k account.Passwords, password secret.Value, since time.Time) (bool, error) {
 	user := cred.Account(k)
 	mark, err := r.source.Fingerprint(ctx, user, password)

@@ -18,8 +18,8 @@ import (
 // Credentials loads and stores the passwords of integrations and directories.
 type Credentials interface {
 	LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error)
-	// SaveCredential stores what became of passwords and phase, in one write, and then what moved says of it. It is
-	// ErrOvertaken, and nothing is stored, when somebody else changed them since seen.
+	// SaveCredential stores the passwords and the phase in one write, and then the step's event. It returns
+	// ErrOvertaken and stores nothing if they have changed since seen.
 	SaveCredential(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error)
 }
 
@@ -58,14 +58,14 @@ func NewRotator(credentials Credentials, verifier *Verifier, surveyor Surveyor, 
 
 // Outcome is the result of a call to the Rotator.
 type Outcome struct {
-	Error  account.Failure // why it did not begin, or came to nothing
-	Denial account.Denial  // why the guard let no login leave
+	Error  account.Failure // why the rotation failed or did not start
+	Denial account.Denial  // why the guard denied the login
 	Until  time.Time       // when to ask again, where that is known
 	Detail string
-	Fault  error // behind Error, where Oracle was not asked
+	Fault  error // the cause of Error, if no request was sent
 }
 
-// Running says whether a rotation of this owner is under way in this process.
+// Running reports whether a rotation of this owner is under way in this process.
 func (r *Rotator) Running(owner account.Owner) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -99,7 +99,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		return Outcome{}, err
 	}
 	defer unlock()
-	cred, err = r.credentials.LoadCredential(ctx, owner) // its turn may have come late
+	cred, err = r.credentials.LoadCredential(ctx, owner) // it may have changed during the wait
 	if err != nil {
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 	}
@@ -135,10 +135,10 @@ type verification struct {
 	by        account.Initiator
 	subject   account.Subject // zero: a refusal says nothing of the stored password
 	set       bool            // the password was just set, or may have been
-	stored    time.Time       // when it was stored that it is sent; zero: not by this call
-	fresh     bool            // a person has just sent it: nothing is spent on one that Oracle refused lately
+	stored    time.Time       // when this call stored the phase "sent", or zero
+	fresh     bool            // supplied by an operator; skipped if Oracle refused it recently
 	released  bool            // a person says that the account was released, and the stored password is right
-	twice     bool            // refused, it is tried again after some seconds
+	twice     bool            // retry a refusal after propagationDelay
 }
 
 // verify spends one login under the guard. The caller holds the account's lock.

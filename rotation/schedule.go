@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// stateSaveDelay is longer than a check: what changed by time alone meanwhile is stored after it.
+	// stateSaveDelay postpones storing a state change until a running check has ended.
 	stateSaveDelay = time.Minute
 	// stateSaveTimeout bounds storing what time alone has changed.
 	stateSaveTimeout = 10 * time.Second

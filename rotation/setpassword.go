@@ -145,7 +145,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 		}, nil
 	})
 	switch {
-	case setting.Answer.Outcome != "": // it was sent, or tried: what that came to counts, whatever could be stored
+	case setting.Answer.Outcome != "": // the request's result counts even if storing it failed
 		c.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		return setting, nil
 	case err != nil:

@@ -65,7 +65,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 
 // settle finds out whether an unanswered request set the password, with as few logins as possible.
 func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
-	cred.Progress.Lost = true // whoever sent it, nobody knows of an answer
+	cred.Progress.Lost = true // no process has recorded an answer
 	if cred.Method != account.MethodDirectory {
 		return r.byLogin(ctx, cred)
 	}
@@ -115,7 +115,7 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 		if err != nil || !next {
 			return outcome, err
 		}
-		if tried = true; by == account.ByPerson { // who releases spends one login
+		if tried = true; by == account.ByPerson { // a release uses only one login
 			return r.later(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
@@ -168,7 +168,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		}
 		done := cred.Settled()
 		*done.Rotating() = done.Rotating().Verified(result.Began)
-		done.Rotating().LoginRevision = done.NextLoginRevision() // what was said of it before is over
+		done.Rotating().LoginRevision = done.NextLoginRevision() // discards earlier check results
 		outcome, err = r.fail(ctx, cred, done, Outcome{Error: account.NotApplied}, &result)
 		return outcome, false, err
 	case oracle.LoginRefused:

@@ -71,7 +71,7 @@ const tokenCheckLimit = 15 * time.Second
 type tokenVerification struct {
 	findings oracle.Findings
 	refusal  oracle.Refusal // the domain gave no token
-	err      error          // nothing was asked: why
+	err      error          // why no request was sent
 	atDomain bool           // the domain gave no token, for any reason
 	held     bool           // the domain gave a token, and the guard kept it from the pod
 }

@@ -23,12 +23,12 @@ type Writer struct {
 type Write struct {
 	Name, Actor string
 	Verify      bool // by a login, before anything is stored
-	HasCAS      bool // the writer has seen what is replaced
+	HasCAS      bool // the request has cas, so it may restore a replaced password
 }
 
 // IntegrationChange is a proposed integration, with the verifications that it needs.
 type IntegrationChange struct {
-	// Unconfirmed says that another user takes the place of the stored one, and that nobody confirmed it; nil: none does.
+	// Unconfirmed is the error to return if the write replaces the user without confirmation.
 	Unconfirmed  error
 	Entry        store.IntegrationEntry
 	NewPassword  bool // a password that was not stored before
@@ -232,7 +232,7 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	after := w.cache.SnapshotOfCached(name, known)
 	after.Record.Of = after.Integration.Subject()
 	existed := before.Integration.ID == m.Entry.ID
-	if before.Integration.DirectoryID != after.Integration.DirectoryID { // another one's word
+	if before.Integration.DirectoryID != after.Integration.DirectoryID { // discard the old directory's observations
 		after.Record.ForeignFailures, after.Record.DirectorySilent = nil, false
 	}
 	switch {
@@ -242,7 +242,7 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	case m.Verification: // stored without a login: nothing is known of it
 		after.Record = account.NeverVerified(after, now)
 		if existed && !m.NewPassword && before.Integration.Account() == after.Integration.Account() && old.Login == account.LoginRefused {
-			// but that Oracle refused this password, which other modules do not change
+			// Keep the refusal, because the password is unchanged.
 			after.Record.Login, after.Record.LastCheck = old.Login, old.LastCheck
 		}
 	}

@@ -15,11 +15,11 @@ import (
 
 // DirectoryChange is a proposed directory, with the verification that it needs.
 type DirectoryChange struct {
-	// Unconfirmed says that another user takes the place of the stored one, and that nobody confirmed it; nil: none does.
+	// Unconfirmed is the error to return if the write replaces the user without confirmation.
 	Unconfirmed  error
 	Entry        store.DirectoryEntry
-	Changed      bool // something that its login depends on
-	Verification bool // the same, or its secret was sent: the one that is stored is verified again, which lifts a hold
+	Changed      bool // a field that affects the login has changed
+	Verification bool // Changed, or the secret was sent again to lift a hold
 	Warnings     []string
 }
 
@@ -77,7 +77,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	defer cancel()
 	policy, _ := w.cache.Policy(store.DefaultPolicyName)
 	directory := m.Entry.ToAccount(req.Name)
-	if m.Changed { // else somebody insists on the stored one: that is what lifts a hold
+	if m.Changed { // an unchanged secret is tried even after a refusal, to lift the hold
 		var err error
 		if directory, err = w.store.Fingerprinted(ctx, req.Name, m.Entry); err != nil {
 			return nil, err

@@ -70,7 +70,7 @@ func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 		return nil, err
 	}
 	if verification.Decision.Denial != account.Allowed {
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // replaced: while this waited
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // includes a password replaced during the wait
 	}
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err

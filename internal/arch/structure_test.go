@@ -76,7 +76,10 @@ func TestMethodsPerType(t *testing.T) {
 		}
 		return n
 	}
-	exceptions := map[string]int{"backend.backend": 104} // it has a method for each path and operation
+	exceptions := map[string]int{
+		"backend.backend": 108, // has a method for each path and operation
+		"pod.Pod":         122, // the simulator embeds its parts
+	}
 	for name := range methods {
 		if n, limit := count(name), max(80, exceptions[name]); n > limit {
 			t.Errorf("%s has %d methods, want at most %d", name, n, limit)

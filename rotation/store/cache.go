@@ -23,15 +23,15 @@ type Cache struct {
 	usage usage
 	tally tally
 
-	loading chan struct{} // holds one: who fills it reads storage
-	dropped chan struct{} // holds one: memory was dropped
+	loading chan struct{} // a lock, held during a load
+	dropped chan struct{} // signals an invalidation
 
 	mu     sync.RWMutex
 	loaded bool
-	writes int64 // counts what was taken over, so that a load knows whether it is old
-	drops  int64 // counts how often it was dropped, for the same
+	writes int64 // counts edits, so that a load can detect concurrent writes
+	drops  int64 // counts full invalidations
 	loads  int64 // counts how often the mount was read, or a part of it
-	// stale are the keys of storage that another node wrote since they were read, by the number outdated had then.
+	// stale maps each key that another node wrote to the value of outdated at that time.
 	stale    map[string]int64
 	outdated int64
 	mountData
@@ -40,7 +40,7 @@ type Cache struct {
 	epoch    string
 	revision int64
 	deleted  map[string]int64
-	changes  []change // in the order of their revisions; of one name all but the last may be gone
+	changes  []change // sorted by revision; superseded changes may be removed
 }
 
 // change is a name that got a revision.
@@ -73,9 +73,9 @@ type CachedIntegration struct {
 // checkResults is the cached form of a recordEntry.
 type checkResults struct {
 	Record account.Record
-	other  *account.Record // of the other account of a pair; nil: none, which is most of a large mount
-	Token  *account.Record // of access by tokens; nil: none
-	// readers are who read the password, as it was last stored.
+	other  *account.Record // the standby's record, or nil
+	Token  *account.Record // the token record, or nil
+	// readers are the password's readers as last stored.
 	readers   []Reader
 	tokenRead time.Time       // when a token was last asked for, as it was last stored
 	Recent    account.History // the events that are not in the history yet
@@ -188,7 +188,7 @@ func (c *Cache) SnapshotOfCached(name string, k CachedIntegration) account.Snaps
 	return c.snapshotOf(name, k)
 }
 
-// EntryOf gives the stored entry of an integration, without its passwords.
+// EntryOf returns the stored entry of an integration, without its passwords.
 func (c *Cache) EntryOf(name string) (IntegrationEntry, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -196,7 +196,7 @@ func (c *Cache) EntryOf(name string) (IntegrationEntry, bool) {
 	return k.Entry, found
 }
 
-// Settings gives the settings of the mount.
+// Settings returns the settings of the mount.
 func (c *Cache) Settings() Settings {
 	c.mu.RLock()
 	defer c.mu.RUnlock()

@@ -13,12 +13,12 @@ import (
 
 // Step describes the event for a stored step of a rotation. The zero value is an intermediate step without an event.
 type Step struct {
-	Kind         account.EventKind // empty: a step on the way
+	Kind         account.EventKind // empty for an intermediate step
 	Actor        string
 	At           time.Time
-	Side         account.Side          // whose login Verification is, in what is stored
+	Side         account.Side          // the account that Verification tested, after any swap
 	Verification *account.Verification // nil: no login
-	Failed       bool                  // a rotation came to nothing
+	Failed       bool                  // the rotation failed
 	Done         bool                  // a password was promoted
 }
 
@@ -109,7 +109,7 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 // intermediate states cause no events.
 func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step) error {
 	records := old
-	if entry.Standby != nil && entry.Username != stored.Username { // the accounts changed places; what is shown did not
+	if entry.Standby != nil && entry.Username != stored.Username { // the records swap with the accounts, but the reported state stays
 		records.Record = old.standby()
 		records.checkResults = records.withStandby(old.Record)
 		records.Record.Reported = old.Record.Reported
@@ -138,7 +138,7 @@ func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedI
 	if err != nil {
 		return err
 	}
-	// At once with the passwords: between the two nothing is known of the new one.
+	// Cache both together, or the new password would briefly show as unchecked.
 	tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry, k.checkResults = entry, results }))
 	return nil
 }
@@ -174,7 +174,7 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 	}
 }
 
-// loadDirectoryCredential gives the passwords of a directory's own user, who sets its own.
+// loadDirectoryCredential returns the passwords of a directory's own user, who sets its own.
 func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
 	entry, err := s.Directory(ctx, owner.Name)
 	if err != nil {

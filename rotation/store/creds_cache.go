@@ -15,12 +15,12 @@ import (
 type credsCache struct {
 	mu       sync.RWMutex
 	on       bool
-	last     time.Time // when somebody read, to readsApart/8
+	last     time.Time // time of the last read, accurate to readsApart/8
 	entries  map[string]IntegrationEntry
-	changes  int64          // writes that began or ended; what was read from storage before one may be old
+	changes  int64          // counts starts and ends of writes, to detect outdated reads
 	writing  map[string]int // by name, how many are under way
 	doubtful map[string]bool
-	doubts   chan struct{} // holds one: a name became doubtful
+	doubts   chan struct{} // signals a failed write
 }
 
 // start enables the cache.

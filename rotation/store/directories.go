@@ -19,7 +19,7 @@ const directoryRetries = 1
 type DirectoryEntry struct {
 	version
 	ID                 string               `json:"id"`
-	LoginRevision      int64                `json:"basis"` // new with everything that its login depends on
+	LoginRevision      int64                `json:"basis"` // increases when a field that affects the login changes
 	Kind               oracle.DirectoryKind `json:"type"`
 	URL                string               `json:"url"`
 	User               string               `json:"user"`   // user name, or client ID
@@ -123,7 +123,7 @@ func (c *Cache) watcherOf(user account.ID) string {
 	return c.directories[c.integrations[c.owners[user]].Entry.Directory].Entry.ID
 }
 
-// UsesAccount says whether an integration or a directory logs in with an account.
+// UsesAccount reports whether an integration or a directory logs in with an account.
 func (c *Cache) UsesAccount(user account.ID) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -131,7 +131,7 @@ func (c *Cache) UsesAccount(user account.ID) bool {
 	return owned || c.directoriesByAccount[user] > 0
 }
 
-// shared says whether more than one integration or directory logs in with an account.
+// shared reports whether more than one integration or directory logs in with an account.
 func (c *Cache) shared(accounts ...account.ID) bool {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -193,7 +193,7 @@ func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look ora
 				s.vault.Logger().Info("directory changed state", "directory", seen.Name, "from", string(known.Health.State), "to", string(next.State))
 			}
 		} else {
-			next.LastSuccess = known.Health.LastSuccess // what memory shows, storage has
+			next.LastSuccess = known.Health.LastSuccess // keep the cache equal to storage
 		}
 		tx.publish(setHealth(seen.Name, next))
 		return nil

@@ -14,7 +14,7 @@ import (
 // fingerprinter hashes passwords with a stored key of the mount, so that a ledger alone cannot be used to test guesses.
 type fingerprinter struct {
 	disk    disk
-	reading chan struct{} // holds one: who fills it reads storage, or makes the key
+	reading chan struct{} // a lock, held while the key is read or created
 
 	mu    sync.Mutex
 	key   *salt.Salt // nil until it was read

@@ -25,7 +25,7 @@ func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (
 	entry, found := s.cache.EntryOf(name)
 	if !found {
 		var err error
-		if entry, err = s.Integration(ctx, name); err != nil { // which says that it is unknown
+		if entry, err = s.Integration(ctx, name); err != nil { // returns the not-found error
 			return "", err
 		}
 	}
@@ -46,7 +46,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	}
 	seen, found := s.cache.Cached(name)
 	if !found || seen.Entry.ID != entry.ID || seen.Entry.Revision != entry.Revision {
-		s.reload(ctx, IntegrationRef(name)) // else what the check finds would be taken for another's
+		s.reload(ctx, IntegrationRef(name)) // otherwise SaveRecord would discard the result
 		if seen.checkResults, err = s.cache.readRecord(ctx, name); err != nil {
 			return account.Snapshot{}, StoredLogin{}, err
 		}
@@ -92,7 +92,7 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 			other.Record = change.Decide(other)
 			after.Standby, after.Record = &other, after.Current()
 		default:
-			return nil // another one by now
+			return nil // the login changed during the check
 		}
 		after.Record.Reported = account.StateAfter(before, after, change.At)
 		if change.Always {

@@ -18,7 +18,7 @@ type PasswordsEntry struct {
 	Previous          string           `json:"previous,omitempty"`
 	PreviousSet       time.Time        `json:"previous_set,omitzero"`
 	Candidates        []candidateEntry `json:"candidates,omitempty"`
-	LoginRevision     int64            `json:"basis"` // new with everything that a login depends on
+	LoginRevision     int64            `json:"basis"` // increases when a field that affects the login changes
 	PasswordSetTime   time.Time        `json:"password_set_time"`
 	PasswordSetSource string           `json:"password_set_source"`
 }
@@ -190,7 +190,7 @@ func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) 
 	switch {
 	case old.LoggedIn:
 		next.Previous, next.PreviousSet = old.Password, old.PasswordSetTime
-	case old.Own: // Oracle said that it set it, and nobody else knows it
+	case old.Own: // Oracle confirmed this password, and no other copy exists
 		next.Candidates = append(next.Candidates, candidateEntry{Password: old.Password, Deadline: now, Own: true, Acknowledged: true})
 	}
 	next.LoggedIn, next.Own = false, false

@@ -22,7 +22,7 @@ func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
 
 // Listing names the integrations in a report.
 type Listing struct {
-	Full    bool     // it is everything, and not what changed
+	Full    bool     // Names lists all integrations, not only changed ones
 	Names   []string // what is reported, in order
 	Deleted []string
 	Token   string // names this instant for report's since
@@ -74,7 +74,7 @@ func (c *Cache) comparable(text string) (revision int64, err error) {
 type tally struct {
 	mu       sync.Mutex
 	epoch    string
-	revision int64 // up to which it is right
+	revision int64 // the last revision counted
 	counted  map[string]counted
 	states   map[account.State]int
 	access   map[account.Access]int

@@ -83,7 +83,7 @@ func (e SignerEntry) Clone() SignerEntry {
 	return e
 }
 
-// Key gives the key in a phase.
+// Key returns the key in a phase.
 func (e SignerEntry) Key(phase account.KeyPhase) (SigningKey, bool) {
 	at := slices.IndexFunc(e.Keys, func(k SigningKey) bool { return k.Phase == phase })
 	if at < 0 {

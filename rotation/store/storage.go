@@ -108,7 +108,7 @@ type recordEntry struct {
 	Token     *account.Record `json:"token,omitzero"`   // of access by tokens
 	Readers   []Reader        `json:"password_readers,omitempty"`
 	TokenRead time.Time       `json:"token_read,omitzero"`
-	// Events are the newest ones, of the integration of which Record speaks: its count and they are one write. They
+	// Events are the latest events, stored in the same write as their sequence number. They
 	// are missing where an earlier version of the engine wrote the entry; it stored all of them in the history.
 	Events []account.Event `json:"events,omitempty"`
 }
@@ -246,7 +246,7 @@ type storageError struct{ error }
 
 func (e storageError) Unwrap() error { return e.error }
 
-// StorageFailed says whether an error is one of Vault's storage.
+// StorageFailed reports whether an error is one of Vault's storage.
 func StorageFailed(err error) bool {
 	var failed storageError
 	return errors.As(err, &failed)

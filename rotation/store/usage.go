@@ -86,7 +86,7 @@ type reads struct {
 	last    time.Time
 	token   time.Time     // the last request for a token
 	watched time.Time     // the last read that asked for the password state
-	hours   []hourOfReads // those with reads, in no order, at most usageHours: most names are read in few
+	hours   []hourOfReads // unsorted; only hours with reads, at most usageHours
 	readers []Reader      // the last, in no order
 }
 

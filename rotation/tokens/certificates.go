@@ -67,7 +67,7 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 				continue
 			}
 			result.Why = account.AnswerWords(answer)
-			asks = answer.Delivery == oracle.Answered // else the next one would only wait as long
+			asks = answer.Delivery == oracle.Answered // stop if the domain does not answer
 		}
 		result.Left = append(result.Left, key.Alias)
 	}

@@ -55,7 +55,7 @@ func (m *Manager) doSigner(ctx context.Context, name string, step account.Signer
 	return nil
 }
 
-// makeNextKey gives a signer its next key, unless there is one by now.
+// makeNextKey returns a signer its next key, unless there is one by now.
 func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) error {
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		next, waits := s.Key(account.KeyNext)

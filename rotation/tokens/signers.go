@@ -55,7 +55,7 @@ func checkSigner(c *store.Cache, s store.SignerEntry) error {
 // Distrust lists the certificates that a deleted signer leaves in its identity domain.
 type Distrust struct {
 	Left []string // the aliases of certificates that it may still trust
-	Why  string   // the signer's directory could not remove them; empty: it has none
+	Why  string   // why the directory could not remove them; empty without a directory
 }
 
 // DeleteSigner tries to remove a signer's certificates from its domain, and then deletes the signer even if that failed. After a

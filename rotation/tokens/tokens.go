@@ -28,7 +28,7 @@ type NoTokenError struct {
 	Answer  oracle.Answer
 }
 
-// DomainGaveNone says whether an error is that of an identity domain that gave no token.
+// DomainGaveNone reports whether an error is that of an identity domain that gave no token.
 func DomainGaveNone(err error) bool {
 	var none NoTokenError
 	return errors.As(err, &none)

@@ -172,7 +172,7 @@ func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, userna
 // before that.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // else whoever asks for the token says so
+	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // otherwise UserToken reports the error
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}
