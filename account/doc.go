@@ -56,6 +56,8 @@
 //	what becomes of passwords         passwords.go and credential.go
 //	how Oracle is asked               package oracle
 //	what is done, in which order      package rotation: check.go, login.go (look.go: directories), rotate.go, settle.go, write.go
+//	a stored field, a kind of entry   package rotation/store; CONTRIBUTING.md lists the steps
+//	key renewal, the token cache      package rotation/tokens
 //	what an operator can say          package backend: one path_NOUN.go for each path
 //	what the agent shows and sends    package agent and those below it
 package account
