@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 func (b *backend) pathCreds() *framework.Path {
@@ -74,11 +75,11 @@ func (b *backend) pathCredsList() *framework.Path {
 }
 
 func (b *backend) credsList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Load(ctx); err != nil {
+	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	return logical.ListResponse(slices.DeleteFunc(b.engine.Names(), func(name string) bool {
-		entry, _ := b.engine.EntryOf(name)
+	return logical.ListResponse(slices.DeleteFunc(b.cache.Names(), func(name string) bool {
+		entry, _ := b.cache.EntryOf(name)
 		return entry.NoPassword
 	})), nil
 }
@@ -105,10 +106,10 @@ works only there.
 
 // readCredential returns an integration with its password, and records the reader. The state is empty unless the request
 // asks for it.
-func (b *backend) readCredential(ctx context.Context, req request) (entry rotation.IntegrationEntry, state account.PasswordState, err error) {
-	entry, err = b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
+func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, state account.PasswordState, err error) {
+	entry, err = b.engine.Store().Served(ctx, req.name)
 	if err == nil && !entry.NoPassword {
-		b.engine.RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
+		b.engine.Store().RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
 		if get(req.fields, "watch", false) {
 			entry, state, err = b.engine.WatchPassword(ctx, req.name, rotation.Refusal{
 				Actor: actorOf(req.Request), Version: get(req.fields, "refused_version", 0), Logins: get(req.fields, "refused_logins", 0),
@@ -143,11 +144,11 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 
 // addSchedule adds when to read again. Reading a password never waits until the mount is read, and never fails for this:
 // where storage does not answer, readers come back soon.
-func (b *backend) addSchedule(ctx context.Context, name string, entry rotation.IntegrationEntry, data map[string]any) {
+func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
 	if entry.Method() == account.MethodNone {
 		return
 	}
-	snapshot, err := b.engine.SnapshotSoon(ctx, name, entry)
+	snapshot, err := b.cache.SnapshotSoon(ctx, name, entry)
 	maps.Copy(data, rotationFields(snapshot.Policy, snapshot.RotationBasis(), time.Now()))
 	if err != nil {
 		data["ttl"] = seconds(account.MinCredentialTTL)
@@ -155,7 +156,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry rotation.I
 }
 
 func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, err := b.engine.Creds.Read(ctx, req.name, b.engine.Integration)
+	entry, err := b.engine.Store().Served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

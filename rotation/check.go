@@ -8,17 +8,11 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
-
-// StoredLogin is what a check needs besides the snapshot: where to log in, and the secret.
-type StoredLogin struct {
-	Endpoint    oracle.Endpoint
-	Login       oracle.Login
-	Fingerprint account.Fingerprint
-}
 
 // Surveyor logs in and asks the modules.
 type Surveyor interface {
@@ -30,10 +24,10 @@ type Integrations interface {
 	// AccountOf answers from memory, which may be old.
 	AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error)
 	// LoadIntegration reads an integration with the password of that account.
-	LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, StoredLogin, error)
-	// SaveRecord stores what change makes of the integration as it stands now, with the ledger as it is
-	// known to be. When the integration is another one by now, or has another password, nothing is stored:
-	// the result belongs to neither.
+	LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, store.StoredLogin, error)
+	// SaveRecord applies change to the current record and stores the result.
+	// It stores nothing if the integration or its password has changed since seen,
+	// because the result would describe the old login.
 	SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error
 }
 
@@ -48,20 +42,19 @@ type Checker struct {
 	running map[string]int // checks by name: of a pair, two
 }
 
-// NewChecker gives a checker over a store, a verifier, and the ways to ask Oracle and the directories.
+// NewChecker returns a Checker.
 func NewChecker(integrations Integrations, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient) *Checker {
 	return &Checker{integrations: integrations, verifier: verifier, surveyor: surveyor, directories: directories, running: map[string]int{}}
 }
 
-// Running says whether a check of this name is under way in this process: what the login ledger shows by then is not
-// what the check comes to.
+// Running reports whether this process is checking the integration.
 func (c *Checker) Running(name string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.running[name] > 0
 }
 
-// begin notes a check, until end is called.
+// begin marks a check as running until end is called.
 func (c *Checker) begin(name string) (end func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -81,22 +74,114 @@ var ErrOtherAccount = errors.New("the integration got another user or pod during
 // errRotating ends a check of a password that may not be the live one.
 var errRotating = errors.New("a rotation is running")
 
-// CheckOptions say how a check is made, and for whom.
+// CheckOptions configure a check.
 type CheckOptions struct {
 	By             account.Initiator
-	Side           account.Side // whose password; the current account's when empty
+	Side           account.Side // the account to check; the default is the current one
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Kind           account.EventKind
 	Actor          string
-	Permit         sweep.Permit // among those that ask Oracle; nil: the check needs none, or has it
+	Permit         sweep.Permit // limits concurrent requests; nil if not needed or already taken
 }
 
-// Check verifies one integration once and stores what it found. The decision says whether a login was
-// spent. An error is about storage; whatever Oracle did is in the record.
+// CheckBoth checks an integration's token and passwords. If a password is refused, it tries the candidates that Oracle may have
+// set late.
+func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+	entry, _ := e.cache.EntryOf(name)
+	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
+	byPassword := !byToken || e.checksPassword(name, options)
+	pair := entry.Standby != nil && options.Side == ""
+	if options.Permit != nil && (byToken || pair) {
+		if err := options.Permit.Take(ctx); err != nil {
+			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil //nolint:nilerr // nothing was asked
+		}
+		options.Permit = nil // keep the permit until all requests are done
+	}
+	if byToken {
+		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.restsPassword(name, options.By) {
+			return account.Decision{}, err
+		}
+	}
+	if pair {
+		return e.checkPair(ctx, name, options)
+	}
+	decision, err := e.checkOne(ctx, name, options)
+	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
+		err = e.tokenChecker.checkToken(ctx, name, options) // a release covers tokens too
+	}
+	return decision, err
+}
+
+// checksPassword reports whether a check logs in with the password, too.
+func (e *Engine) checksPassword(name string, options CheckOptions) bool {
+	snapshot, found := e.cache.Snapshot(name)
+	switch {
+	case !found || snapshot.Token == nil || options.By == account.ByPerson && !snapshot.Integration.NoPassword:
+		return true
+	case snapshot.Integration.NoPassword:
+		return false
+	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // somebody asked
+		return true
+	}
+	now := time.Now()
+	due := snapshot.PasswordDueAt(now)
+	return !due.IsZero() && !due.After(now)
+}
+
+// restsPassword reports whether the token check's result makes the engine skip the password.
+func (e *Engine) restsPassword(name string, by account.Initiator) bool {
+	snapshot, found := e.cache.Snapshot(name)
+	return found && by != account.ByPerson && snapshot.PasswordRests()
+}
+
+// checkPair checks both accounts of a pair at once. The decision is that of the account that applications read.
+func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+	standby := options
+	standby.Side = account.SideStandby
+	own, ownEnded := jobs.WithOwnIndex(ctx)
+	var other error
+	var both sync.WaitGroup
+	both.Go(func() { _, other = e.checkOne(own, name, standby) })
+	decision, err := e.checkOne(ctx, name, options)
+	both.Wait()
+	ownEnded()
+	return decision, errors.Join(err, other)
+}
+
+func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
+	limited, cancel := e.jobs.LoginContext(ctx)
+	defer cancel()
+	decision, err := e.checker.Check(limited, name, options)
+	if err != nil || decision.Denial == account.DenyRotating || !e.keptMayBeLive(name, options.Side) {
+		return decision, err
+	}
+	if options.Permit != nil && options.Permit.Take(limited) != nil { // the guard held the check back before it took one
+		return decision, nil
+	}
+	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
+	if _, err := e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.keptMayBeLive(name, options.Side) }); err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
+		return decision, err
+	}
+	return decision, nil
+}
+
+// keptMayBeLive reports whether the stored password was refused while there is one that Oracle may have set late.
+func (e *Engine) keptMayBeLive(name string, side account.Side) bool {
+	snapshot, found := e.cache.Snapshot(name)
+	entry, _ := e.cache.EntryOf(name)
+	kept := entry.Kept()
+	if side == account.SideStandby && snapshot.Standby != nil {
+		snapshot, kept = *snapshot.Standby, entry.Standby.Kept()
+	}
+	return found && kept > 0 && snapshot.StoredRefused()
+}
+
+// Check verifies one account and stores the result. The decision tells whether a login was allowed. Oracle's failures go into the
+// record, and are not returned as errors.
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
 	verification, seen, err := c.verify(ctx, name, options)
-	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson { // memory was old, and is no more; a person meant the other
+	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson { // the cache is refreshed now; an operator must ask again
 		verification, seen, err = c.verify(ctx, name, options)
 	}
 	if errors.Is(err, errRotating) {
@@ -110,7 +195,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	if !spent && !verification.Asked {
 		return verification.Decision, nil // nothing was learned
 	}
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	err = c.integrations.SaveRecord(late, seen, verification.Ledger, account.Change{
 		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
@@ -127,15 +212,14 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	return verification.Decision, nil
 }
 
-// verify spends the login of a check, on what is loaded when its turn has come: until then the integration may be written,
-// deleted, or forbidden.
+// verify logs in for a check. It loads the integration after locking the account, because it may change during the wait.
 func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
 	user, err := c.integrations.AccountOf(ctx, name, options.Side)
 	if err != nil {
 		return account.Verification{}, account.Snapshot{}, err
 	}
 	verification, err = c.verifier.Verify(ctx, user, options.By, func(ctx context.Context) (Attempt, error) {
-		var credential StoredLogin
+		var credential store.StoredLogin
 		var err error
 		seen, credential, err = c.integrations.LoadIntegration(ctx, name, options.Side)
 		switch {
@@ -150,8 +234,8 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 	return verification, seen, err
 }
 
-// attempt is what a check tries.
-func (c *Checker) attempt(s account.Snapshot, credential StoredLogin, options CheckOptions) Attempt {
+// attempt builds the login attempt for a check.
+func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, options CheckOptions) Attempt {
 	plans := s.Integration.Plans()
 	if options.LeastPrivilege {
 		plans = append(plans, s.Integration.ExcessPlans()...)
@@ -164,28 +248,4 @@ func (c *Checker) attempt(s account.Snapshot, credential StoredLogin, options Ch
 		},
 		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0, Permit: options.Permit, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
 	}
-}
-
-// Plan says whether an integration is due by its schedule, and what a sweep would do with it.
-func Plan(s account.Snapshot, now time.Time) (result sweep.Result, due bool) {
-	action, at := s.Due(now)
-	slot := s.NextSlot(now)
-	if action == account.ActionRotate {
-		slot = at
-	}
-	runs := !at.IsZero() && !at.After(now)
-	if (slot.IsZero() || slot.After(now)) && !runs {
-		return sweep.Result{}, false
-	}
-	_, verdict := account.StateAt(s, now)
-	result = sweep.Result{
-		Name: s.Integration.Name, Action: action, State: verdict.State, Reason: string(verdict.Reason), DueSince: clock.Earlier(slot, now),
-	}
-	switch {
-	case !runs && now.Before(s.Integration.PausedUntil):
-		result.Action, result.Reason = account.ActionSkip, string(account.ReasonPaused)
-	case !runs:
-		result.Action, result.Reason = account.ActionSkip, string(account.Allow(s.Ledger, s.Policy, account.ByEngine, now).Denial)
-	}
-	return result, true
 }

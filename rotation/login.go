@@ -13,26 +13,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
-
-// settleTime is how long storing the outcome of a login may take, even when the time of the check itself
-// is over: what Oracle counted has to be remembered.
-const settleTime = 4 * time.Second
 
 // Pinger asks whether a server answers at all, without a password.
 type Pinger interface {
 	Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer
 }
 
-// Verifier spends logins under the guard. It is the only one that does.
+// Verifier sends logins under the lockout guard. Every login goes through it.
 type Verifier struct {
 	pinger  Pinger
 	ledgers Ledgers
 	locks   keylock.Locks[account.ID]
 }
 
-// NewVerifier gives a verifier over a way to ping and a store of ledgers.
+// NewVerifier returns a Verifier.
 func NewVerifier(pinger Pinger, ledgers Ledgers) *Verifier {
 	return &Verifier{pinger: pinger, ledgers: ledgers}
 }
@@ -40,48 +37,45 @@ func NewVerifier(pinger Pinger, ledgers Ledgers) *Verifier {
 // Attempt is one credential to verify.
 type Attempt struct {
 	Subject           account.Subject // zero for a credential that is not stored
-	IntegrationID     string          // and CredentialVersion: which password it is, stored or about to be
+	IntegrationID     string          // identifies the password, together with CredentialVersion
 	CredentialVersion int
 	Endpoint          oracle.Endpoint
 	Fingerprint       account.Fingerprint // of the password
-	NotIfRejected     bool                // spend nothing on a password that Oracle refused lately
-	NotIfReplaced     bool                // nor on one that a rotation has replaced
+	NotIfRejected     bool                // skip a password that Oracle refused recently
+	NotIfReplaced     bool                // skip a password that a rotation has replaced
 	Rotation          bool                // a rotation set the password, or may have
-	Owner             string              // the ID of the owner, where several log in as one user; empty: there is one
+	Owner             string              // set if several owners may share the user
 	Policy            account.Policy
 	Login             func(ctx context.Context) oracle.Findings // spends the login
-	Permit            sweep.Permit                              // taken before anything is asked, left when the login was accepted and nothing more is; nil: it needs none
+	Permit            sweep.Permit                              // optional; held while requests are sent
 	Directory         string                                    // the ID of the directory that Look asks; empty: none
 	Look              Look                                      // nil: no directory
 	// PasswordSet: the engine has just set the password, or may have; what the directory said before is no evidence.
 	PasswordSet bool
-	// Stored is when something was last stored for this attempt, which a process that may not write any more could not
-	// have done; zero: nothing was.
+	// Stored is the time of this attempt's last write, which proves that the node was still active.
+	// It is zero if nothing was written.
 	Stored time.Time
 	// Released: a person says that the account is in order, as after an unlock, and no other password may be the live one.
 	Released bool
 	// Change: the login itself sets a password, with one that was verified right before.
 	Change bool
-	// Still is asked once the login is charged, before anything leaves: an error says that another process went on
-	// meanwhile, and then nothing does. Whoever goes on reads the login ledger after it has stored that it does,
-	// so that one of the two always sees the other. nil: nobody else carries this on.
-	Still func(ctx context.Context) error
+	// BeforeSend, if not nil, is called after the charge is stored. It cancels the login by returning an error
+	// if another process has taken over. That process writes before it reads the ledger, so one
+	// of the two always sees the other.
+	BeforeSend func(ctx context.Context) error
 }
 
-// minLoginTime is what a login gets to be answered, where its timeout is not shorter. One that begins with less,
-// because it waited for another, would be called off and kept as unanswered for nothing.
+// minLoginTime is the least time that must remain to start a login. With less, it might be canceled and count as unanswered.
 const minLoginTime = 20 * time.Second
 
-// Verify spends at most one refused login to learn whether a credential logs in. When its turn has come, it
-// asks prepare what to try, and the directory, if there is one, what it knows of the user. The deadline of
-// ctx is the deadline of the login's charge. An error says that the guard's ledger, or what to try, could
-// not be read or written; what Oracle said is then not to be used.
-func (p *Verifier) Verify(ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error)) (account.Verification, error) {
+// Verify tests a credential with at most one failed login. It locks the account and then calls prepare. The context must have a
+// deadline. After an error, the result must not be used.
+func (v *Verifier) Verify(ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error)) (account.Verification, error) {
 	deadline, bounded := ctx.Deadline()
 	if !bounded {
 		return account.Verification{}, errors.New("verify a login: the context has no deadline to charge it with")
 	}
-	unlock, err := p.locks.Lock(ctx, user)
+	unlock, err := v.locks.Lock(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return notNow(), nil
 	}
@@ -89,34 +83,34 @@ func (p *Verifier) Verify(ctx context.Context, user account.ID, by account.Initi
 		return account.Verification{}, err
 	}
 	defer unlock()
-	if time.Until(deadline) < settleTime {
+	if time.Until(deadline) < jobs.SaveTimeout {
 		return notNow(), nil
 	}
 	a, err := prepare(ctx)
 	if err != nil {
 		return account.Verification{}, err
 	}
-	return p.attempt(ctx, user, by, a)
+	return v.attempt(ctx, user, by, a)
 }
 
-// notNow is an attempt whose turn did not come in time.
+// notNow returns the result for an attempt that timed out before it could start.
 func notNow() account.Verification {
 	return account.Verification{Decision: account.Decision{Denial: account.DenyInFlight, Until: clock.Now()}}
 }
 
-// attempt asks the directory, then the guard, then Oracle, and the directory again where that can tell more.
-func (p *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
-	stored, err := p.open(ctx, user)
+// attempt queries the directory, asks the guard, logs in, and queries the directory again if needed.
+func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
+	stored, err := v.open(ctx, user)
 	if err != nil {
 		return account.Verification{}, err
 	}
-	ledger := a.sees(stored)
+	ledger := a.applicable(stored)
 	verification := account.Verification{Ledger: ledger, Decision: a.allow(ctx, ledger, by), Began: clock.Now()}
 	if verification.Decision.Denial != account.DenyInFlight && a.Look != nil {
 		if err := a.takePermit(ctx); err != nil {
 			return notNow(), nil //nolint:nilerr // nothing was asked
 		}
-		if verification.Ledger, verification.Looked, err = p.firstLook(ctx, user, a, stored); err != nil {
+		if verification.Ledger, verification.Looked, err = v.firstLook(ctx, user, a, stored); err != nil {
 			return account.Verification{}, err
 		}
 		verification.Asked = true
@@ -126,18 +120,18 @@ func (p *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	switch {
 	case verification.Decision.Denial == account.Allowed: // the charge stores what the directory said
 	case verification.Asked:
-		return verification, p.note(ctx, user, verification.Ledger)
+		return verification, v.note(ctx, user, verification.Ledger)
 	default:
 		return verification, nil
 	}
 	before, fresh := verification.Ledger.Evidence()
-	if err := p.login(ctx, user, a, &verification); errors.Is(err, sweep.ErrNoPermit) {
+	if err := v.login(ctx, user, a, &verification); errors.Is(err, sweep.ErrNoPermit) {
 		return notNow(), nil
 	} else if err != nil {
 		return account.Verification{}, err
 	}
 	if verification.Looked && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.WantsSecondLook() {
-		p.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
+		v.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
 			if !fresh {
 				return l
 			}
@@ -147,13 +141,12 @@ func (p *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	return verification, nil
 }
 
-// errAnotherLogin is what stands in the way of a login that sets a password.
+// errAnotherLogin prevents a password change while another process is logging in.
 var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
 
-// change spends a login that sets a password. The guard is not asked: the password that it carries has logged in
-// right before, under the same lock. What is charged all the same is another process's login.
-func (p *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
-	stored, err := p.open(ctx, user)
+// change sends a login that sets a password. It skips the guard, because the old password was just verified under the same lock.
+func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
+	stored, err := v.open(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -161,7 +154,7 @@ func (p *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 		return errAnotherLogin
 	}
 	a.Change = true
-	return p.login(ctx, user, a, &account.Verification{Ledger: a.sees(stored), Decision: account.Decision{By: account.ByEngine}})
+	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: account.Decision{By: account.ByEngine}})
 }
 
 // allow asks the guard, and whether enough time is left for a login.
@@ -184,37 +177,37 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 	return decision
 }
 
-// login charges, asks and settles.
-func (p *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
+// login records a charge in the ledger, logs in, and records the result.
+func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
 		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Change, Time: clock.Now(), Deadline: deadline.UTC().Round(0),
 	}
-	if err := p.ledgers.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
+	if err := v.ledgers.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
-	if err := a.mayLeave(ctx); err != nil {
-		_, settleErr := p.settle(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
+	if err := a.beforeSend(ctx); err != nil {
+		_, settleErr := v.settle(ctx, user, a, charge, oracle.Findings{Login: oracle.LoginUnproved}, false)
 		return cmp.Or(settleErr, err)
 	}
-	findings, pinged := p.ask(ctx, a, verification.Decision.Ping)
+	findings, pinged := v.ask(ctx, a, verification.Decision.Ping)
 	if a.Permit != nil && a.Look == nil && findings.Login == oracle.LoginAccepted {
 		a.Permit.Leave()
 	}
-	ledger, err := p.settle(ctx, user, a, charge, findings, pinged)
+	ledger, err := v.settle(ctx, user, a, charge, findings, pinged)
 	verification.Findings, verification.Ledger = findings, ledger
 	return err
 }
 
-// mayLeave waits for the attempt's permit, and asks whether it still holds.
-func (a Attempt) mayLeave(ctx context.Context) error {
+// beforeSend waits for the permit and calls a.BeforeSend.
+func (a Attempt) beforeSend(ctx context.Context) error {
 	if err := a.takePermit(ctx); err != nil {
 		return err
 	}
-	if a.Still == nil {
+	if a.BeforeSend == nil {
 		return nil
 	}
-	return a.Still(ctx)
+	return a.BeforeSend(ctx)
 }
 
 func (a Attempt) takePermit(ctx context.Context) error {
@@ -224,14 +217,13 @@ func (a Attempt) takePermit(ctx context.Context) error {
 	return a.Permit.Take(ctx)
 }
 
-// ask pings where it has to, then surveys. pinged says whether the pod answered a ping. A ping takes
-// half of the time at most, so that the login has the rest.
-func (p *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
+// ask logs in, after a ping if requested. The ping may use half of the remaining time.
+func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings oracle.Findings, pinged bool) {
 	if ping {
 		deadline, _ := ctx.Deadline()
 		half, cancel := context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
-		answer := p.pinger.Ping(half, a.Endpoint)
+		answer := v.pinger.Ping(half, a.Endpoint)
 		if answer.Delivery != oracle.Answered {
 			return oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, false
 		}
@@ -239,11 +231,11 @@ func (p *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 	return a.Login(ctx), ping
 }
 
-// settle applies what a login came to to the ledger as it is stored by then.
-func (p *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
-	late, cancel := context.WithTimeout(context.WithoutCancel(ctx), settleTime)
+// settle reads the ledger again and stores the result of a login in it.
+func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
+	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	stored, err := p.ledgers.LoadLedger(late, user)
+	stored, err := v.ledgers.LoadLedger(late, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger to settle a charge: %w", err)
 	}
@@ -256,8 +248,45 @@ func (p *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now)
 	}
-	if err := p.ledgers.StoreLedger(late, user, ledger); err != nil {
+	if err := v.ledgers.StoreLedger(late, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("settle the login's charge: %w", err)
 	}
 	return ledger, nil
+}
+
+// VerifyToken probes a pod with a token, and counts a refusal as a failed login. After several refusals, it first asks the
+// directory whether another could lock the account.
+func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings) (oracle.Findings, account.Decision, error) {
+	unlock, err := v.locks.Lock(ctx, user)
+	if err != nil {
+		return oracle.Findings{}, account.Decision{}, err
+	}
+	defer unlock()
+	ledger, err := v.open(ctx, user)
+	if err != nil {
+		return oracle.Findings{}, account.Decision{}, err
+	}
+	flies := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a directory says nothing of a login that may still arrive
+	if ledger = a.applicable(ledger); a.Look != nil && !flies && ledger.TokenNeedsLook() {
+		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
+			return oracle.Findings{}, account.Decision{}, err
+		}
+		if err := v.note(ctx, user, ledger); err != nil {
+			return oracle.Findings{}, account.Decision{}, err
+		}
+	}
+	now := clock.Now()
+	if decision := account.AllowToken(ledger, now); decision.Denial != account.Allowed {
+		return oracle.Findings{}, decision, nil
+	}
+	deadline, _ := ctx.Deadline()
+	charge := account.Charge{ID: rand.Text(), Other: true, Token: true, By: account.ByEngine, Time: now, Deadline: deadline.UTC().Round(0)}
+	if err := v.ledgers.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
+		return oracle.Findings{}, account.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
+	}
+	findings := survey(ctx)
+	late, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	err = v.amend(late, user, func(l account.Ledger) account.Ledger { return l.TokenSettled(charge, findings.Login, clock.Now()) })
+	return findings, account.Decision{}, err
 }

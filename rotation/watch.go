@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // recheckWait limits how long a reader waits for the check that its report started.
@@ -22,23 +23,23 @@ type Refusal struct {
 
 // WatchPassword returns an integration and the state of its password. If the reader reports a refusal of it, the
 // engine first checks the password, so that all readers learn of a refusal from one login.
-func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal) (IntegrationEntry, account.PasswordState, error) {
+func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal) (store.IntegrationEntry, account.PasswordState, error) {
 	reported := time.Now()
 	if refused.Version > 0 {
 		e.recheck(ctx, name, refused)
 	}
 	// Record the watch before reading the entry: either the rotation sees this reader, or the reader sees the rotation.
-	e.Usage.recordWatch(name, time.Now())
-	entry, err := e.Creds.Read(ctx, name, e.Integration)
+	e.store.RecordWatch(name)
+	entry, err := e.store.Served(ctx, name)
 	if err != nil {
 		return entry, "", err
 	}
-	snapshot, err := e.SnapshotSoon(ctx, name, entry)
+	snapshot, err := e.cache.SnapshotSoon(ctx, name, entry)
 	if err != nil {
 		return entry, "", err
 	}
-	if cached, found := e.Cached(name); found {
-		snapshot.Record = cached.record
+	if cached, found := e.cache.Cached(name); found {
+		snapshot.Record = cached.Record
 	}
 	state := snapshot.PasswordState(time.Now())
 	if state == account.PasswordUsable && refused.Version == entry.CredentialVersion && !snapshot.Current().LastSuccess.Before(reported) {
@@ -55,18 +56,18 @@ func (e *Engine) recheck(ctx context.Context, name string, refused Refusal) {
 	ctx, cancel := context.WithTimeout(ctx, recheckWait)
 	defer cancel()
 	// The read succeeds without the check: the reader then gets no verdict, and reports again.
-	_, _ = e.Detached(ctx, func(detached context.Context) (Outcome, error) {
+	_, _ = e.runDetached(ctx, func(detached context.Context) (Outcome, error) {
 		unlock, err := e.locks.Lock(ctx, "recheck/"+name)
 		if err != nil {
 			return Outcome{}, ErrRunning
 		}
 		defer unlock()
-		s, found := e.Snapshot(name)
+		s, found := e.cache.Snapshot(name)
 		if !found || s.Integration.CredentialVersion != refused.Version {
 			return Outcome{}, nil
 		}
 		if n := min(refused.Logins, maxReported); n > s.Ledger.ReaderFailures {
-			err = e.Verifier.recordReaderFailures(detached, s.Integration.Account(), n)
+			err = e.verifier.recordReaderFailures(detached, s.Integration.Account(), n)
 		}
 		if err == nil && s.MayRecheck(time.Now()) {
 			_, err = e.checkOne(detached, name, CheckOptions{By: account.ByEngine, Kind: account.EventCheck, Actor: refused.Actor})

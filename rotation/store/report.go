@@ -1,0 +1,132 @@
+package store
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+// Counts counts the integrations of the mount by their states, and by how applications get in.
+func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
+	return c.tally.Counts(c, func(s account.Snapshot) account.State {
+		_, verdict := account.StateAt(s, now)
+		return verdict.State
+	})
+}
+
+// Listing names the integrations in a report.
+type Listing struct {
+	Full    bool     // Names lists all integrations, not only changed ones
+	Names   []string // what is reported, in order
+	Deleted []string
+	Token   string // names this instant for report's since
+}
+
+// Changed returns the integrations changed or deleted since an earlier listing. If its token is from another epoch, it returns
+// all.
+func (c *Cache) Changed(since string) (Listing, error) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	from, err := c.comparable(since)
+	if err != nil {
+		return Listing{}, err
+	}
+	all := Listing{Full: from < 0, Token: c.epoch + "-" + strconv.FormatInt(c.revision, 10), Deleted: []string{}}
+	if all.Full {
+		all.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
+	} else {
+		for _, name := range c.since(from) {
+			if _, there := c.integrations[name]; there {
+				all.Names = append(all.Names, name)
+			} else {
+				all.Deleted = append(all.Deleted, name)
+			}
+		}
+	}
+	slices.Sort(all.Names)
+	slices.Sort(all.Deleted)
+	return all, nil
+}
+
+// comparable returns the revision in a listing's token, or -1 if it is from another epoch. The caller holds c.mu.
+func (c *Cache) comparable(text string) (revision int64, err error) {
+	if text == "" {
+		return -1, nil
+	}
+	epoch, number, found := strings.Cut(text, "-")
+	revision, parseErr := strconv.ParseInt(number, 10, 64)
+	if !found || parseErr != nil || revision < 0 {
+		return -1, usererror.BadRequest("since must be the revision of an earlier report")
+	}
+	if epoch != c.epoch || revision > c.revision {
+		return -1, nil
+	}
+	return revision, nil
+}
+
+// tally counts integrations by state and access. It recounts only those with a new revision. Its zero value is ready.
+type tally struct {
+	mu       sync.Mutex
+	epoch    string
+	revision int64 // the last revision counted
+	counted  map[string]counted
+	states   map[account.State]int
+	access   map[account.Access]int
+}
+
+// counted is the state and access under which an integration was last counted.
+type counted struct {
+	state  account.State
+	access account.Access
+}
+
+// Counts counts the states of a mount; judge says what the state of a snapshot is.
+func (t *tally) Counts(v *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	v.mu.RLock()
+	defer v.mu.RUnlock()
+	changed := v.since(t.revision)
+	if t.epoch != v.epoch {
+		t.counted, t.states, t.access = make(map[string]counted, len(v.integrations)), map[account.State]int{}, map[account.Access]int{}
+		changed = slices.Collect(maps.Keys(v.integrations))
+	}
+	for _, name := range changed {
+		t.count(v, name, judge)
+	}
+	t.epoch, t.revision = v.epoch, v.revision
+	return numbers(t.states), numbers(t.access)
+}
+
+// numbers converts counts to response data, without zeros.
+func numbers[Key ~string](counts map[Key]int) map[string]any {
+	all := map[string]any{}
+	for key, n := range counts {
+		if n > 0 {
+			all[string(key)] = n
+		}
+	}
+	return all
+}
+
+// count counts one integration anew. The caller holds the locks of both.
+func (t *tally) count(v *Cache, name string, judge func(account.Snapshot) account.State) {
+	if before, found := t.counted[name]; found {
+		delete(t.counted, name)
+		t.states[before.state]--
+		t.access[before.access]--
+	}
+	if k, found := v.integrations[name]; found {
+		snapshot := v.snapshotOf(name, k)
+		as := counted{judge(snapshot), snapshot.Access()}
+		t.counted[name] = as
+		t.states[as.state]++
+		t.access[as.access]++
+	}
+}

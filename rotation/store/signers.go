@@ -1,0 +1,132 @@
+package store
+
+import (
+	"crypto/sha1" //nolint:gosec // only for display, see thumbprint
+	"encoding/base64"
+	"encoding/hex"
+	"encoding/pem"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// SignerEntry is the stored form of a signer and its keys.
+type SignerEntry struct {
+	version
+	Signer   account.Signer `json:"signer"`
+	Keys     []SigningKey   `json:"keys"`
+	CACert   string         `json:"ca_cert,omitempty"`
+	Timeout  time.Duration  `json:"timeout"`
+	Modified time.Time      `json:"modified"`
+	Writes   int64          `json:"writes"`
+}
+
+// SigningKey is a signer's key with its certificate. The private half is text here and nowhere else.
+type SigningKey struct {
+	account.SigningKey
+	Certificate string `json:"certificate"`       // DER in Base64
+	Private     string `json:"private,omitempty"` // PKCS #8 in Base64
+}
+
+func (e *SignerEntry) firstVersion() int { return tokenVersion }
+
+// ToAccount converts the entry to its type in package account.
+func (e SignerEntry) ToAccount() account.Signer {
+	signer := e.Signer
+	signer.Keys = make([]account.SigningKey, len(e.Keys))
+	for i, k := range e.Keys {
+		signer.Keys[i] = k.SigningKey
+	}
+	return signer
+}
+
+// StateSince returns when the signer entered its current state.
+func (e SignerEntry) StateSince() time.Time {
+	if e.ToAccount().State() == account.SignerUnproven {
+		return e.Modified
+	}
+	return e.Signer.Health.Since
+}
+
+// WithState returns the entry updated from s. It drops keys that s lacks, and the private part of destroyed keys.
+func (e SignerEntry) WithState(s account.Signer) SignerEntry {
+	var kept []SigningKey
+	for _, k := range e.Keys {
+		if at := slices.IndexFunc(s.Keys, func(d account.SigningKey) bool { return d.Alias == k.Alias }); at >= 0 {
+			if k.SigningKey = s.Keys[at]; k.Destroyed {
+				k.Private = ""
+			}
+			kept = append(kept, k)
+		}
+	}
+	s.Keys = nil
+	e.Signer, e.Keys = s, kept
+	return e
+}
+
+func (e SignerEntry) withoutSecrets() SignerEntry {
+	e.Keys = slices.Clone(e.Keys)
+	for i := range e.Keys {
+		e.Keys[i].Private = ""
+	}
+	return e
+}
+
+// Clone returns a copy that can be modified without affecting the cache.
+func (e SignerEntry) Clone() SignerEntry {
+	e.Keys = slices.Clone(e.Keys)
+	e.Signer.AllowedUsernames, e.Signer.AllowedServerHosts = slices.Clone(e.Signer.AllowedUsernames), slices.Clone(e.Signer.AllowedServerHosts)
+	e.Signer.AllowedIntegrations = slices.Clone(e.Signer.AllowedIntegrations)
+	return e
+}
+
+// Key returns the key in a phase.
+func (e SignerEntry) Key(phase account.KeyPhase) (SigningKey, bool) {
+	at := slices.IndexFunc(e.Keys, func(k SigningKey) bool { return k.Phase == phase })
+	if at < 0 {
+		return SigningKey{}, false
+	}
+	return e.Keys[at], true
+}
+
+// Signer returns a signer without its private keys.
+func (c *Cache) Signer(name string) (SignerEntry, bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	s, found := c.signers[name]
+	return s, found
+}
+
+// SignerNames lists the signers in order.
+func (c *Cache) SignerNames() []string {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return slices.Sorted(maps.Keys(c.signers))
+}
+
+// UsersOfSigner lists the integrations that name a signer.
+func (c *Cache) UsersOfSigner(name string) []string {
+	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer == name })
+}
+
+// PEM is the certificate as Oracle's console takes it.
+func (k SigningKey) PEM() string {
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: k.der()}))
+}
+
+// SHA1 is the certificate's thumbprint as an identity domain shows it.
+func (k SigningKey) SHA1() string {
+	sum := thumbprint(k.der())
+	return strings.ToUpper(hex.EncodeToString(sum[:]))
+}
+
+func (k SigningKey) der() []byte {
+	der, _ := base64.StdEncoding.DecodeString(k.Certificate) // it was made here
+	return der
+}
+
+// thumbprint uses SHA-1 to match Oracle's console. It is only displayed.
+func thumbprint(der []byte) [sha1.Size]byte { return sha1.Sum(der) } //nolint:gosec // as above
