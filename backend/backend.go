@@ -50,6 +50,9 @@ type Options struct {
 	// Jitter gives a factor for the delay of a retry, from rotation.MinRetryJitter to MaxRetryJitter; nil means a
 	// random one.
 	Jitter func() float64
+	// OnError, if not nil, is called with the context and error of each failed request. Vault's responses have no field for a
+	// usererror.Code, so tests read the code here.
+	OnError func(context.Context, error)
 }
 
 // Version says which build this is.
@@ -64,6 +67,7 @@ type backend struct {
 	engine  *rotation.Engine
 	cache   *store.Cache
 	version Version
+	onError func(context.Context, error)
 }
 
 // New gives a factory of backends: Vault calls it once for each mount that a process serves.
@@ -78,7 +82,7 @@ func New(options Options) logical.Factory {
 }
 
 func newBackend(options Options, storage logical.Storage) *backend {
-	b := &backend{version: options.Version}
+	b := &backend{version: options.Version, onError: options.OnError}
 	b.Backend = &framework.Backend{
 		Help:           helpText,
 		BackendType:    logical.TypeLogical,

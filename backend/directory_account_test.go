@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -65,11 +66,11 @@ func TestBothSpendOneBudget(t *testing.T) {
 	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
 	m.Write(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret})
 	for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
-		m.Refused(400, logical.PatchOperation, "directories/fusion", map[string]any{"password": wrong})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/fusion", map[string]any{"password": wrong})
 	}
 	m.Sim.Pod().ResetLogs()
-	text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-3"})
-	if !strings.Contains(text, "operator_login_budget is used up") || len(m.Sim.Pod().Logins(mounttest.AdminUser)) != 0 {
+	text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-3"}, "operator_login_budget")
+	if len(m.Sim.Pod().Logins(mounttest.AdminUser)) != 0 {
 		t.Errorf("it says %q", text)
 	}
 	mounttest.Shows(t, "the stored one is good", m.Read("directories/fusion"), map[string]any{"state": "ok"})
@@ -77,9 +78,7 @@ func TestBothSpendOneBudget(t *testing.T) {
 	for _, path := range []string{"directories/fusion", "integrations/gl"} {
 		m.Ok(logical.DeleteOperation, path, nil)
 	}
-	if text := m.Refused(400, logical.UpdateOperation, "directories/fusion", m.Fusion(nil)); !strings.Contains(text, "operator_login_budget is used up") {
-		t.Errorf("with both deleted it says %q", text)
-	}
+	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/fusion", m.Fusion(nil), "operator_login_budget")
 }
 
 // Where nothing protects the user any more, nothing is left of the account of a deleted directory.

@@ -14,13 +14,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// response turns an error into what Vault's client gets. Errors cross the plugin boundary by their
+// errorResponse turns an error into what Vault's client gets. Errors cross the plugin boundary by their
 // concrete type (vault/sdk plugin/pb/translation.go), so a coded error is returned bare.
-func response(err error) (*logical.Response, error) {
+func errorResponse(err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
-	case err == nil:
-		return nil, nil
 	case errors.As(err, &user) && user.Code.Status() == http.StatusBadRequest:
 		return logical.ErrorResponse(user.Text), nil
 	case errors.As(err, &user):

@@ -1,7 +1,6 @@
 package backend_test
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -27,10 +27,7 @@ func TestTwoWritesAtOnceDoNotOverwriteEachOther(t *testing.T) {
 		pod.Set(func(p *mounttest.ClockedPod) {
 			p.During = func() { m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7}) }
 		})
-		text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-		if !strings.Contains(text, "at the same time") {
-			t.Errorf("it says %q", text)
-		}
+		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 		if creds := m.Read("creds/gl"); creds["password"] != mounttest.Password || creds["timeout"] != int64(7) {
 			t.Errorf("creds answered %v", creds)
 		}
@@ -111,9 +108,7 @@ func TestOneIntegrationPerUserAndPodAfterARestart(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Restart()
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/other", m.Fields()); !strings.Contains(text, "already has this user") {
-		t.Errorf("it says %q", text)
-	}
+	m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields())
 }
 
 func TestTheExistenceCheckSeesNoValues(t *testing.T) {

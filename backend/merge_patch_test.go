@@ -1,13 +1,14 @@
 package backend_test
 
 import (
-	"strings"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // A patch changes a map key by key (RFC 7396), and any other write replaces it.
@@ -36,7 +37,5 @@ func TestProbesArePatchedKeyByKey(t *testing.T) {
 			t.Errorf("after %s %v the probes are %v, want %v", step.operation, step.sent, got, step.want)
 		}
 	}
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/gl", map[string]any{"probes": map[string]any{"GL": nil}}); !strings.Contains(text, "probes must be an object of strings") {
-		t.Errorf("null in a write is told %q", text)
-	}
+	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl", map[string]any{"probes": map[string]any{"GL": nil}}, "probes")
 }

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 const umlauts = "Grünes-Pferd-7"
@@ -68,11 +69,12 @@ func TestARefusedPasswordBeyondASCII(t *testing.T) {
 		"integrations/gl": m.Fields(map[string]any{"password": umlauts}),
 		"directories/idm": m.Fusion(map[string]any{"password": umlauts}),
 	} {
-		if text := m.Refused(400, logical.UpdateOperation, path, data); !strings.Contains(text, "UTF-8") || !strings.Contains(text, "refused") || strings.Contains(text, umlauts) {
+		text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, path, data, "UTF-8")
+		if strings.Contains(text, umlauts) {
 			t.Errorf("%s says %q", path, text)
 		}
 	}
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": umlauts, "timeout": 0})); strings.Contains(text, "UTF-8") {
+	if text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": umlauts, "timeout": 0})); strings.Contains(text, "UTF-8") {
 		t.Errorf("a mistake that is none of the password's says %q", text)
 	}
 }

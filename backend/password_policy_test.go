@@ -7,6 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // A Vault password policy whose passwords Oracle cannot take shows at the write, and not in the night of the first rotation.
@@ -14,12 +16,13 @@ func TestAPasswordPolicyThatOracleCannotTake(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for name, test := range map[string]struct {
-		drawn          []string // in turn
-		refused, warns string
+		drawn   []string // in turn
+		refused bool
+		warns   string
 	}{
 		"fits":                {drawn: []string{"Abcdefgh-123"}},
-		"short":               {drawn: []string{"Ab-1234"}, refused: "is too short"},
-		"spaced":              {drawn: []string{"Abcd efgh 123"}, refused: "not printable ASCII"},
+		"short":               {drawn: []string{"Ab-1234"}, refused: true},
+		"spaced":              {drawn: []string{"Abcd efgh 123"}, refused: true},
 		"letters":             {drawn: []string{"abcdefghijkl"}, warns: "without a digit"},
 		"digits":              {drawn: []string{"123456789012"}},
 		"letters-at-times":    {drawn: []string{"abcdefghijkl", "Abcdefghijk1"}},
@@ -31,8 +34,9 @@ func TestAPasswordPolicyThatOracleCannotTake(t *testing.T) {
 			return test.drawn[(next-1)%len(test.drawn)], nil
 		})
 		sent := map[string]any{"password_policy": name}
-		if test.refused != "" {
-			if text := m.Refused(400, logical.UpdateOperation, "policies/"+name, sent); !strings.Contains(text, test.refused) || strings.Contains(text, test.drawn[0]) {
+		if test.refused {
+			text := m.RefusedAs(usererror.BadPasswordPolicy, logical.UpdateOperation, "policies/"+name, sent, "password_policy")
+			if strings.Contains(text, test.drawn[0]) {
 				t.Errorf("%s: it says %q", name, text)
 			}
 			continue

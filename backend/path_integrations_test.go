@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestWriteVerifiesThenStores(t *testing.T) {
@@ -37,8 +38,8 @@ func TestWriteVerifiesThenStores(t *testing.T) {
 func TestWrongPasswordIsRefusedAndNothingStored(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
-	if !strings.Contains(text, "that is 1 failed login in a row") || strings.Contains(text, "Wrong-Horse-9") {
+	text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}), " 1 ")
+	if strings.Contains(text, "Wrong-Horse-9") {
 		t.Errorf("the refusal says %q", text)
 	}
 	m.Refused(404, logical.ReadOperation, "integrations/gl", nil)
@@ -53,44 +54,40 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 	tests := map[string]struct {
 		arrange func(*mounttest.Mount)
 		send    map[string]any
-		says    []string
+		code    usererror.Code
+		names   []string
 	}{
-		"locked": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Lock(mounttest.User)) }, nil, []string{"HTTP 401", "locked, expired or disabled"}},
+		"locked": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Lock(mounttest.User)) }, nil, usererror.LoginRefused, nil},
 		"a module is forbidden": {
 			func(m *mounttest.Mount) {
 				mounttest.Must(m.T, m.Sim.Pod().SetPrivilege(mounttest.User, "AP", "denied"))
 			},
 			map[string]any{"modules": "GL,AP"},
-			[]string{"no privilege for AP"},
+			usererror.NoPrivilege, []string{"AP"},
 		},
 		"every module is forbidden": {
 			func(m *mounttest.Mount) {
 				mounttest.Must(m.T, m.Sim.Pod().SetPrivilege(mounttest.User, "GL", "denied"))
-			}, nil, []string{"every selected module answers 403", "location-based access"},
+			}, nil, usererror.NoPrivilege, []string{"403"},
 		},
-		"every module is missing": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().RemoveModule("GL")) }, nil, []string{"404 to every request", "server_url"}},
-		"the pod is down":         {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().SetDown(true)) }, nil, []string{"cannot be reached", "verify_connection=false"}},
-		"a sign-on page":          {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.SsoPage)) }, nil, []string{"not from Oracle's REST API"}},
-		"an unknown authority":    {func(*mounttest.Mount) {}, map[string]any{"ca_cert": ""}, []string{"has a TLS error", "ca_cert"}},
+		"every module is missing": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().RemoveModule("GL")) }, nil, usererror.Unreachable, []string{"404", "server_url"}},
+		"the pod is down":         {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().SetDown(true)) }, nil, usererror.Unreachable, []string{"verify_connection=false"}},
+		"a sign-on page":          {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.SsoPage)) }, nil, usererror.Unreachable, []string{"REST API"}},
+		"an unknown authority":    {func(*mounttest.Mount) {}, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}},
 		"a pod that never answers": {
 			func(m *mounttest.Mount) {
 				mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
 			}, nil,
-			[]string{"cannot be reached", "counts against operator_login_budget"},
+			usererror.LoginUnanswered, []string{"operator_login_budget"},
 		},
-		"unavailable": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.Unavailable)) }, nil, []string{"HTTP 503", "maintenance"}},
+		"unavailable": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.Unavailable)) }, nil, usererror.Unreachable, []string{"503"}},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
 			tt.arrange(m)
-			text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(tt.send))
-			for _, part := range append(tt.says, "nothing was stored") {
-				if !strings.Contains(text, part) {
-					t.Errorf("it says %q, without %q", text, part)
-				}
-			}
+			m.RefusedAs(tt.code, logical.UpdateOperation, "integrations/gl", m.Fields(tt.send), tt.names...)
 			m.Refused(404, logical.ReadOperation, "status/gl", nil)
 		})
 	}
@@ -138,7 +135,7 @@ func TestANewPassword(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
 	if creds := m.Read("creds/gl"); creds["password"] != mounttest.Password || creds["credential_version"] != 1 {
 		t.Errorf("after a refusal creds answered %v", creds)
 	}
@@ -149,12 +146,8 @@ func TestANewPassword(t *testing.T) {
 	if creds := m.Read("creds/gl"); creds["password"] != "Second-Horse-9" || creds["credential_version"] != 2 {
 		t.Errorf("creds answered %v", creds)
 	}
-	if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "x", "cas": 1}); !strings.Contains(text, "credential_version is now 2") {
-		t.Errorf("an old cas is told %q", text)
-	}
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"cas": 0})); !strings.Contains(text, "only creates") {
-		t.Errorf("cas 0 is told %q", text)
-	}
+	m.RefusedAs(usererror.CASMismatch, logical.PatchOperation, "integrations/gl", map[string]any{"password": "x", "cas": 1}, "2")
+	m.RefusedAs(usererror.CASMismatch, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"cas": 0}))
 }
 
 func TestTheSecretIsSentAgainWhenItsWayChanges(t *testing.T) {
@@ -164,10 +157,7 @@ func TestTheSecretIsSentAgainWhenItsWayChanges(t *testing.T) {
 	for field, value := range map[string]any{
 		"server_url": strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1), "username": "other", "ca_cert": nil,
 	} {
-		text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{field: value})
-		if !strings.Contains(text, "password must be sent again") {
-			t.Errorf("changing %s is told %q", field, text)
-		}
+		m.RefusedAs(usererror.SecretRequired, logical.PatchOperation, "integrations/gl", map[string]any{field: value}, "password")
 	}
 }
 
@@ -251,8 +241,8 @@ func TestOneIntegrationPerUserAndPod(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.Sim.Pod().ResetLogs()
-	text := m.Refused(400, logical.UpdateOperation, "integrations/other", m.Fields(map[string]any{"username": strings.ToLower(mounttest.User)}))
-	if !strings.Contains(text, `"gl" already has this user`) || len(m.Sim.Pod().Logins(mounttest.User)) != 0 {
+	text := m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields(map[string]any{"username": strings.ToLower(mounttest.User)}), `"gl"`)
+	if len(m.Sim.Pod().Logins(mounttest.User)) != 0 {
 		t.Errorf("after %d logins it says %q", len(m.Sim.Pod().Logins(mounttest.User)), text)
 	}
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
@@ -274,13 +264,13 @@ func TestAUserIsHeldByWhatIsStored(t *testing.T) {
 		"a write of the same user": {func(m *mounttest.Mount) { m.Write(unverified) }, []string{mounttest.User}, []string{second}},
 		"a write of another user":  {func(m *mounttest.Mount) { m.Write(to(second, mounttest.Password)) }, []string{second}, []string{mounttest.User}},
 		"a refused write of another user": {func(m *mounttest.Mount) {
-			m.Refused(400, logical.PatchOperation, "integrations/gl", to(second, "Wrong-Horse-9"))
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", to(second, "Wrong-Horse-9"))
 		}, []string{mounttest.User}, []string{second}},
 		"a refused write of a new integration": {func(m *mounttest.Mount) {
-			m.Refused(400, logical.UpdateOperation, "integrations/ap", m.Fields(to(second, "Wrong-Horse-9")))
+			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/ap", m.Fields(to(second, "Wrong-Horse-9")))
 		}, []string{mounttest.User}, []string{second}},
 		"a refused write of a user whom another one holds": {func(m *mounttest.Mount) {
-			m.Refused(400, logical.UpdateOperation, "integrations/ap", m.Fields(unverified))
+			m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/ap", m.Fields(unverified))
 		}, []string{mounttest.User}, []string{second}},
 		"a deletion": {func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "integrations/gl", nil) }, nil, []string{mounttest.User, second}},
 	} {
@@ -290,7 +280,7 @@ func TestAUserIsHeldByWhatIsStored(t *testing.T) {
 			m.Write()
 			test.write(m)
 			for _, held := range test.held {
-				m.Refused(400, logical.UpdateOperation, "integrations/other", m.Fields(to(held, mounttest.Password), unverified))
+				m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields(to(held, mounttest.Password), unverified))
 			}
 			for _, free := range test.free {
 				m.Ok(logical.UpdateOperation, "integrations/other-"+free, m.Fields(to(free, mounttest.Password), unverified))

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestAPolicyRotatesNothingByDefault(t *testing.T) {
@@ -144,43 +145,42 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 	stored := m.Stored()
 	tests := map[string]struct {
 		sent  map[string]any
-		words string
+		code  usererror.Code
+		field string
 	}{
-		"a period too short":               {map[string]any{"rotation_period": 59}, "rotation_period must be from 60"},
-		"a period that is none":            {map[string]any{"rotation_period": "monthly"}, "rotation_period must be a number of seconds"},
-		"a period and a schedule":          {map[string]any{"rotation_period": 60, "rotation_schedule": "0 2 * * *"}, "exclude each other"},
-		"a wrong schedule":                 {map[string]any{"rotation_schedule": "CRON_TZ=Canary-UTC 0 2 * * *"}, "rotation_schedule: must be a cron expression"},
-		"a schedule that never comes":      {map[string]any{"rotation_schedule": "0 0 31 4 *"}, "rotation_schedule: matches no date"},
-		"a schedule of a wrong type":       {map[string]any{"rotation_schedule": 5}, "rotation_schedule must be a string"},
-		"a window too short":               {map[string]any{"rotation_window": "59m"}, "rotation_window must be from 3600"},
-		"a window of a period":             {map[string]any{"rotation_period": "1d", "rotation_window": "1h"}, "rotation_window needs rotation_schedule"},
-		"a window of no schedule":          {map[string]any{"rotation_schedule": "", "rotation_window": "1h"}, "rotation_window needs rotation_schedule"},
-		"an expiry that is too near":       {map[string]any{"rotate_before_expiry": 59}, "rotate_before_expiry must be from 60"},
-		"the whole life before the expiry": {map[string]any{"rotate_before_expiry": "90d"}, "shorter than password_max_age"},
-		"a life that is too short for it":  {map[string]any{"rotate_before_expiry": "14d", "password_max_age": "14d", "expiry_warning": 0}, "shorter than password_max_age"},
-		"no expiry to be ahead of":         {map[string]any{"rotate_before_expiry": "14d", "password_max_age": 0}, "needs a password_max_age"},
-		"neither yes nor no":               {map[string]any{"disable_automated_rotation": "Canary-maybe"}, "must be true or false"},
-		"a password too short":             {map[string]any{"password_length": 15}, "password_length must be from 16 to 64"},
-		"a password too long":              {map[string]any{"password_length": 65}, "password_length must be from 16 to 64"},
-		"a policy's name that climbs":      {map[string]any{"password_policy": "../Canary-climbs"}, "must be the name of a Vault password policy"},
-		"a password policy that is not":    {map[string]any{"password_policy": "Canary-absent"}, "generated no password"},
-		"a password policy that is broken": {map[string]any{"password_policy": "broken"}, "generated no password"},
-		"one good field and one wrong":     {map[string]any{"rotate_before_expiry": "14d", "password_policy": "broken"}, "generated no password"},
+		"a period too short":               {map[string]any{"rotation_period": 59}, usererror.Invalid, "rotation_period"},
+		"a period that is none":            {map[string]any{"rotation_period": "monthly"}, usererror.Invalid, "rotation_period"},
+		"a period and a schedule":          {map[string]any{"rotation_period": 60, "rotation_schedule": "0 2 * * *"}, usererror.Invalid, "rotation_period"},
+		"a wrong schedule":                 {map[string]any{"rotation_schedule": "CRON_TZ=Canary-UTC 0 2 * * *"}, usererror.Invalid, "rotation_schedule"},
+		"a schedule that never comes":      {map[string]any{"rotation_schedule": "0 0 31 4 *"}, usererror.Invalid, "rotation_schedule"},
+		"a schedule of a wrong type":       {map[string]any{"rotation_schedule": 5}, usererror.Invalid, "rotation_schedule"},
+		"a window too short":               {map[string]any{"rotation_window": "59m"}, usererror.Invalid, "rotation_window"},
+		"a window of a period":             {map[string]any{"rotation_period": "1d", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
+		"a window of no schedule":          {map[string]any{"rotation_schedule": "", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
+		"an expiry that is too near":       {map[string]any{"rotate_before_expiry": 59}, usererror.Invalid, "rotate_before_expiry"},
+		"the whole life before the expiry": {map[string]any{"rotate_before_expiry": "90d"}, usererror.Invalid, "rotate_before_expiry"},
+		"a life that is too short for it":  {map[string]any{"rotate_before_expiry": "14d", "password_max_age": "14d", "expiry_warning": 0}, usererror.Invalid, "rotate_before_expiry"},
+		"no expiry to be ahead of":         {map[string]any{"rotate_before_expiry": "14d", "password_max_age": 0}, usererror.Invalid, "rotate_before_expiry"},
+		"neither yes nor no":               {map[string]any{"disable_automated_rotation": "Canary-maybe"}, usererror.Invalid, "disable_automated_rotation"},
+		"a password too short":             {map[string]any{"password_length": 15}, usererror.Invalid, "password_length"},
+		"a password too long":              {map[string]any{"password_length": 65}, usererror.Invalid, "password_length"},
+		"a policy's name that climbs":      {map[string]any{"password_policy": "../Canary-climbs"}, usererror.Invalid, "password_policy"},
+		"a password policy that is not":    {map[string]any{"password_policy": "Canary-absent"}, usererror.BadPasswordPolicy, "password_policy"},
+		"a password policy that is broken": {map[string]any{"password_policy": "broken"}, usererror.BadPasswordPolicy, "password_policy"},
+		"one good field and one wrong":     {map[string]any{"rotate_before_expiry": "14d", "password_policy": "broken"}, usererror.BadPasswordPolicy, "password_policy"},
 	}
 	for name, test := range tests {
 		for _, path := range []string{"policies/p", "policies/new"} {
 			if name == "a window too short" && path == "policies/new" {
 				continue // it is a window of no schedule there
 			}
-			text := m.Refused(400, logical.UpdateOperation, path, test.sent)
-			if !strings.Contains(text, test.words) || strings.Contains(text, "Canary") {
-				t.Errorf("%s: %s says %q, want %q", name, path, text, test.words)
+			text := m.RefusedAs(test.code, logical.UpdateOperation, path, test.sent, test.field)
+			if strings.Contains(text, "Canary") {
+				t.Errorf("%s: %s repeats a value: %q", name, path, text)
 			}
 		}
 	}
-	if text := m.Refused(400, logical.PatchOperation, "policies/never", map[string]any{"rotate_before_expiry": "14d"}); !strings.Contains(text, "needs a password_max_age") {
-		t.Errorf("of a policy whose passwords never expire it says %q", text)
-	}
+	m.RefusedAs(usererror.Invalid, logical.PatchOperation, "policies/never", map[string]any{"rotate_before_expiry": "14d"}, "password_max_age")
 	if after := m.Stored(); !maps.Equal(after, stored) {
 		t.Errorf("a refusal changed what is stored: %v, was %v", after, stored)
 	}
@@ -213,7 +213,7 @@ func TestAPasswordPolicyIsTriedWhenItIsSent(t *testing.T) {
 			t.Errorf("step %d: drawn %d times, want %d; the policy is %v, want %v", n, drawn, step.drawn, got, step.shown)
 		}
 	}
-	m.Refused(400, logical.UpdateOperation, "policies/p", map[string]any{"password_policy": "oracle", "password_length": 1})
+	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"password_policy": "oracle", "password_length": 1})
 	if drawn != 3 {
 		t.Error("a password was drawn for a write that is refused anyway")
 	}

@@ -9,6 +9,8 @@ import (
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestConfig(t *testing.T) {
@@ -24,9 +26,7 @@ func TestConfig(t *testing.T) {
 	if config := m.Read("config"); config["max_concurrent_checks"] != 3 || config["max_concurrent_checks_per_host"] != 4 {
 		t.Errorf("what was left out was not kept: %v", config)
 	}
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields()); !strings.Contains(text, "allowed_hosts") {
-		t.Errorf("with the default hosts the write says %q", text)
-	}
+	m.RefusedAs(usererror.HostNotAllowed, logical.UpdateOperation, "integrations/gl", m.Fields(), "allowed_hosts")
 }
 
 func TestAHostThatIsNoLongerAllowed(t *testing.T) {
@@ -60,9 +60,7 @@ func TestPolicies(t *testing.T) {
 		t.Errorf("after patching null, read %v", night)
 	}
 	m.Write(map[string]any{"policy": "night"})
-	if text := m.Refused(400, logical.DeleteOperation, "policies/night", nil); !strings.Contains(text, "used by gl") {
-		t.Errorf("deleting it says %q", text)
-	}
+	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/night", nil, "gl")
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": nil})
 	m.Ok(logical.DeleteOperation, "policies/night", nil)
 	m.Refused(404, logical.ReadOperation, "policies/night", nil)
@@ -126,11 +124,11 @@ func TestForceIgnoresTheHoldAndNotTheBudget(t *testing.T) {
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 3 {
 		t.Errorf("with force in a loop %d logins were spent, want the engine's one and people's two", n)
 	}
-	if warnings := strings.Join(last.Warnings, " "); !strings.Contains(warnings, "operator_login_budget is used up") {
+	if warnings := strings.Join(last.Warnings, " "); !strings.Contains(warnings, "operator_login_budget") {
 		t.Errorf("the last answer warns %q", warnings)
 	}
-	text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
-	if !strings.Contains(text, "no login was sent") || len(m.Sim.Pod().Logins(mounttest.User)) != 3 {
+	text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
+	if len(m.Sim.Pod().Logins(mounttest.User)) != 3 {
 		t.Errorf("a verified write beyond the budget says %q", text)
 	}
 }
@@ -181,8 +179,8 @@ func TestReportPagesAndChanges(t *testing.T) {
 	if after := m.ReadSince(first["revision"]); after["full"] != true {
 		t.Error("a revision of another process was taken for one of this")
 	}
-	m.Refused(400, logical.ReadOperation, "report", map[string]any{"since": "nonsense"})
-	m.Refused(400, logical.ReadOperation, "report", map[string]any{"limit": 1001})
+	m.RefusedAs(usererror.Invalid, logical.ReadOperation, "report", map[string]any{"since": "nonsense"})
+	m.RefusedAs(usererror.Invalid, logical.ReadOperation, "report", map[string]any{"limit": 1001})
 }
 
 func TestEveryPathHasHelpWithAnExampleAndSchemas(t *testing.T) {

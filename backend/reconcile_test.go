@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestReconcileNamesItsActions(t *testing.T) {
@@ -18,7 +19,7 @@ func TestReconcileNamesItsActions(t *testing.T) {
 	m.Write()
 	m.Sim.Pod().ResetLogs()
 	for _, data := range []map[string]any{nil, {}, {"action": ""}, {"action": mounttest.Canary}, {"action": "RELEASE"}, {"action": "adopt", "account": mounttest.Canary}, {"action": []any{mounttest.Canary}}, {"action": nil}} {
-		text := m.Refused(400, logical.UpdateOperation, "reconcile/gl", data)
+		text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "reconcile/gl", data)
 		if !strings.Contains(text, "release") && !strings.Contains(text, "action") && !strings.Contains(text, "account") || strings.Contains(text, mounttest.Canary) {
 			t.Errorf("%v is told %q", data, text)
 		}
@@ -92,7 +93,7 @@ func TestPeopleStayWithinTheirBudget(t *testing.T) {
 			for range 5 {
 				last = ask(m)
 			}
-			if text := strings.Join(last.Warnings, " "); !strings.Contains(text, "no login was sent: operator_login_budget is used up") {
+			if text := strings.Join(last.Warnings, " "); !strings.Contains(text, "operator_login_budget") {
 				t.Errorf("beyond the budget it warns %q", text)
 			}
 			if n := m.Sim.Pod().FailedInARow(mounttest.User); n != 3 {

@@ -37,14 +37,26 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 	if !checked {
 		return b.Backend.HandleRequest(ctx, req)
 	}
+	answer, err := b.serve(ctx, req, path)
+	if err == nil {
+		return answer, nil
+	}
+	if b.onError != nil {
+		b.onError(ctx, err)
+	}
+	return errorResponse(err)
+}
+
+// serve parses the request's fields and runs its operation within requestLimit. path is nil if no pattern matched.
+func (b *backend) serve(ctx context.Context, req *logical.Request, path *framework.Path) (*logical.Response, error) {
 	if path == nil {
 		if noun, rest, found := strings.Cut(req.Path, "/"); found && rest != "" && b.Route(noun+"/a") != nil {
-			return response(usererror.BadRequest("%s", nameRule))
+			return nil, usererror.BadRequest("%s", nameRule)
 		}
 		return nil, logical.ErrUnsupportedPath
 	}
 	if strings.Contains(req.Path, "..") {
-		return response(usererror.BadRequest("%s", nameRule))
+		return nil, usererror.BadRequest("%s", nameRule)
 	}
 	data := req.Data
 	if req.Operation == logical.PatchOperation {
@@ -52,22 +64,22 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 	}
 	sent, err := readFields(path.Fields, data, writes(req.Operation))
 	if err != nil {
-		return response(err)
+		return nil, err
 	}
 	if req.Operation != logical.PatchOperation {
 		for name, value := range sent {
 			if value == nil {
-				return response(usererror.BadRequest("%s must not be null: omit it", name))
+				return nil, usererror.BadRequest("%s must not be null: omit it", name)
 			}
 		}
 		if err := wholeMaps(sent); err != nil {
-			return response(err)
+			return nil, err
 		}
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, fieldsKey{}, sent), requestLimit)
 	defer cancel()
 	if err := b.stillExists(ctx, req); err != nil {
-		return response(err)
+		return nil, err
 	}
 	answer, err := b.frameworkFor(path, req.Operation).HandleRequest(ctx, withoutData(req))
 	if err != nil || !writes(req.Operation) {
@@ -121,7 +133,7 @@ func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	}
 	checked, exists, err := b.Backend.HandleExistenceCheck(ctx, withoutData(req))
 	if err == nil && checked && !exists {
-		return &usererror.Error{Code: usererror.TryAgain, Text: "nothing was stored, because it was not clear whether this name exists: send the request again"}
+		return usererror.New(usererror.TryAgain, "nothing was stored, because it was not clear whether this name exists: send the request again")
 	}
 	return err
 }
@@ -178,7 +190,7 @@ func handle(do operation) framework.OperationFunc {
 		}
 		answer, err := do(ctx, r)
 		if err != nil {
-			return response(refusedBeyondASCII(err, sent))
+			return nil, refusedBeyondASCII(err, sent)
 		}
 		return warnedBeyondASCII(answer, sent), nil
 	}

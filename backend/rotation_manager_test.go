@@ -20,6 +20,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -86,7 +87,7 @@ func managed(t *testing.T, v logical.SystemView) *mounttest.Mount {
 	m := &mounttest.Mount{T: t, Storage: &logical.InmemStorage{}}
 	m.Config = logical.TestBackendConfig()
 	m.Config.StorageView, m.Config.Logger, m.Config.System = m.Storage, log.NewNullLogger(), v
-	b, err := backend.New(backend.Options{Oracle: &mounttest.ClockedPod{Login: oracle.LoginAccepted}})(t.Context(), m.Config)
+	b, err := backend.New(backend.Options{Oracle: &mounttest.ClockedPod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
 	mounttest.Must(t, err)
 	t.Cleanup(func() { b.Cleanup(context.Background()) })
 	m.Backend = b
@@ -133,11 +134,11 @@ func TestTheManagerIsToldOfSchedules(t *testing.T) {
 			t.Errorf("%s warned of %q", step.does, answer.Warnings)
 		}
 	}
-	m.Refused(400, logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": 1})
+	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": 1})
 	m.Refused(404, logical.PatchOperation, "policies/p", map[string]any{"rotation_period": "30d"})
 	m.Ok(logical.UpdateOperation, "policies/p", nil)
 	m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"policy": "p"}))
-	m.Refused(400, logical.DeleteOperation, "policies/p", nil)
+	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/p", nil)
 	if got := v.heard(); len(got) != 0 {
 		t.Errorf("for what was not stored it was asked %q", got)
 	}
@@ -164,7 +165,7 @@ func TestAManagerThatDoesNotTakeAScheduleIsAWarning(t *testing.T) {
 			v := enterprise(failsWith(tt.err))
 			m := managed(t, v)
 			m.Config.Logger = log.New(&log.LoggerOptions{Output: &logged})
-			b, err := backend.New(backend.Options{Oracle: &mounttest.ClockedPod{Login: oracle.LoginAccepted}})(t.Context(), m.Config)
+			b, err := backend.New(backend.Options{Oracle: &mounttest.ClockedPod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
 			mounttest.Must(t, err)
 			m.Backend = b
 			answer := m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})

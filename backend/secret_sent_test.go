@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // A secret with a character that nobody sees costs no login, wherever it is written, and the answer says what it is.
@@ -35,8 +36,8 @@ func TestAnUnseenCharacterInASecretCostsNoLogin(t *testing.T) {
 			"a client's secret":      {logical.PatchOperation, "directories/domain", map[string]any{"client_secret": mounttest.Canary + char}},
 			"adopted by a directory": {logical.UpdateOperation, "directories/fusion/reconcile", map[string]any{"action": "adopt", "password": mounttest.Canary + char}},
 		} {
-			text := m.Refused(400, sent.operation, sent.path, sent.fields)
-			if !strings.Contains(text, name) || !strings.Contains(text, "at its end") || strings.Contains(text, mounttest.Canary) {
+			text := m.RefusedAs(usererror.Invalid, sent.operation, sent.path, sent.fields, name)
+			if strings.Contains(text, mounttest.Canary) {
 				t.Errorf("%s with %s: it says %q", what, name, text)
 			}
 		}
@@ -56,9 +57,7 @@ func TestAnUnseenCharacterInAUserName(t *testing.T) {
 		"directories/d":   m.Domain(map[string]any{"client_id": "0a\u200B1b2c"}),
 		"directories/u":   m.Fusion(map[string]any{"allowed_usernames": "API\u00AD_*"}),
 	} {
-		if text := m.Refused(400, logical.UpdateOperation, path, fields); !strings.Contains(text, "(U+") || !strings.Contains(text, "as character") {
-			t.Errorf("%s: it says %q", path, text)
-		}
+		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, path, fields, "(U+")
 	}
 	if requests := m.Sim.Pod().Requests(); len(requests) != 0 {
 		t.Errorf("Oracle was asked: %v", requests)
@@ -88,7 +87,7 @@ func TestABodyThatWasReadAsAForm(t *testing.T) {
 		"a comment":         "// hourly\n" + `{"check_period":3600,"password":"` + mounttest.Canary + `"}`,
 		"UTF-16":            "\uFFFD\uFFFD{\x00\"\x00a\x00",
 	} {
-		text := m.Refused(400, logical.UpdateOperation, "policies/p", map[string]any{body: ""})
+		text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{body: ""})
 		if !strings.Contains(text, "byte-order mark") || strings.Contains(text, mounttest.Canary) {
 			t.Errorf("%s: it says %q", name, text)
 		}

@@ -62,7 +62,7 @@ func checkSecret(field, text string) error {
 		return err
 	}
 	if strings.TrimSpace(text) != text {
-		return usererror.New(usererror.LoginHeld, "%s must not begin or end with a space, which is nearly always a mistake: remove it, and send it again; if the one in Oracle has a space there, set another in Oracle first; no login was sent", field)
+		return usererror.BadRequest("%s must not begin or end with a space, which is nearly always a mistake: remove it, and send it again; if the one in Oracle has a space there, set another in Oracle first; no login was sent", field)
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func checkSeen(field, text string) error {
 		return nil
 	}
 	char, _ := utf8.DecodeRuneInString(text[at:])
-	return usererror.New(usererror.LoginHeld, "%s must not contain %s, but has one %s: %s, and send it again; no login was sent",
+	return usererror.BadRequest("%s must not contain %s, but has one %s: %s, and send it again; no login was sent",
 		field, unseenName(char), place(text, at), remedy(char))
 }
 

@@ -59,7 +59,7 @@ func (m *Mount) restartWith(b *Bus) {
 	m.T.Helper()
 	m.Config = logical.TestBackendConfig()
 	m.Config.StorageView, m.Config.Logger, m.Config.EventsSender = m.Storage, log.NewNullLogger(), b
-	engine, err := backend.New(backend.Options{})(m.T.Context(), m.Config)
+	engine, err := backend.New(backend.Options{OnError: RecordCode})(m.T.Context(), m.Config)
 	Must(m.T, err)
 	m.T.Cleanup(func() { engine.Cleanup(context.Background()) })
 	m.Backend = engine

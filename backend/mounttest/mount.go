@@ -98,7 +98,7 @@ func (m *Mount) Restart() {
 	if m.Bus != nil {
 		m.Config.EventsSender = m.Bus
 	}
-	options := backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}}
+	options := backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}, OnError: RecordCode}
 	if m.Stage != nil {
 		m.End()
 		m.Wire = &Wire{Client: oracle.NewClient(), stage: m.Stage}
@@ -134,9 +134,14 @@ func (m *Mount) End() {
 // path's response schema.
 func (m *Mount) Do(operation logical.Operation, path string, data map[string]any) (*logical.Response, error) {
 	m.T.Helper()
+	return m.do(m.T.Context(), operation, path, data)
+}
+
+func (m *Mount) do(ctx context.Context, operation logical.Operation, path string, data map[string]any) (*logical.Response, error) {
+	m.T.Helper()
 	req := &logical.Request{Operation: operation, Path: path, Data: data, Storage: m.Storage, MountPoint: "oracle-financials/"}
 	if operation == logical.UpdateOperation {
-		found, exists, err := m.Backend.HandleExistenceCheck(m.T.Context(), req)
+		found, exists, err := m.Backend.HandleExistenceCheck(ctx, req)
 		if err != nil && !errors.Is(err, logical.ErrUnsupportedPath) {
 			m.T.Fatalf("existence check of %s: %v", path, err)
 		}
@@ -144,7 +149,7 @@ func (m *Mount) Do(operation logical.Operation, path string, data map[string]any
 			req.Operation = logical.CreateOperation
 		}
 	}
-	answer, err := m.Backend.HandleRequest(m.T.Context(), req)
+	answer, err := m.Backend.HandleRequest(ctx, req)
 	if err == nil && answer != nil && !answer.IsError() {
 		m.validate(req, answer)
 	}
@@ -200,7 +205,11 @@ func (m *Mount) Refused(status int, operation logical.Operation, path string, da
 // Answered makes a request, and gives the status of its answer with the sentence of a refusal.
 func (m *Mount) Answered(operation logical.Operation, path string, data map[string]any) (status int, text string) {
 	m.T.Helper()
-	answer, err := m.Do(operation, path, data)
+	return statusOf(m.Do(operation, path, data))
+}
+
+// statusOf returns the HTTP status and error text that Vault would send for a response.
+func statusOf(answer *logical.Response, err error) (status int, text string) {
 	var coded logical.HTTPCodedError
 	switch {
 	case errors.As(err, &coded):

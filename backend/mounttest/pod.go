@@ -96,7 +96,7 @@ func Clocked(t *testing.T, storage logical.Storage, pod rotation.Oracle) *Mount 
 	m := &Mount{T: t, Storage: storage}
 	m.Config = logical.TestBackendConfig()
 	m.Config.StorageView, m.Config.Logger = storage, log.NewNullLogger()
-	b, err := backend.New(backend.Options{Oracle: pod})(t.Context(), m.Config)
+	b, err := backend.New(backend.Options{Oracle: pod, OnError: RecordCode})(t.Context(), m.Config)
 	Must(t, err)
 	Must(t, b.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
 	m.Backend = b

@@ -1,13 +1,13 @@
 package mounttest
 
 import (
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // As makes a request of somebody.
@@ -39,15 +39,10 @@ func (m *Mount) Sweeps() {
 }
 
 // RefusedAsReplaced writes a password that a rotation has replaced: no login leaves, and the sentence names what to do.
-func (m *Mount) RefusedAsReplaced(path string, fields map[string]any, says ...string) {
+func (m *Mount) RefusedAsReplaced(path string, fields map[string]any, names ...string) {
 	m.T.Helper()
 	before := len(m.Sim.Pod().Requests())
-	text := m.Refused(400, logical.UpdateOperation, path, fields)
-	for _, part := range append([]string{"a rotation replaced this password on " + time.Now().UTC().Format("2006"), "no login was sent"}, says...) {
-		if !strings.Contains(text, part) {
-			m.T.Errorf("%s: it says %q, without %q", path, text, part)
-		}
-	}
+	m.RefusedAs(usererror.PasswordReplaced, logical.UpdateOperation, path, fields, append(names, time.Now().UTC().Format("2006-"))...)
 	if n := len(m.Sim.Pod().Requests()) - before; n != 0 {
 		m.T.Errorf("%s: %d requests were made", path, n)
 	}

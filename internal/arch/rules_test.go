@@ -41,7 +41,7 @@ var mayImport = map[string][]string{
 
 	"plugin":                     {"backend"},
 	"backend":                    {"rotation", "rotation/store", "rotation/tokens", "rotation/sweep", "account", "oracle", "internal/clock", "internal/generator", "internal/secret", "internal/usererror"},
-	"backend/mounttest":          {"backend", "rotation", "account", "oracle", "internal/secret", "internal/oraclesim"},
+	"backend/mounttest":          {"backend", "rotation", "account", "oracle", "internal/secret", "internal/oraclesim", "internal/usererror"},
 	"backend/tests/crashes":      {},
 	"backend/tests/directories":  {},
 	"backend/tests/installation": {},

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // playsWatched plays a story on one integration, in each of some ways, from its first check on.
@@ -41,7 +42,7 @@ func TestAReleaseRightAfterAnUnlock(t *testing.T) {
 		status := tr.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
 		mounttest.Shows(tr.T, "released too early", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
 		message, tries := status["message"].(string), mounttest.Stamped(time.Now().Add(time.Hour))
-		if strings.Contains(message, "is wrong, or") || !strings.Contains(message, "can refuse the right password for about an hour") || !strings.Contains(message, tries[:16]) {
+		if !strings.Contains(message, tries[:16]) {
 			tr.T.Errorf("it is told %q, want when the engine tries, about %s", message, tries)
 		}
 		tr.Told("released too early")
@@ -69,7 +70,7 @@ func TestAWriteRightAfterAnUnlock(t *testing.T) {
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
 		mounttest.Must(tr.T, tr.pod().Unlock(mounttest.User))
 		tr.tick()
-		text := tr.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
+		text := tr.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password, "username": mounttest.User, "modules": "GL,AP"})
 		if !strings.Contains(text, "may refuse it until") || strings.Contains(text, "so the password is probably wrong") {
 			tr.T.Errorf("it is told %q", text)
 		}

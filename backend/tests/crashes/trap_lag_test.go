@@ -1,7 +1,6 @@
 package crashes_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // overDirectories are the ways in which somebody else than the user sets the password.
@@ -63,10 +63,8 @@ func TestTrap08TheRightPasswordRefusedInTheLag(t *testing.T) {
 			if tr.way == mounttest.AsPair {
 				adopt["account"] = "standby"
 			}
-			tr.Refused(400, logical.UpdateOperation, "reconcile/gl", adopt)
-			if text := tr.Refused(400, logical.UpdateOperation, "reconcile/gl", adopt); !strings.Contains(text, "refused this password before") {
-				t.Errorf("tried again at once: %s", text)
-			}
+			tr.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "reconcile/gl", adopt)
+			tr.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "reconcile/gl", adopt)
 			tr.mustLogin("tried again at once", name, "-")
 			tr.passes(time.Hour + time.Minute)
 			tr.pod().ResetLogs()

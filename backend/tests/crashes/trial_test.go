@@ -64,7 +64,7 @@ func (tr *trial) restart() {
 	config := logical.TestBackendConfig()
 	config.StorageView = d
 	config.Logger = log.NewNullLogger()
-	b, err := backend.New(backend.Options{Oracle: w})(context.Background(), config)
+	b, err := backend.New(backend.Options{Oracle: w, OnError: mounttest.RecordCode})(context.Background(), config)
 	mounttest.Must(tr.T, err)
 	mounttest.Must(tr.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: d}))
 	tr.disk, tr.wire = d, w

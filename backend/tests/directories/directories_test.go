@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
@@ -102,9 +103,7 @@ func TestADirectoryWriteKeepsWhatIsLeftOut(t *testing.T) {
 func TestDirectoryNames(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	if text := m.Refused(404, logical.ReadOperation, "directories/no", nil); !strings.Contains(text, `there is no directory named "no"`) {
-		t.Errorf("an unknown name is told %q", text)
-	}
+	m.RefusedAs(usererror.NotFound, logical.ReadOperation, "directories/no", nil, `"no"`)
 	m.Refused(404, logical.PatchOperation, "directories/no", map[string]any{"timeout": 5})
 	m.Ok(logical.DeleteOperation, "directories/no", nil)
 	for path, want := range map[string]bool{"directories/d": true, "directories/no": false} {
@@ -123,9 +122,7 @@ func TestADirectoryInUseIsNotDeleted(t *testing.T) {
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.Fusion(nil))
 	m.Write(map[string]any{"directory": "d"})
-	if text := m.Refused(400, logical.DeleteOperation, "directories/d", nil); !strings.Contains(text, "used by gl") {
-		t.Errorf("it says %q", text)
-	}
+	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
 	m.Ok(logical.DeleteOperation, "directories/d", nil)
 	m.Refused(404, logical.ReadOperation, "directories/d", nil)

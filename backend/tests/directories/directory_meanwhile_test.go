@@ -14,6 +14,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -72,7 +73,7 @@ func told(t *testing.T, body func(*testing.T, *mounttest.Mount, *toldPod)) {
 		m := &mounttest.Mount{T: t, Storage: &mounttest.Wavering{Storage: &logical.InmemStorage{}}}
 		m.Config = logical.TestBackendConfig()
 		m.Config.StorageView, m.Config.Logger = m.Storage, log.NewNullLogger()
-		b, err := backend.New(backend.Options{Oracle: pod})(t.Context(), m.Config)
+		b, err := backend.New(backend.Options{Oracle: pod, OnError: mounttest.RecordCode})(t.Context(), m.Config)
 		mounttest.Must(t, err)
 		mounttest.Must(t, b.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
 		m.Backend = b
@@ -92,10 +93,7 @@ func TestTwoWritesOfADirectoryAtOnce(t *testing.T) {
 		pod.tell(func(p *toldPod) {
 			p.whenAsk = func() { m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": 7}) }
 		})
-		text := m.Refused(400, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
-		if !strings.Contains(text, "at the same time") {
-			t.Errorf("it says %q", text)
-		}
+		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 		mounttest.Shows(t, "kept", m.Read("directories/d"), map[string]any{"timeout": 7, "state": "ok"})
 	})
 }
@@ -105,31 +103,25 @@ func TestASettingThatChangedWhileADirectoryWasVerified(t *testing.T) {
 		pod.tell(func(p *toldPod) {
 			p.whenAsk = func() { m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "elsewhere.example"}) }
 		})
-		text := m.Refused(400, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
-		if !strings.Contains(text, "allowed_hosts does not allow the host") {
-			t.Errorf("it says %q", text)
-		}
+		m.RefusedAs(usererror.HostNotAllowed, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 	})
 }
 
 func TestADirectoryThatWentWhileAnIntegrationWasVerified(t *testing.T) {
-	for name, change := range map[string]func(*mounttest.Mount){
-		"deleted": func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "directories/e", nil) },
-		"withdrawn": func(m *mounttest.Mount) {
+	for code, change := range map[usererror.Code]func(*mounttest.Mount){
+		usererror.MissingReference: func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "directories/e", nil) },
+		usererror.NotPermitted: func(m *mounttest.Mount) {
 			m.Ok(logical.PatchOperation, "directories/e", map[string]any{"allowed_usernames": "INT_*"})
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(string(code), func(t *testing.T) {
 			told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
 				m.Ok(logical.UpdateOperation, "directories/e", map[string]any{
 					"type": "identity_domain", "url": "https://idcs.identity.oraclecloud.com", "client_id": "other", "client_secret": mounttest.ClientKey,
 					"allowed_usernames": "API_*", "allowed_server_hosts": "pod.oraclecloud.com",
 				})
 				pod.Set(func(p *mounttest.ClockedPod) { p.During = func() { change(m) } })
-				text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"directory": "e", "password": "Second-Horse-9"})
-				if !strings.Contains(text, "directory") {
-					t.Errorf("it says %q", text)
-				}
+				m.RefusedAs(code, logical.PatchOperation, "integrations/gl", map[string]any{"directory": "e", "password": "Second-Horse-9"}, "directory")
 				mounttest.Shows(t, "kept", m.Read("creds/gl"), map[string]any{"password": mounttest.Password})
 				mounttest.Shows(t, "kept", m.Read("integrations/gl"), map[string]any{"directory": "d"})
 			})
@@ -209,7 +201,8 @@ func TestADirectoryIsNotDeletedUnderAWrite(t *testing.T) {
 		})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "d"})
 		disk.Decide(nil)
-		if text := m.Refused(400, logical.DeleteOperation, "directories/d", nil); !tried || !strings.Contains(text, "used by gl") {
+		text := m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
+		if !tried {
 			t.Errorf("afterwards it says %q", text)
 		}
 	})

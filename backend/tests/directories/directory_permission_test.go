@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestWhomADirectoryServes(t *testing.T) {
@@ -24,18 +25,19 @@ func TestWhomADirectoryServes(t *testing.T) {
 	tests := map[string]struct {
 		directory map[string]any
 		send      func(*mounttest.Mount) map[string]any
-		says      string // empty: it is served
+		code      usererror.Code // empty if the write succeeds
+		says      string         // tells the causes of one code apart
 	}{
-		"a user by a glob":           {nil, sends(nil), ""},
-		"a user by another case":     {map[string]any{"allowed_usernames": "api_gl"}, sends(nil), ""},
-		"a user of another case":     {nil, sends(map[string]any{"username": "api_gl"}), ""},
-		"a user not named":           {nil, sends(map[string]any{"username": "CFO", "password": "Victim-Horse-1"}), "allowed_usernames does not match this user"},
-		"a glob anchored at the end": {map[string]any{"allowed_usernames": "API"}, sends(nil), "allowed_usernames does not match this user"},
-		"a glob of a part":           {map[string]any{"allowed_usernames": "PI_*"}, sends(nil), "allowed_usernames does not match this user"},
-		"its own user":               {map[string]any{"allowed_usernames": "*"}, sends(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret}), "own user"},
-		"its own user, another case": {map[string]any{"allowed_usernames": mounttest.AdminUser}, sends(map[string]any{"username": strings.ToLower(mounttest.AdminUser), "password": mounttest.AdminSecret}), "own user"},
-		"another host":               {nil, elsewhere, "does not serve this host"},
-		"no such directory":          {nil, sends(map[string]any{"directory": mounttest.Canary}), "the directory does not exist"},
+		"a user by a glob":           {nil, sends(nil), "", ""},
+		"a user by another case":     {map[string]any{"allowed_usernames": "api_gl"}, sends(nil), "", ""},
+		"a user of another case":     {nil, sends(map[string]any{"username": "api_gl"}), "", ""},
+		"a user not named":           {nil, sends(map[string]any{"username": "CFO", "password": "Victim-Horse-1"}), usererror.NotPermitted, "allowed_usernames"},
+		"a glob anchored at the end": {map[string]any{"allowed_usernames": "API"}, sends(nil), usererror.NotPermitted, "allowed_usernames"},
+		"a glob of a part":           {map[string]any{"allowed_usernames": "PI_*"}, sends(nil), usererror.NotPermitted, "allowed_usernames"},
+		"its own user":               {map[string]any{"allowed_usernames": "*"}, sends(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret}), usererror.NotPermitted, "own user"},
+		"its own user, another case": {map[string]any{"allowed_usernames": mounttest.AdminUser}, sends(map[string]any{"username": strings.ToLower(mounttest.AdminUser), "password": mounttest.AdminSecret}), usererror.NotPermitted, "own user"},
+		"another host":               {nil, elsewhere, usererror.NotPermitted, "host"},
+		"no such directory":          {nil, sends(map[string]any{"directory": mounttest.Canary}), usererror.MissingReference, "directory"},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -49,7 +51,7 @@ func TestWhomADirectoryServes(t *testing.T) {
 				before := m.Stored()
 				m.Sim.Pod().ResetLogs()
 				send := mounttest.Laid(m.Fields(map[string]any{"directory": "d-" + kind}), tt.send(m))
-				if tt.says == "" {
+				if tt.code == "" {
 					m.Ok(logical.UpdateOperation, "integrations/gl", send)
 					mounttest.Shows(t, kind, m.Read("status/gl"), map[string]any{"state": "ok"})
 					if m.Read("status/gl")["directory_view"] == nil || m.Read("integrations/gl")["directory"] != "d-"+kind {
@@ -59,9 +61,9 @@ func TestWhomADirectoryServes(t *testing.T) {
 					continue
 				}
 				for _, more := range []map[string]any{nil, {"verify_connection": false}} {
-					text := m.Refused(400, logical.UpdateOperation, "integrations/gl", mounttest.Laid(send, more))
-					if !strings.Contains(text, tt.says) || strings.Contains(text, mounttest.Canary) {
-						t.Errorf("%s: it says %q, not %q", kind, text, tt.says)
+					text := m.RefusedAs(tt.code, logical.UpdateOperation, "integrations/gl", mounttest.Laid(send, more), tt.says)
+					if strings.Contains(text, mounttest.Canary) {
+						t.Errorf("%s: it repeats a value: %q", kind, text)
 					}
 				}
 				if after := m.Stored(); !cmp.Equal(before, after) || len(m.Sim.Pod().Requests()) != 0 {
@@ -131,15 +133,13 @@ func TestAPermissionThatWasWithdrawn(t *testing.T) {
 				t.Errorf("%d look-ups of a user who is not permitted", n)
 			}
 			mounttest.Shows(t, "a refused login", status, map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed"})
-			if text := status["message"].(string); !strings.Contains(text, "The engine does not query the directory d: the directory's allowed_usernames does not match this user") {
+			if text := status["message"].(string); !strings.Contains(text, "allowed_usernames") {
 				t.Errorf("the message is %q", text)
 			}
 			if view := status["directory_view"]; view != nil && !cmp.Equal(view, observed) {
 				t.Errorf("the directory was not asked and status shows %v", view)
 			}
-			if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 5}); !strings.Contains(text, "allowed_usernames does not match this user") {
-				t.Errorf("a write says %q", text)
-			}
+			m.RefusedAs(usererror.NotPermitted, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 5}, "allowed_usernames")
 			m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_usernames": "API_*"})
 			mounttest.Shows(t, "permitted again", m.Checks(), map[string]any{"state": "disabled", "reason": "inactive"})
 		})

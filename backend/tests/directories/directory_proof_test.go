@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func lookUps(r oraclesim.Request) bool {
@@ -24,32 +25,31 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 		kind    string
 		arrange func(*mounttest.Mount)
 		send    map[string]any
-		says    []string
-		again   string // what the same secret is told for another directory, at once
+		code    usererror.Code
+		names   []string
+		held    bool // whether the guard holds a second login with the same secret
 	}{
-		"a wrong password": {"fusion", nil, map[string]any{"password": "Wrong-Horse-9"}, []string{"username and password were refused (HTTP 401)", "five", "look at the user in Oracle"}, "Oracle refused this secret before"},
-		"a wrong secret":   {"identity_domain", nil, map[string]any{"client_secret": "Wrong-Horse-9"}, []string{"client_id and client_secret were refused (HTTP 401)", "the application in the domain"}, "Oracle refused this secret before"},
-		"a locked user":    {"fusion", pod(func(p *oraclesim.Pod) error { return p.Lock(mounttest.AdminUser) }), nil, []string{"were refused (HTTP 401)"}, ""},
-		"a user without the privilege": {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(mounttest.AdminUser, false) }), nil, []string{
-			"the login works", "Use REST Service - Identity Integration", "ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV",
-		}, ""},
+		"a wrong password":             {"fusion", nil, map[string]any{"password": "Wrong-Horse-9"}, usererror.LoginRefused, []string{"username", "password"}, true},
+		"a wrong secret":               {"identity_domain", nil, map[string]any{"client_secret": "Wrong-Horse-9"}, usererror.LoginRefused, []string{"client_id", "client_secret"}, true},
+		"a locked user":                {"fusion", pod(func(p *oraclesim.Pod) error { return p.Lock(mounttest.AdminUser) }), nil, usererror.LoginRefused, nil, false},
+		"a user without the privilege": {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(mounttest.AdminUser, false) }), nil, usererror.NoPrivilege, []string{"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV"}, false},
 		"a client without the right": {"identity_domain", pod(func(p *oraclesim.Pod) error {
 			mounttest.Must(t, p.RemoveClient(mounttest.ClientID))
 			return p.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}})
-		}), nil, []string{"the client is not allowed to look users up", "User Administrator", "verify_connection=false"}, ""},
-		"a pod that is down":    {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetDown(true) }), nil, []string{"cannot be reached", "verify_connection=false"}, ""},
-		"a domain that is down": {"identity_domain", pod(func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }), nil, []string{"cannot be reached", "verify_connection=false"}, ""},
-		"a sign-on page":        {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.SsoPage) }), nil, []string{"not from Oracle's REST API"}, ""},
+		}), nil, usererror.NoPrivilege, []string{"User Administrator", "verify_connection=false"}, false},
+		"a pod that is down":    {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetDown(true) }), nil, usererror.Unreachable, []string{"verify_connection=false"}, false},
+		"a domain that is down": {"identity_domain", pod(func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }), nil, usererror.Unreachable, []string{"verify_connection=false"}, false},
+		"a sign-on page":        {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.SsoPage) }), nil, usererror.Unreachable, []string{"REST API"}, false},
 		"a page for a token": {"identity_domain", pod(func(p *oraclesim.Pod) error {
 			return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultSSOPage, Domain: true, Path: "/oauth2"})
-		}), nil, []string{"nothing was stored"}, ""},
+		}), nil, usererror.Unreachable, nil, false},
 		"a page for a user": {"identity_domain", pod(func(p *oraclesim.Pod) error {
 			return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultSSOPage, Domain: true, Path: "/admin"})
-		}), nil, []string{"nothing was stored"}, ""},
-		"an unknown authority of the pod":    {"fusion", nil, map[string]any{"ca_cert": ""}, []string{"has a TLS error", "check url, ca_cert"}, ""},
-		"an unknown authority of the domain": {"identity_domain", nil, map[string]any{"ca_cert": ""}, []string{"has a TLS error", "check url, ca_cert"}, ""},
-		"a pod that breaks off":              {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}) }), nil, []string{"cannot be reached"}, "may be running until"},
-		"unavailable":                        {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.Unavailable) }), nil, []string{"HTTP 503"}, ""},
+		}), nil, usererror.Unreachable, nil, false},
+		"an unknown authority of the pod":    {"fusion", nil, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}, false},
+		"an unknown authority of the domain": {"identity_domain", nil, map[string]any{"ca_cert": ""}, usererror.Unreachable, []string{"TLS", "ca_cert"}, false},
+		"a pod that breaks off":              {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}) }), nil, usererror.Unreachable, nil, true},
+		"unavailable":                        {"fusion", pod(func(p *oraclesim.Pod) error { return p.Inject(mounttest.Unavailable) }), nil, usererror.Unreachable, []string{"503"}, false},
 	}
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -62,16 +62,11 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 				tt.arrange(m)
 			}
 			for _, path := range []string{"directories/old", "directories/new"} {
-				text := m.Refused(400, logical.UpdateOperation, path, mounttest.Laid(m.Kinds()[tt.kind], tt.send))
-				says := tt.says
-				if path == "directories/new" && tt.again != "" {
-					says = []string{"no login was sent", tt.again}
+				code, names := tt.code, tt.names
+				if path == "directories/new" && tt.held {
+					code, names = usererror.LoginHeld, nil
 				}
-				for _, part := range append([]string{"nothing was stored"}, says...) {
-					if !strings.Contains(text, part) {
-						t.Errorf("%s: it says %q, without %q", path, text, part)
-					}
-				}
+				text := m.RefusedAs(code, logical.UpdateOperation, path, mounttest.Laid(m.Kinds()[tt.kind], tt.send), names...)
 				if strings.Contains(text, "Wrong-Horse-9") || strings.Contains(text, mounttest.AdminSecret) || strings.Contains(text, mounttest.ClientKey) {
 					t.Errorf("%s: it repeats the secret: %q", path, text)
 				}
@@ -130,21 +125,16 @@ func TestADirectoryIsHeldLikeAnyUser(t *testing.T) {
 		m.Ok(logical.UpdateOperation, path, m.Kinds()[kind])
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": kind})
 		for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
-			m.Refused(400, logical.PatchOperation, path, map[string]any{secret: wrong})
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: wrong})
 		}
 		m.Sim.Pod().ResetLogs()
 		for _, fields := range []map[string]any{{secret: "Wrong-Horse-3"}, m.Kinds()[kind]} {
-			text := m.Refused(400, logical.UpdateOperation, path, fields)
-			if !strings.Contains(text, "no login was sent") || !strings.Contains(text, "operator_login_budget is used up") {
-				t.Errorf("%s: it says %q", kind, text)
-			}
+			m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, fields, "operator_login_budget")
 		}
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
 		m.Ok(logical.DeleteOperation, path, nil)
 		m.Restart()
-		if text := m.Refused(400, logical.UpdateOperation, path, m.Kinds()[kind]); !strings.Contains(text, "operator_login_budget is used up") {
-			t.Errorf("%s: after a delete it says %q", kind, text)
-		}
+		m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, m.Kinds()[kind], "operator_login_budget")
 		if n := m.Requests(lookUps); n != 0 {
 			t.Errorf("%s: beyond the budget %d requests were made", kind, n)
 		}
@@ -162,9 +152,9 @@ func TestTheRightSecretLiftsTheHold(t *testing.T) {
 			refuses.Domain, refuses.Path = true, "/oauth2"
 		}
 		mounttest.Must(t, m.Sim.Pod().Inject(refuses))
-		m.Refused(400, logical.PatchOperation, path, map[string]any{secret: m.Kinds()[kind][secret]})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: m.Kinds()[kind][secret]})
 		held := m.Read(path)
-		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["message"].(string), "Write the right secret") {
+		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["message"].(string), path) {
 			t.Errorf("%s: held it reads %v", kind, held)
 		}
 		// It is the one that is stored.

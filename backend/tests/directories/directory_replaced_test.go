@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // What a wrong secret of a directory costs the good one: nothing.
@@ -20,7 +21,7 @@ func TestARefusedSecretDoesNotStopTheStoredOne(t *testing.T) {
 			t.Run(kind+", "+written, func(t *testing.T) {
 				t.Parallel()
 				m := mounttest.NewRotatingMount(t, mounttest.Way(kind), oraclesim.Switches{})
-				m.Refused(400, logical.UpdateOperation, "directories/"+written, mounttest.Laid(m.Kinds()[kind], map[string]any{secret: slip}))
+				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Laid(m.Kinds()[kind], map[string]any{secret: slip}))
 				mounttest.Shows(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
 				m.Sim.Pod().RevokeTokens()
 				m.Later(2 * time.Hour)
@@ -36,7 +37,7 @@ func TestADirectorysReplacedPassword(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
 	for range 4 {
-		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "omit password", "directories/idm/reconcile action=adopt")
+		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "password", "directories/idm/reconcile action=adopt")
 		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret, "verify_connection": false})
 		m.RefusedAsReplaced("directories/other", m.Fusion(nil))
 		m.Later(26 * time.Hour)

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func TestNobodyLogsInBeforeTheLock(t *testing.T) {
@@ -26,7 +27,7 @@ func TestNobodyLogsInBeforeTheLock(t *testing.T) {
 			return m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Warnings
 		},
 		"write": func() []string {
-			return []string{m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})}
+			return []string{m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})}
 		},
 	} {
 		if text := strings.Join(ask(), " "); !strings.Contains(text, "one more failed login locks the account") || !strings.Contains(text, "no login was sent") {

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 const secretRefused = "Oracle refused this secret before"
@@ -22,17 +23,17 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 			path, wrong := "directories/"+kind, map[string]any{secret: "Wrong-Horse-9"}
 			m.Ok(logical.UpdateOperation, path, m.Kinds()[kind])
-			m.Refused(400, logical.PatchOperation, path, wrong)
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, wrong)
 			m.Sim.Pod().ResetLogs()
 			m.Restart()
 			for _, again := range []func() string{
-				func() string { return m.Refused(400, logical.PatchOperation, path, wrong) },
+				func() string { return m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, path, wrong) },
 				func() string {
-					return m.Refused(400, logical.UpdateOperation, "directories/another", mounttest.Laid(m.Kinds()[kind], wrong))
+					return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/another", mounttest.Laid(m.Kinds()[kind], wrong))
 				},
 			} {
 				text := again()
-				if !strings.Contains(text, secretRefused) || !strings.Contains(text, "no login was sent") || strings.Contains(text, "action=release") {
+				if !strings.Contains(text, secretRefused) || strings.Contains(text, "action=release") {
 					t.Errorf("it says %q", text)
 				}
 			}
@@ -95,11 +96,11 @@ func TestAnotherSecretUnverified(t *testing.T) {
 func TestTheKeyOfFingerprintsIsReadAnew(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
+	m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
 	mounttest.Must(t, m.Storage.Delete(t.Context(), "fingerprint_key"))
 	m.Backend.InvalidateKey(t.Context(), "fingerprint_key")
-	text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
-	if strings.Contains(text, knownRefused) || len(m.Sim.Pod().Logins(mounttest.User)) != 2 {
+	text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
+	if len(m.Sim.Pod().Logins(mounttest.User)) != 2 {
 		t.Errorf("after %d logins it says %q", len(m.Sim.Pod().Logins(mounttest.User)), text)
 	}
 }

@@ -18,8 +18,8 @@ var directoryTruths = map[string]struct {
 	arrange   func(*mounttest.Mount, *oraclesim.Pod)
 	want      map[string]any
 	view      map[string]any
-	says      []string
-	logins    int // what the check may cost
+	says      []string // details of the message that the reason does not show
+	logins    int      // what the check may cost
 }{
 	"all is well, domain": {"domain", nil, map[string]any{
 		"state": "ok", "severity": "ok", "reason": "logged_in", "attempts_left": 5, "foreign_failed_logins": 0, "password_set_source": "directory",
@@ -35,28 +35,28 @@ var directoryTruths = map[string]struct {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.Lock(mounttest.User)) },
 		map[string]any{"state": "locked", "severity": "critical", "reason": "account_locked", "confidence": "confirmed", "held": true, "held_until": nil},
 		map[string]any{"locked": true, "lock_reason": "administrator"},
-		[]string{"by an administrator", "unlock the user", "The engine notices"},
+		[]string{"by an administrator"},
 		0,
 	},
 	"locked after failed logins, domain": {
 		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.RefusedLogins(mounttest.User, 5) },
 		map[string]any{"state": "locked", "reason": "account_locked", "attempts_left": 0, "foreign_failed_logins": 5},
 		map[string]any{"locked": true, "lock_reason": "failed_password", "login_attempts": 5},
-		[]string{"after failed logins", "Stop the client that sends the wrong password"},
+		[]string{"after failed logins"},
 		0,
 	},
 	"locked, fusion": {
 		"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.Lock(mounttest.User)) },
 		map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed"},
 		map[string]any{"active": true, "locked": nil},
-		[]string{"gave no reason", "action=release"},
+		[]string{"action=release"},
 		1,
 	},
 	"disabled, domain": {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.Disable(mounttest.User)) },
 		map[string]any{"state": "disabled", "severity": "critical", "reason": "inactive", "confidence": "confirmed"},
 		map[string]any{"active": false},
-		[]string{"Activate or unlock the user"},
+		nil,
 		0,
 	},
 	"disabled, fusion": {
@@ -70,28 +70,28 @@ var directoryTruths = map[string]struct {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.SetMustChange(mounttest.User, true)) },
 		map[string]any{"state": "must_change", "severity": "critical", "reason": "password_must_change", "confidence": "confirmed"},
 		map[string]any{"must_change": true},
-		[]string{"Sign in as that user"},
+		nil,
 		1,
 	},
 	"must change, fusion": {
 		"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.SetMustChange(mounttest.User, true)) },
 		map[string]any{"state": "rejected", "reason": "login_refused"},
 		map[string]any{"must_change": nil},
-		[]string{"gave no reason"},
+		nil,
 		1,
 	},
 	"expired, domain": {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.Expire(mounttest.User)) },
 		map[string]any{"state": "expired", "severity": "critical", "reason": "password_expired", "confidence": "confirmed"},
 		map[string]any{"expired": true},
-		[]string{"Set a new one"},
+		nil,
 		1,
 	},
 	"expired, fusion": {
 		"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.Expire(mounttest.User)) },
 		map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed"},
 		map[string]any{"expired": nil},
-		[]string{"expired or disabled"},
+		nil,
 		1,
 	},
 	"expired by its age, fusion": {
@@ -101,7 +101,7 @@ var directoryTruths = map[string]struct {
 		},
 		map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"},
 		nil,
-		[]string{"by its age the password expired"},
+		nil,
 		1,
 	},
 	"another password, domain": {
@@ -110,7 +110,7 @@ var directoryTruths = map[string]struct {
 		},
 		map[string]any{"state": "rejected", "reason": "wrong_password", "confidence": "inferred", "attempts_left": 4, "foreign_failed_logins": 0, "refused_logins": 1},
 		map[string]any{"login_attempts": 1},
-		[]string{"the password is probably wrong", "Failed logins left before the account locks: 4"},
+		nil,
 		1,
 	},
 	"another password, set later, domain": {
@@ -120,7 +120,7 @@ var directoryTruths = map[string]struct {
 		},
 		map[string]any{"state": "rejected", "reason": "password_set_elsewhere", "confidence": "inferred", "password_set_source": "assumed"},
 		nil,
-		[]string{"by somebody else"},
+		nil,
 		1,
 	},
 	"another password, fusion": {
@@ -129,28 +129,28 @@ var directoryTruths = map[string]struct {
 		},
 		map[string]any{"state": "rejected", "reason": "login_refused", "refused_logins": 1},
 		nil,
-		[]string{"The password may be wrong"},
+		nil,
 		1,
 	},
 	"no such user, domain": {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.RemoveUser(mounttest.User)) },
 		map[string]any{"state": "rejected", "reason": "no_such_user"},
 		map[string]any{"found": false, "active": nil},
-		[]string{"does not know the user", "Correct username"},
+		nil,
 		0,
 	},
 	"no such user, fusion": {
 		"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) { mounttest.Must(m.T, p.RemoveUser(mounttest.User)) },
 		map[string]any{"state": "rejected", "reason": "no_such_user"},
 		map[string]any{"found": false},
-		[]string{"Correct username"},
+		nil,
 		0,
 	},
 	"others fail, domain": {
 		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.RefusedLogins(mounttest.User, 3) },
 		map[string]any{"state": "ok", "severity": "warning", "reason": "foreign_failed_logins", "foreign_failed_logins": 3, "attempts_left": 5},
 		nil,
-		[]string{"Find the client that uses another password"},
+		nil,
 		1,
 	},
 	"others fail, one before the lock": {

@@ -11,6 +11,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 const knownRefused = "Oracle refused this password before"
@@ -20,42 +21,42 @@ func TestARefusedPasswordIsKnownAgain(t *testing.T) {
 	wrong := map[string]any{"password": "Wrong-Horse-9"}
 	tests := map[string]func(*mounttest.Mount) string{
 		"another create": func(m *mounttest.Mount) string {
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 		"another name": func(m *mounttest.Mount) string {
-			return m.Refused(400, logical.UpdateOperation, "integrations/other", m.Fields(wrong))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/other", m.Fields(wrong))
 		},
 		"another case": func(m *mounttest.Mount) string {
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong, map[string]any{"username": strings.ToLower(mounttest.User)}))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong, map[string]any{"username": strings.ToLower(mounttest.User)}))
 		},
 		"another process": func(m *mounttest.Mount) string {
 			m.Restart()
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 		"with a directory": func(m *mounttest.Mount) string {
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong, map[string]any{"directory": "domain"}))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong, map[string]any{"directory": "domain"}))
 		},
 		"the other's names": func(m *mounttest.Mount) string {
 			fields := m.Fields()
 			delete(fields, "password")
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", mounttest.Laid(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", mounttest.Laid(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
 		},
 		"after a delete": func(m *mounttest.Mount) string {
 			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 		"within the hour": func(m *mounttest.Mount) string {
 			m.Later(59 * time.Minute)
-			return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 	}
 	for name, again := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.Watched(t, oraclesim.Switches{}, "")
-			m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
+			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 			text := again(m)
-			if !strings.Contains(text, knownRefused) || !strings.Contains(text, "no login was sent") || strings.Contains(text, "Wrong-Horse-9") {
+			if !strings.Contains(text, knownRefused) || strings.Contains(text, "Wrong-Horse-9") {
 				t.Errorf("it says %q", text)
 			}
 			if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
@@ -81,7 +82,7 @@ func TestAPatchToARefusedPassword(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields()); !strings.Contains(text, knownRefused) {
+	if text := m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields()); !strings.Contains(text, knownRefused) {
 		t.Errorf("it says %q", text)
 	}
 }
@@ -104,7 +105,7 @@ func TestWhenARefusedPasswordMayBeTriedAgain(t *testing.T) {
 			t.Parallel()
 			m := mounttest.Watched(t, oraclesim.Switches{NoAPILockLag: true}, "")
 			m.Write()
-			m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 			arrange(m)
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
@@ -118,9 +119,9 @@ func TestAWindowLongerThanAnHourIsWaitedFor(t *testing.T) {
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_window": "3h"})
 	m.Write()
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.Later(2 * time.Hour)
-	if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); !strings.Contains(text, knownRefused) {
+	if text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); !strings.Contains(text, knownRefused) {
 		t.Errorf("after two of three hours it says %q", text)
 	}
 }
@@ -129,7 +130,7 @@ func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 	m.Write()
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
 	m.Sim.Pod().ResetLogs()
 	answer := m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, knownRefused) || !strings.Contains(text, "action=release") {
@@ -157,7 +158,7 @@ func TestFingerprintsShowNothing(t *testing.T) {
 	prints := func() (*mounttest.Mount, []string) {
 		m := mounttest.NewMount(t, mounttest.SomeUsers(2)...)
 		for _, name := range []string{"API_0", "API_1"} {
-			m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"username": name, "password": "Wrong-Horse-9"}))
+			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"username": name, "password": "Wrong-Horse-9"}))
 		}
 		return m, m.RejectionsOf()
 	}

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // What a password that is wrong costs the one that is stored: nothing.
@@ -19,22 +20,22 @@ const slip = "Rihgt-Horse-9"
 // slips are the ways in which people get a wrong password to Oracle.
 var slips = map[string]struct {
 	way   mounttest.Way
-	write func(*mounttest.Mount) string
+	write func(*mounttest.Mount)
 }{
-	"a patch": {mounttest.ThroughFusion, func(m *mounttest.Mount) string {
-		return m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+	"a patch": {mounttest.ThroughFusion, func(m *mounttest.Mount) {
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	}},
-	"the whole integration": {mounttest.ThroughDomain, func(m *mounttest.Mount) string {
-		return m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": slip}))
+	"the whole integration": {mounttest.ThroughDomain, func(m *mounttest.Mount) {
+		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": slip}))
 	}},
-	"one that is adopted": {mounttest.ThroughFusion, func(m *mounttest.Mount) string {
-		return m.Refused(400, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": slip})
+	"one that is adopted": {mounttest.ThroughFusion, func(m *mounttest.Mount) {
+		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": slip})
 	}},
-	"of a user that sets its own": {mounttest.ByItself, func(m *mounttest.Mount) string {
-		return m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+	"of a user that sets its own": {mounttest.ByItself, func(m *mounttest.Mount) {
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	}},
-	"of the standby": {mounttest.AsPair, func(m *mounttest.Mount) string {
-		return m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"standby_password": slip})
+	"of the standby": {mounttest.AsPair, func(m *mounttest.Mount) {
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"standby_password": slip})
 	}},
 }
 
@@ -45,9 +46,7 @@ func TestARefusedWriteDoesNotStopTheStoredPassword(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewRotatingMount(t, tt.way, oraclesim.Switches{})
 			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1d"})
-			if text := tt.write(m); !strings.Contains(text, "HTTP 401") {
-				t.Errorf("it says %q", text)
-			}
+			tt.write(m)
 			mounttest.Shows(t, "after the slip", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
 			m.Later(25 * time.Hour)
 			for range 2 { // a check sets Oracle's count back, and makes the rotation due
@@ -64,9 +63,9 @@ func TestTheSecondSlipBringsTheCheckForward(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	before := m.Read("status/gl")["next_check_time"]
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "1"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "1"})
 	mounttest.Shows(t, "after one", m.Read("status/gl"), map[string]any{"next_check_time": before, "refused_logins": 1})
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "2"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "2"})
 	if after := m.Read("status/gl")["next_check_time"].(string); after >= before.(string) {
 		t.Errorf("the next check stays at %s", after)
 	}
@@ -82,7 +81,7 @@ func TestASlipThatIsStoredIsNotTried(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": slip, "verify_connection": false})
 	m.Sim.Pod().ResetLogs()
 	mounttest.Shows(t, "stored", m.Checks(), map[string]any{"held": true, "refused_logins": 1})
@@ -115,7 +114,7 @@ func TestNobodyLocksAnAccountInAnyNumberOfWindows(t *testing.T) {
 		}
 	}
 	// The way that is named.
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+	m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	m.Request("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", mounttest.User, mounttest.Password, "")
 	answer := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	mounttest.Shows(t, "released", answer.Data, map[string]any{"state": "ok", "severity": "ok", "held": false, "refused_logins": 0})
@@ -140,8 +139,8 @@ func TestASlipDoesNotStopAPersonsRotation(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ByItself, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/idm", m.Fusion(nil))
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
-	m.Refused(400, logical.PatchOperation, "directories/idm", map[string]any{"password": slip})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": slip})
 	mounttest.Shows(t, "the integration's", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
 	if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
 		t.Errorf("the directory's own is not rotated: %v", rotated["message"])

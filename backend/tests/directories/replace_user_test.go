@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // Whoever takes a name that another team has is told whose it is, before its password is forgotten.
@@ -43,12 +44,7 @@ func TestAnotherUserIsNotWrittenOverByChance(t *testing.T) {
 				m.Ok(test.operation, "integrations/gl", sent)
 				return
 			}
-			text := m.Refused(400, test.operation, "integrations/gl", sent)
-			for _, words := range []string{mounttest.User, "cas=1", "replace_user=true"} {
-				if !strings.Contains(text, words) {
-					t.Errorf("it says %q, want %s", text, words)
-				}
-			}
+			m.RefusedAs(usererror.ReplacesUser, test.operation, "integrations/gl", sent, mounttest.User, "cas=1", "replace_user=true")
 			if got := m.Read("creds/gl"); got["username"] != mounttest.User || len(m.Sim.Pod().Requests()) != 0 {
 				t.Errorf("creds has %v after %d requests", got["username"], len(m.Sim.Pod().Requests()))
 			}
@@ -74,9 +70,7 @@ func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 		"integrations/gl":    {map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password}, "API_B"},
 		"directories/fusion": {m.Fusion(map[string]any{"username": "ADMIN_2"}), mounttest.AdminUser},
 	} {
-		if text := m.Refused(400, logical.UpdateOperation, path, step.sent); !strings.Contains(text, step.says) || !strings.Contains(text, "replace_user=true") {
-			t.Errorf("%s: it says %q", path, text)
-		}
+		m.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, path, step.sent, step.says, "replace_user=true")
 	}
 	if n := len(m.Sim.Pod().Requests()); n != 0 {
 		t.Errorf("%d requests were made", n)
@@ -99,9 +93,7 @@ func TestAPairThatChangedPlacesIsNotWrittenBack(t *testing.T) {
 		t.Fatalf("after the rotation creds has %v", got)
 	}
 	m.Sim.Pod().ResetLogs()
-	if text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(pair)); !strings.Contains(text, "rotations exchange the two accounts") {
-		t.Errorf("it says %q", text)
-	}
+	m.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, "integrations/gl", m.Fields(pair), "standby")
 	if n := len(m.Sim.Pod().Requests()); n != 0 {
 		t.Errorf("%d requests were made", n)
 	}

@@ -29,8 +29,8 @@ func TestAReplacedPasswordIsKnownForGood(t *testing.T) {
 				rotates() // both accounts have another one
 			}
 			for run := range 6 {
-				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.FirstOf("gl")}, "omit password", "action=adopt", "cas=")
-				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.FirstOf("gl"), "verify_connection": false}, "omit password")
+				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.FirstOf("gl")}, "password", "action=adopt", "cas=")
+				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.FirstOf("gl"), "verify_connection": false}, "password")
 				m.Later(26 * time.Hour)
 				m.Checks()
 				if run == 2 {
@@ -48,7 +48,7 @@ func TestTheStandbysReplacedPassword(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	m.RefusedAsReplaced("integrations/gl", map[string]any{"standby_password": mounttest.StandbyPassword}, "omit standby_password", "reconcile/gl account=standby action=adopt")
+	m.RefusedAsReplaced("integrations/gl", map[string]any{"standby_password": mounttest.StandbyPassword}, "standby_password", "reconcile/gl account=standby action=adopt")
 }
 
 // With the integration the engine forgets the passwords, and not which ones are over.
@@ -119,5 +119,5 @@ func TestWhatAnEarlierVersionReplacedIsKnown(t *testing.T) {
 		}
 	}
 	m.Restart()
-	m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password}, "omit password")
+	m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password}, "password")
 }

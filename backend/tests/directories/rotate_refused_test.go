@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // A script goes on after a 200: a rotation of which it is certain that it changed nothing is an error, with the sentence
@@ -18,11 +19,11 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 		way     mounttest.Way
 		arrange func(*mounttest.Mount) error
 		stored  string // last_rotation_error begins so
-		says    string
+		role    string // the Oracle role that the error must name, if any
 	}{
 		"the directory may not set it": {
 			mounttest.ThroughFusion, func(m *mounttest.Mount) error { return m.Sim.Pod().SetIdentityAdmin(mounttest.AdminUser, false) },
-			"directory_refused", "the login that sets the password is not allowed to",
+			"directory_refused", "",
 		},
 		"the client may not set it": {
 			mounttest.ThroughDomain, func(m *mounttest.Mount) error {
@@ -35,17 +36,17 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 			mounttest.ThroughFusion, func(m *mounttest.Mount) error {
 				return m.Sim.Pod().SetSwitches(oraclesim.Switches{ForbiddenCharacters: "abcdefghijklmnopqrstuvwxyz"})
 			},
-			"policy_refused", "Oracle's password rules refused",
+			"policy_refused", "",
 		},
 		"the user's own password is dead": {
 			mounttest.ByItself, func(m *mounttest.Mount) error { return m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-2") },
-			"current_refused", "Oracle refused the stored password",
+			"current_refused", "",
 		},
 		"the standby's rules refuse it": {
 			mounttest.AsPair, func(m *mounttest.Mount) error {
 				return m.Sim.Pod().SetSwitches(oraclesim.Switches{ForbiddenCharacters: "abcdefghijklmnopqrstuvwxyz"})
 			},
-			"policy_refused", "Oracle's password rules refused",
+			"policy_refused", "",
 		},
 	} {
 		t.Run(what, func(t *testing.T) {
@@ -53,10 +54,7 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 			m := mounttest.NewRotatingMount(t, story.way, oraclesim.Switches{})
 			before := m.Read("creds/gl")["password"]
 			mounttest.Must(t, story.arrange(m))
-			text := m.Refused(400, logical.UpdateOperation, "rotate/gl", nil)
-			if !strings.HasPrefix(text, "nothing was rotated: ") || !strings.Contains(text, story.says) {
-				t.Errorf("it is told %q", text)
-			}
+			m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil, story.role)
 			status := m.Read("status/gl")
 			if stored, _ := status["last_rotation_error"].(string); !strings.HasPrefix(stored, story.stored) || status["rotation_phase"] != "idle" {
 				t.Errorf("stored are %v and %v", stored, status["rotation_phase"])
@@ -72,10 +70,7 @@ func TestADirectorysRotationThatChangedNothingIsAnError(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{ForbiddenCharacters: "abcdefghijklmnopqrstuvwxyz"}))
-	text := m.Refused(400, logical.UpdateOperation, "directories/idm/rotate", nil)
-	if !strings.HasPrefix(text, "nothing was rotated: Oracle's password rules refused") {
-		t.Errorf("it is told %q", text)
-	}
+	m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "directories/idm/rotate", nil)
 	if got := m.Read("directories/idm"); got["rotation_phase"] != "idle" || !strings.HasPrefix(got["last_rotation_error"].(string), "policy_refused") {
 		t.Errorf("stored are %v", got)
 	}

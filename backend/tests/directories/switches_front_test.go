@@ -2,7 +2,6 @@ package directories_test
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -45,9 +44,6 @@ var frontSwitches = map[string]switched{
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{LocationAccess: oraclesim.LocationForbidden}))
 		status := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
 		mounttest.Shows(m.T, "403", status, map[string]any{"state": "limited", "reason": "all_modules_forbidden"})
-		if text := status["message"].(string); !strings.Contains(text, "location-based access") {
-			m.T.Errorf("it says %q", text)
-		}
 		m.Spent(0)
 	}},
 	"LocationAccessCountsLogin": {

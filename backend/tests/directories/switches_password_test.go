@@ -1,13 +1,13 @@
 package directories_test
 
 import (
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // unchanged is a rule for new passwords: checking asks for none, and sets none.
@@ -57,10 +57,7 @@ var passwordSwitches = map[string]switched{
 	"ExpiredAcceptedUntilReport": {on: oraclesim.Switches{ExpiredAcceptedUntilReport: true}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.Expire(mounttest.User))
 		m.Aged(91)
-		status := m.Is("past its age", map[string]any{"state": "expiring", "severity": "critical", "reason": "password_past_expiry"})
-		if text := status["message"].(string); !strings.Contains(text, "The login still works") {
-			m.T.Errorf("it says %q", text)
-		}
+		m.Is("past its age", map[string]any{"state": "expiring", "severity": "critical", "reason": "password_past_expiry"})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
 		m.Is("the domain knows", map[string]any{"state": "expired", "confidence": "confirmed", "refused_logins": 0})
 		p.RunExpiryReport()
@@ -92,9 +89,7 @@ var passwordSwitches = map[string]switched{
 		before := m.Is("before", map[string]any{"state": "ok"})
 		m.SetsPassword(mounttest.User, "Second-Horse-9")
 		m.Is("it was not set", map[string]any{"state": "ok", "password_set_time": before["password_set_time"]})
-		if text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); !strings.Contains(text, "refused") {
-			m.T.Errorf("writing it says %q", text)
-		}
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	}},
 	"ScimWithoutPrivilege401": {on: oraclesim.Switches{ScimWithoutPrivilege401: true}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))

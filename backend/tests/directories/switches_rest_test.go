@@ -1,13 +1,13 @@
 package directories_test
 
 import (
-	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // What is not known about how a pod answers.
@@ -26,10 +26,7 @@ var restSwitches = map[string]switched{
 	}},
 	"ErrorBodyWithoutAccept": {on: oraclesim.Switches{ErrorBodyWithoutAccept: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetPrivilege(mounttest.User, oraclesim.Payables, oraclesim.AccessDenied))
-		text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"})
-		if !strings.Contains(text, "no privilege for AP") {
-			m.T.Errorf("it says %q", text)
-		}
+		m.RefusedAs(usererror.NoPrivilege, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}, "AP")
 		mounttest.Must(m.T, p.SetPrivilege(mounttest.User, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 		m.Is("denied", map[string]any{"state": "limited", "reason": "all_modules_forbidden"})
 	}},
@@ -39,17 +36,14 @@ var restSwitches = map[string]switched{
 		m.Is("a wrong password", map[string]any{"state": "rejected", "reason": "login_refused", "refused_logins": 1})
 		m.Spent(1)
 		mounttest.Must(m.T, p.RemoveModule(oraclesim.GeneralLedger))
-		text := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"})
-		if !strings.Contains(text, "404 to every request") {
-			m.T.Errorf("a pod without the module is told %q", text)
-		}
+		m.RefusedAs(usererror.Unreachable, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Third-Horse-9"}, "404")
 		m.Spent(1)
 	}},
 	"CatalogueWithoutLogin": {on: oraclesim.Switches{CatalogueWithoutLogin: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.Disable(mounttest.User))
 		m.Is("no verification of a login", map[string]any{"state": "rejected", "reason": "login_refused"})
 		// Its own probe that answers anyone is not taken for a login of the wrong password either.
-		m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	}},
 	"DescribeWithoutPrivilege": {on: oraclesim.Switches{DescribeWithoutPrivilege: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetPrivilege(mounttest.User, oraclesim.GeneralLedger, oraclesim.AccessDenied))

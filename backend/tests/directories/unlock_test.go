@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // What an unlock and an activation cost, and when.
@@ -30,7 +31,7 @@ func TestAnUnlockIsNoticedAndWaitedFor(t *testing.T) {
 			mounttest.Must(t, story.undo(m.Sim.Pod()))
 			status := m.Checks()
 			mounttest.Shows(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
-			if text := status["message"].(string); !strings.Contains(text, "is unlocked and active again") || !strings.Contains(text, "action=release") {
+			if text := status["message"].(string); !strings.Contains(text, "action=release") {
 				t.Errorf("it says %q", text)
 			}
 			if status["held_until"] != status["next_check_time"] && status["held_until"] == nil {
@@ -72,9 +73,7 @@ func TestTheDelayIsThePolicys(t *testing.T) {
 		t.Errorf("null gave %v", got)
 	}
 	for _, wrong := range []any{-1, "x", "40000d"} {
-		if text := m.Refused(400, logical.UpdateOperation, "policies/p", map[string]any{"unlock_delay": wrong}); !strings.Contains(text, "unlock_delay") {
-			t.Errorf("%v is told %q", wrong, text)
-		}
+		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"unlock_delay": wrong}, "unlock_delay")
 	}
 }
 

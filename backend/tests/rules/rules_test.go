@@ -12,6 +12,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 type fields = map[string]any
@@ -120,7 +121,7 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 			partial := maps.Clone(sent)
 			delete(partial, omitted)
 			m.Sim.Pod().ResetLogs()
-			mentions(m.T, m.Refused(400, write, k.path, partial), omitted)
+			m.RefusedAs(usererror.SecretRequired, write, k.path, partial, omitted)
 			if n := len(m.Sim.Pod().Requests()); n > 0 {
 				m.T.Errorf("%d requests with a new %s and no %s", n, field, omitted)
 			}
@@ -145,7 +146,7 @@ func cutOffIsReported(m *mounttest.Mount, k kind) {
 func usersArePermitted(m *mounttest.Mount, k kind) {
 	if k.users == nil { // it has the lists
 		for _, sent := range []fields{{"allowed_usernames": "API_\u200b"}, {"allowed_integrations": "a/b"}, {"allowed_server_hosts": "*:8443"}} {
-			m.Refused(400, patch, k.path, sent)
+			m.RefusedAs(usererror.Invalid, patch, k.path, sent)
 		}
 		warns(m.T, m.Ok(patch, k.path, fields{"allowed_usernames": "*@*", "allowed_integrations": "a-*"}), "allowed_usernames")
 		mentions(m.T, fmt.Sprint(m.Read(k.path)["allowed_integrations"]), "a-*")
@@ -164,7 +165,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 			restore(m, stored)
 			warns(m.T, m.Ok(patch, path, fields{limit[0]: limit[1]}), k.name())
 			m.Ok(remove, k.path, nil)
-			mentions(m.T, m.Refused(400, write, k.path, entry), limit[0])
+			m.RefusedAs(usererror.NotPermitted, write, k.path, entry, limit[0])
 		}
 	}
 }
@@ -176,9 +177,9 @@ func referencesAreKept(m *mounttest.Mount, k kind) {
 	named := map[string][]string{"integrations": {"policy", "directory", "signer"}, "directories": {"policy"}, "signers": {"directory"}}
 	noun, _, _ := strings.Cut(k.path, "/")
 	for _, field := range named[noun] {
-		m.Refused(400, patch, k.path, fields{field: "missing"})
+		m.RefusedAs(usererror.MissingReference, patch, k.path, fields{field: "missing"})
 		m.Ok(patch, k.path, fields{field: kind{path: all[field]}.name()})
-		mentions(m.T, m.Refused(400, remove, all[field], nil), k.name())
+		m.RefusedAs(usererror.InUse, remove, all[field], nil, k.name())
 	}
 }
 
@@ -223,7 +224,7 @@ func TestGeneratedPasswordIsNotLostAtANewAddress(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.ByItself, oraclesim.Switches{})
 	m.Ok(write, "rotate/gl", nil)
 	sent := fields{"server_url": alias(m.Sim.URL()), "password": "Another-Horse-9"}
-	mentions(t, m.Refused(400, patch, "integrations/gl", sent), "replace_user")
+	m.RefusedAs(usererror.ReplacesUser, patch, "integrations/gl", sent, "replace_user")
 	sent["password"] = m.Read("creds/gl")["password"]
 	m.Ok(patch, "integrations/gl", sent)
 }

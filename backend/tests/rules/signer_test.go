@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 func listAlias(m *mounttest.Mount) {
@@ -21,12 +22,12 @@ func TestSignerServesAUserInOneIntegration(t *testing.T) {
 	m.Ok(patch, "integrations/single", fields{"signer": nil})
 	elsewhere := fields{"server_url": alias(m.Sim.URL()), "verify_connection": false}
 	for user, owner := range map[string]string{"api_t": "keyless", "API_B": "twins", "API_GL": "single"} {
-		mentions(t, m.Refused(400, write, "integrations/second", tokenOnly(m, user, elsewhere)), owner)
+		m.RefusedAs(usererror.NotPermitted, write, "integrations/second", tokenOnly(m, user, elsewhere), owner)
 	}
 	m.Ok(remove, "integrations/keyless", nil)
 	m.Ok(write, "integrations/second", tokenOnly(m, "API_T", elsewhere))
 	m.Restart()
-	mentions(t, m.Refused(400, write, "integrations/keyless", tokenOnly(m, "API_T", nil)), "second")
+	m.RefusedAs(usererror.NotPermitted, write, "integrations/keyless", tokenOnly(m, "API_T", nil), "second")
 }
 
 func TestTokensReachOnlyListedAddresses(t *testing.T) {
@@ -38,7 +39,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 	m.Restart()
 	m.Sim.Pod().ResetLogs()
 	for _, address := range []string{alias(m.Sim.URL()), m.Sim.DomainURL()} {
-		mentions(t, m.Refused(400, write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": address})), "allowed_server_hosts")
+		m.RefusedAs(usererror.NotPermitted, write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": address}), "allowed_server_hosts")
 	}
 	if n := len(m.Sim.Pod().Requests()); n > 0 {
 		t.Errorf("%d requests were sent", n)
@@ -46,7 +47,7 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 	listAlias(m)
 	m.Ok(write, "integrations/x", tokenOnly(m, "API_X", fields{"server_url": alias(m.Sim.URL())}))
 	warns(t, m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost,127.*"}), "integrations x")
-	m.Refused(400, read, "token/x", nil)
+	m.RefusedAs(usererror.NotPermitted, read, "token/x", nil)
 }
 
 func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
@@ -77,8 +78,8 @@ func TestNewAddressReplacesTheKeys(t *testing.T) {
 	if m.Ok(write, "signers/fin/check", nil).Data["state"] == "ok" || strings.Contains(m.Stored()["signer/fin"], old) {
 		t.Error("the old key is still in use")
 	}
-	m.Refused(400, read, "token/keyless", nil)
-	m.Refused(400, patch, "signers/fin", fields{"directory": "iam"})
+	m.RefusedAs(usererror.SignerUntrusted, read, "token/keyless", nil)
+	m.RefusedAs(usererror.Invalid, patch, "signers/fin", fields{"directory": "iam"})
 	m.Trusts("fin")
 	m.Ok(write, "signers/fin/check", nil)
 	m.Read("token/keyless")
@@ -104,9 +105,9 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 	if answer.Data["state"] != "ok" || m.Read("token/keyless")["token"] != token {
 		t.Errorf("the permitted token did not survive; the signer is %v", answer.Data["state"])
 	}
-	m.Refused(400, read, "token/single", nil)
+	m.RefusedAs(usererror.NotPermitted, read, "token/single", nil)
 	m.Ok(patch, "directories/iam", fields{"allowed_integrations": "key*"})
-	m.Refused(400, write, "rotate/single", nil)
+	m.RefusedAs(usererror.RotationFailed, write, "rotate/single", nil)
 	if keys := fmt.Sprint(m.Ok(logical.ListOperation, "creds/", nil).Data["keys"]); keys != "[single twins]" {
 		t.Errorf("creds/ lists %s", keys)
 	}
@@ -116,7 +117,7 @@ func TestSignerIsVerifiedForTheStandby(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	m.Ok(patch, "integrations/single", fields{"signer": nil, "standby_username": "API_UNKNOWN", "standby_password": mounttest.Password, "verify_connection": false})
-	mentions(t, m.Refused(400, patch, "integrations/single", fields{"signer": "fin"}), "API_UNKNOWN")
+	m.RefusedAs(usererror.TokenDenied, patch, "integrations/single", fields{"signer": "fin"}, "API_UNKNOWN")
 }
 
 func TestPasswordIsNotRemovedOnAnOldProof(t *testing.T) {
@@ -124,7 +125,7 @@ func TestPasswordIsNotRemovedOnAnOldProof(t *testing.T) {
 	m := newMount(t)
 	m.Ok(write, "signers/new", m.Signer(nil))
 	for _, more := range []fields{{"signer": "new"}, {"username": "API_X", "replace_user": true}, {"ca_cert": nil}} {
-		m.Refused(400, patch, "integrations/single", mounttest.Laid(fields{"password": nil, "verify_connection": false}, more))
+		m.RefusedAs(usererror.PasswordNeeded, patch, "integrations/single", mounttest.Laid(fields{"password": nil, "verify_connection": false}, more))
 	}
 	m.Ok(patch, "signers/fin", fields{"client_id": "unknown"})
 	for _, verify := range []bool{false, true} {

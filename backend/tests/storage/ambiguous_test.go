@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -163,7 +164,7 @@ func TestALoginThatCouldNotBeStoredStillEndsTheHold(t *testing.T) {
 		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		pod.Set(func(p *mounttest.ClockedPod) { p.Login, p.Module = oracle.LoginAccepted, oracle.NoPrivilege })
-		m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP"})
+		m.RefusedAs(usererror.NoPrivilege, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP"})
 		pod.Set(func(p *mounttest.ClockedPod) { p.Module = oracle.Accessible })
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {

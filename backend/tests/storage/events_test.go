@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -36,8 +37,8 @@ func TestVaultsEventBusHearsOfChanges(t *testing.T) {
 		{"a directory is written", func() { m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"timeout": 9}) }, ""},
 		{"another timeout", func() { patch(map[string]any{"timeout": 7}) }, "integration-write integrations/gl ok logged_in"},
 		{"refused writes", func() {
-			m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
-			m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
+			m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
+			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
 		}, ""},
 		{"the hold that it began", func() { m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) }, ""},
 		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, "integration-write integrations/gl ok logged_in"},

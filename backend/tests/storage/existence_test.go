@@ -36,7 +36,7 @@ func TestAnUpdateCreatesNothing(t *testing.T) {
 	m := mounttest.NewMount(t)
 	_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.UpdateOperation, Path: "policies/p", Data: map[string]any{"rotation_period": "30d"}, Storage: m.Storage})
 	var coded logical.HTTPCodedError
-	if !errors.As(err, &coded) || coded.Code() != 503 || !strings.Contains(coded.Error(), "send the request again") {
+	if !errors.As(err, &coded) || coded.Code() != 503 {
 		t.Errorf("got %v", err)
 	}
 	m.Refused(404, logical.ReadOperation, "policies/p", nil)

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -54,7 +55,7 @@ func TestHistoryTellsWhatChanged(t *testing.T) {
 		mounttest.Shows(t, step.what, events[i], step.want)
 		m.Restart()
 	}
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
+	m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
 	if n := len(m.Told("a refused write")); n != len(steps) {
 		t.Errorf("a refused write is the event %d", n)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // Whoever is configured from connector/ is moved to the proxy by Vault alone, and learns nothing that opens Oracle.
@@ -17,9 +18,7 @@ func TestTheConnectorOfAProxy(t *testing.T) {
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	const address, server, password = "http://127.0.0.1:9721", "oracle-financials-server-url", "oracle-financials-password"
 	for _, wrong := range []string{"127.0.0.1:9721", "ftp://a", "http://a/b", "http://user:x@a", "http://", "http://$(id);x:1", "http://a:99999", "http://" + strings.Repeat("a.", 200) + "a", m.Sim.URL()} {
-		if said := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": wrong}); !strings.Contains(said, "proxy_url must") {
-			t.Errorf("%s: %q", wrong, said)
-		}
+		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": wrong}, "proxy_url")
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": address + "/", "signer": "fin"})
 	first := m.Read("connector/gl")
@@ -32,9 +31,7 @@ func TestTheConnectorOfAProxy(t *testing.T) {
 		t.Error("after the password was removed it answers otherwise")
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": nil})
-	if said := m.Refused(400, logical.ReadOperation, "connector/gl", nil); !strings.Contains(said, "token/gl") {
-		t.Errorf("without a proxy it says %q", said)
-	}
+	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "connector/gl", nil, "token/gl")
 }
 
 func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
@@ -42,7 +39,7 @@ func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		const username, password = "oracle-financials-username", "oracle-financials-password"
 		m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
-		m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
+		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
 			"directory": "d", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword, "proxy_url": "http://localhost:1",
 		})

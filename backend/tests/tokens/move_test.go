@@ -9,6 +9,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // The move of one integration: a signer beside the password, then the password goes.
@@ -31,9 +32,7 @@ func TestTheMoveOffAPassword(t *testing.T) {
 		t.Error("a second reader got another token")
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "null"}) // as vault patch sends password=null
-	if said := m.Refused(400, logical.ReadOperation, "creds/gl", nil); !strings.Contains(said, "token/gl") {
-		t.Errorf("creds says %q", said)
-	}
+	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
 	mounttest.Shows(t, "without a password", m.Read("integrations/gl"), map[string]any{"password_set": false, "signer": "fin", "credential_version": 1})
 	mounttest.Shows(t, "without a password", m.Ok(logical.UpdateOperation, "check/gl", nil).Data, map[string]any{"state": "ok", "access": "token", "reason": "logged_in"})
 	for key, entry := range m.Stored() {

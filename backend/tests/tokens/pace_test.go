@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -157,7 +158,7 @@ func TestAccessWithdrawnDuringAWaitServesNoToken(t *testing.T) {
 		m.Passes(16 * time.Minute)
 		failTokens(m, 429, 1, "10")
 		var reader sync.WaitGroup
-		reader.Go(func() { m.Refused(400, logical.ReadOperation, "token/gl", nil) })
+		reader.Go(func() { m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil) })
 		m.Passes(time.Second)
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "OTHER"})
 		reader.Wait()

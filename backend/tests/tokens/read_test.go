@@ -13,6 +13,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // asked counts the requests for tokens since the last time that it was asked.
@@ -141,10 +142,8 @@ func TestReadingByTTL(t *testing.T) {
 		if n := made(); n > 1 {
 			t.Errorf("wanting more than there is made %d requests", n)
 		}
-		if said := m.Refused(400, logical.ReadOperation, "token/gl", map[string]any{"min_ttl": "61m"}); !strings.Contains(said, "min_ttl") {
-			t.Errorf("it says %q", said)
-		}
-		m.Refused(400, logical.ReadOperation, "token/gl", map[string]any{"min_ttl": "-1s"})
+		m.RefusedAs(usererror.Invalid, logical.ReadOperation, "token/gl", map[string]any{"min_ttl": "61m"}, "min_ttl")
+		m.RefusedAs(usererror.Invalid, logical.ReadOperation, "token/gl", map[string]any{"min_ttl": "-1s"})
 	})
 }
 
@@ -152,16 +151,7 @@ func TestReadingByTTL(t *testing.T) {
 func TestReadsOfWhatIsNotThere(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	says := func(path string, parts ...string) {
-		t.Helper()
-		said := m.Refused(400, logical.ReadOperation, path, nil)
-		for _, part := range parts {
-			if !strings.Contains(said, part) {
-				t.Errorf("%s says %q, without %q", path, said, part)
-			}
-		}
-	}
-	says("token/gl", "signer", "creds/gl")
+	m.RefusedAs(usererror.NoSigner, logical.ReadOperation, "token/gl", nil, "signer", "creds/gl")
 	if list := m.Listed("token/"); strings.Contains(list, "gl") {
 		t.Errorf("tokens of %s are listed", list)
 	}
@@ -169,8 +159,8 @@ func TestReadsOfWhatIsNotThere(t *testing.T) {
 
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-	says("creds/gl", "token/gl")
-	says("connector/gl", "token/gl")
+	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "creds/gl", nil, "token/gl")
+	m.RefusedAs(usererror.NoPassword, logical.ReadOperation, "connector/gl", nil, "token/gl")
 	if list := m.Listed("token/"); list != "[gl]" {
 		t.Errorf("tokens of %s are listed", list)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // Each row is laid over a signer that would be accepted, and must change nothing, ask nobody, and say what to do without repeating
@@ -17,36 +18,36 @@ import (
 var signerRefusals = map[string]struct {
 	field string
 	value any
-	says  string
+	code  usererror.Code
 }{
-	"no url":                       {"url", "", "url"},
-	"http":                         {"url", "http://idcs.example", "url must begin with https://"},
-	"a path in the url":            {"url", "https://idcs.example/" + mounttest.Canary, "must contain only the host"},
-	"a host that is not allowed":   {"url", "https://canary.example", "allowed_hosts"},
-	"no users":                     {"allowed_usernames", "", "allowed_usernames is required"},
-	"everybody":                    {"allowed_usernames", "*", "any user of Fusion"},
-	"everybody among others":       {"allowed_usernames", "API_GL,**", "any user of Fusion"},
-	"a user with a space around":   {"allowed_usernames", []any{" " + mounttest.Canary}, "allowed_usernames must be user names"},
-	"no hosts":                     {"allowed_server_hosts", "", "allowed_server_hosts is required"},
-	"a url for a host":             {"allowed_server_hosts", "https://" + mounttest.Canary, "allowed_server_hosts"},
-	"a token too short":            {"token_ttl", "119s", "token_ttl must be from 2m to 1h"},
-	"a token too long":             {"token_ttl", "3601s", "token_ttl must be from 2m to 1h"},
-	"a token in words":             {"token_ttl", mounttest.Canary, "token_ttl must be a number of seconds"},
-	"a certificate too short":      {"certificate_ttl", "47h", "certificate_ttl must be from 2d to 3650d"},
-	"a certificate too long":       {"certificate_ttl", "3651d", "certificate_ttl must be from 2d to 3650d"},
-	"renewed too late":             {"renew_before", "23h", "renew_before must be from 1d to"},
-	"renewed all the time":         {"renew_before", "183d", "renew_before must be from 1d to"},
-	"no time to answer":            {"timeout", 0, "timeout must be from 1"},
-	"all time to answer":           {"timeout", "61s", "timeout must be from 1"},
-	"a client id with a quotation": {"client_id", `a"` + mounttest.Canary, "client_id must be copied"},
-	"a client id too long":         {"client_id", strings.Repeat("a", 1025), "client_id must be copied"},
-	"a scope beyond ASCII":         {"scope", "ü" + mounttest.Canary, "scope must be copied"},
-	"an audience with a space":     {"audience", "https://a " + mounttest.Canary, "audience must be copied"},
-	"a certificate that is none":   {"ca_cert", mounttest.Canary, "PEM certificate"},
-	"a directory that is not":      {"directory", "none", "the directory does not exist"},
-	"a directory of the pod":       {"directory", "fusion", "type identity_domain"},
-	"a private key":                {"private_key", mounttest.Canary, "unknown field"},
-	"an unknown field":             {mounttest.Canary, "x", "unknown field"},
+	"no url":                       {"url", "", usererror.Invalid},
+	"http":                         {"url", "http://idcs.example", usererror.Invalid},
+	"a path in the url":            {"url", "https://idcs.example/" + mounttest.Canary, usererror.Invalid},
+	"a host that is not allowed":   {"url", "https://canary.example", usererror.HostNotAllowed},
+	"no users":                     {"allowed_usernames", "", usererror.Invalid},
+	"everybody":                    {"allowed_usernames", "*", usererror.Invalid},
+	"everybody among others":       {"allowed_usernames", "API_GL,**", usererror.Invalid},
+	"a user with a space around":   {"allowed_usernames", []any{" " + mounttest.Canary}, usererror.Invalid},
+	"no hosts":                     {"allowed_server_hosts", "", usererror.Invalid},
+	"a url for a host":             {"allowed_server_hosts", "https://" + mounttest.Canary, usererror.Invalid},
+	"a token too short":            {"token_ttl", "119s", usererror.Invalid},
+	"a token too long":             {"token_ttl", "3601s", usererror.Invalid},
+	"a token in words":             {"token_ttl", mounttest.Canary, usererror.Invalid},
+	"a certificate too short":      {"certificate_ttl", "47h", usererror.Invalid},
+	"a certificate too long":       {"certificate_ttl", "3651d", usererror.Invalid},
+	"renewed too late":             {"renew_before", "23h", usererror.Invalid},
+	"renewed all the time":         {"renew_before", "183d", usererror.Invalid},
+	"no time to answer":            {"timeout", 0, usererror.Invalid},
+	"all time to answer":           {"timeout", "61s", usererror.Invalid},
+	"a client id with a quotation": {"client_id", `a"` + mounttest.Canary, usererror.Invalid},
+	"a client id too long":         {"client_id", strings.Repeat("a", 1025), usererror.Invalid},
+	"a scope beyond ASCII":         {"scope", "ü" + mounttest.Canary, usererror.Invalid},
+	"an audience with a space":     {"audience", "https://a " + mounttest.Canary, usererror.Invalid},
+	"a certificate that is none":   {"ca_cert", mounttest.Canary, usererror.Invalid},
+	"a directory that is not":      {"directory", "none", usererror.MissingReference},
+	"a directory of the pod":       {"directory", "fusion", usererror.Invalid},
+	"a private key":                {"private_key", mounttest.Canary, usererror.UnknownField},
+	"an unknown field":             {mounttest.Canary, "x", usererror.UnknownField},
 }
 
 func TestSignerRefusals(t *testing.T) {
@@ -58,8 +59,8 @@ func TestSignerRefusals(t *testing.T) {
 	for name, row := range signerRefusals {
 		for path, data := range map[string]map[string]any{"signers/new": m.Signer(nil), "signers/fin": {}} {
 			data[row.field] = row.value
-			said := m.Refused(400, logical.UpdateOperation, path, data)
-			if !strings.Contains(said, row.says) || strings.Contains(said, mounttest.Canary) {
+			said := m.RefusedAs(row.code, logical.UpdateOperation, path, data)
+			if row.code != usererror.UnknownField && !strings.Contains(said, row.field) || strings.Contains(said, mounttest.Canary) {
 				t.Errorf("%s, at %s: it says %q", name, path, said)
 			}
 		}
@@ -67,12 +68,8 @@ func TestSignerRefusals(t *testing.T) {
 	for _, required := range []string{"url", "allowed_usernames", "allowed_server_hosts"} {
 		fields := m.Signer(nil)
 		delete(fields, required)
-		if said := m.Refused(400, logical.UpdateOperation, "signers/new", fields); !strings.Contains(said, required+" is required") {
-			t.Errorf("without %s it says %q", required, said)
-		}
-		if said := m.Refused(400, logical.PatchOperation, "signers/fin", map[string]any{required: nil}); !strings.Contains(said, required) {
-			t.Errorf("%s of null says %q", required, said)
-		}
+		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "signers/new", fields, required)
+		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "signers/fin", map[string]any{required: nil}, required)
 	}
 	m.Refused(404, logical.PatchOperation, "signers/none", map[string]any{"token_ttl": "5m"})
 	if after := m.Stored(); !cmp.Equal(before, after) {

@@ -8,6 +8,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // says holds the message of fin after a check against what it has to name.
@@ -47,9 +48,7 @@ func TestASignerBeforeItsApplication(t *testing.T) {
 			t.Errorf("the steps lack %q:\n%s", part, steps)
 		}
 	}
-	if said := m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"}); !strings.Contains(said, "signers/fin") {
-		t.Errorf("an integration with it is told %q", said)
-	}
+	m.RefusedAs(usererror.SignerUntrusted, logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"}, "signers/fin")
 	if n := m.Requests(func(r oraclesim.Request) bool { return r.Domain }); n != 0 {
 		t.Errorf("the domain was asked %d times", n)
 	}
@@ -164,20 +163,16 @@ func TestPermissionsOfASigner(t *testing.T) {
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	m.Read("token/gl")
-	if said := m.Refused(400, logical.DeleteOperation, "signers/fin", nil); !strings.Contains(said, "gl") {
-		t.Errorf("deleting one that is used says %q", said)
-	}
+	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "signers/fin", nil, "gl")
 	for field, value := range map[string]any{"allowed_usernames": "API_AP", "allowed_server_hosts": "other.example"} {
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: value})
-		if said := m.Refused(400, logical.ReadOperation, "token/gl", nil); !strings.Contains(said, field) {
-			t.Errorf("without %s a reader is told %q", field, said)
-		}
+		m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil, field)
 		status := m.Read("status/gl")["token"].(map[string]any)
 		mounttest.Shows(t, field, status, map[string]any{"reason": "not_signed", "severity": "critical"})
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: m.Signer(nil)[field]})
 		m.Read("token/gl")
 	}
-	m.Refused(400, logical.UpdateOperation, "integrations/cfo", m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
+	m.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/cfo", m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": nil})
 	m.Ok(logical.DeleteOperation, "signers/fin", nil)
 	m.Refused(404, logical.ReadOperation, "signers/fin", nil)
@@ -186,7 +181,7 @@ func TestPermissionsOfASigner(t *testing.T) {
 			t.Errorf("%s is still stored", key)
 		}
 	}
-	m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+	m.RefusedAs(usererror.MissingReference, logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 }
 
 // A directory that a signer names stays.
@@ -195,9 +190,7 @@ func TestADirectoryOfASigner(t *testing.T) {
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"directory": "idm"})
-	if said := m.Refused(400, logical.DeleteOperation, "directories/idm", nil); !strings.Contains(said, "fin") {
-		t.Errorf("deleting it says %q", said)
-	}
+	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/idm", nil, "fin")
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"directory": nil})
 	m.Ok(logical.DeleteOperation, "directories/idm", nil)
 }
