@@ -63,7 +63,8 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 				mounttest.Must(m.T, m.Sim.Pod().SetPrivilege(mounttest.User, "AP", "denied"))
 			},
 			map[string]any{"modules": "GL,AP"},
-			usererror.NoPrivilege, []string{"AP"},
+			usererror.NoPrivilege,
+			[]string{"AP"},
 		},
 		"every module is forbidden": {
 			func(m *mounttest.Mount) {
@@ -78,7 +79,8 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 			func(m *mounttest.Mount) {
 				mounttest.Must(m.T, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
 			}, nil,
-			usererror.LoginUnanswered, []string{"operator_login_budget"},
+			usererror.LoginUnanswered,
+			[]string{"operator_login_budget"},
 		},
 		"unavailable": {func(m *mounttest.Mount) { mounttest.Must(m.T, m.Sim.Pod().Inject(mounttest.Unavailable)) }, nil, usererror.Unreachable, []string{"503"}},
 	}

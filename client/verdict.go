@@ -61,6 +61,9 @@ func (c *Client) applyVerdict(answered bool, now time.Time) {
 // resume holds the paths that answered 401, and lets all other requests go on. The lock is held.
 func (c *Client) resume(verified bool, now time.Time) {
 	h := c.held
+	if verified && now.Sub(h.refusedAt) > longestHold {
+		h.suspects = nil // a login so much later shows that an outage has ended, not that the path was the cause
+	}
 	for _, path := range h.suspects {
 		c.paths.hold(path, now)
 	}

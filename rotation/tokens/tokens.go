@@ -87,7 +87,7 @@ func (t *userTokens) await(ctx context.Context, kept *cachedToken, flight *token
 	select {
 	case <-flight.done:
 		err = flight.err
-	case <-time.After(limit):
+	case <-time.After(max(limit, time.Nanosecond)):
 	case <-ctx.Done():
 	}
 	switch known := t.peek(kept); {

@@ -56,11 +56,27 @@ func (w *world) outage() {
 	}
 	w.checkEvery(2 * time.Hour)
 	fault := pick(w, []oraclesim.Fault{
-		{Kind: "status", Status: 401}, {Kind: "status", Status: 401}, {Kind: "status", Status: 403}, {Kind: "status", Status: 404},
-		{Kind: "status", Status: 429, RetryAfter: "5"}, {Kind: "status", Status: 503}, {Kind: "sso_page"}, {Kind: "maintenance_page"},
-		{Kind: "redirect", Location: otherURL}, {Kind: "truncated"}, {Kind: "huge", MiB: 2}, {Kind: "slow", Delay: 2 * time.Minute},
-		{Kind: "hang"}, {Kind: "reset"}, {Kind: "lost_reply"}, {Kind: "late"}, {Kind: "drop"}, {Kind: "down"},
-		{Kind: "lost_reply", Method: "PATCH"}, {Kind: "lost_reply", Method: "PUT"}, {Kind: "status", Status: 503, Method: "PUT"},
+		{Kind: "status", Status: 401},
+		{Kind: "status", Status: 401},
+		{Kind: "status", Status: 403},
+		{Kind: "status", Status: 404},
+		{Kind: "status", Status: 429, RetryAfter: "5"},
+		{Kind: "status", Status: 503},
+		{Kind: "sso_page"},
+		{Kind: "maintenance_page"},
+		{Kind: "redirect", Location: otherURL},
+		{Kind: "truncated"},
+		{Kind: "huge", MiB: 2},
+		{Kind: "slow", Delay: 2 * time.Minute},
+		{Kind: "hang"},
+		{Kind: "reset"},
+		{Kind: "lost_reply"},
+		{Kind: "late"},
+		{Kind: "drop"},
+		{Kind: "down"},
+		{Kind: "lost_reply", Method: "PATCH"},
+		{Kind: "lost_reply", Method: "PUT"},
+		{Kind: "status", Status: 503, Method: "PUT"},
 	}...)
 	fault.Domain = fault.Method == "PUT" || fault.Method == "" && w.rand.IntN(3) == 0
 	address, length := map[bool]string{false: podURL, true: domainURL}[fault.Domain], pick(w, 8*time.Hour, 60*time.Hour)

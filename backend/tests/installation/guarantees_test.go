@@ -164,9 +164,17 @@ func (w *world) wantRepair() {
 
 // wantRecovery asserts that nobody is needed after an outage, or one command if a login could lock (guarantee 5).
 func (w *world) wantRecovery(mayLock bool) {
+	// The engine does not leave a rotation window. If the outage covered the last one before the expiry, it asks for a person.
+	missedWindow := w.schedule == "quarter" && slices.ContainsFunc(names, func(name string) bool {
+		s := w.look("status/" + name)
+		return strings.Contains(fmt.Sprint(s.Message, s.Warnings), "before the next rotation")
+	})
 	if w.pass(27 * time.Hour); mayLock && w.trouble("") != nil {
 		w.configure(write, "release", fields{"server_url": podURL, "count_reset": true})
 		w.pass(2 * time.Hour)
+	}
+	if missedWindow && w.trouble("") != nil {
+		w.wantRepair()
 	}
 	w.wantAccess(5, "")
 	for _, name := range names {

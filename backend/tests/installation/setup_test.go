@@ -53,8 +53,13 @@ func (s setup) possible() bool {
 func allPairs() (chosen []setup) {
 	names := []string{""}
 	for _, values := range [][]string{
-		{"single", "pair"}, {"password", "token", "both"}, {"none", "self", "fusion", "domain"}, slices.Sorted(maps.Keys(schedules)),
-		{"hand", "automatic"}, {"direct", "client", "proxy"}, {"never", "early", "late"},
+		{"single", "pair"},
+		{"password", "token", "both"},
+		{"none", "self", "fusion", "domain"},
+		slices.Sorted(maps.Keys(schedules)),
+		{"hand", "automatic"},
+		{"direct", "client", "proxy"},
+		{"never", "early", "late"},
 	} {
 		var longer []string
 		for _, name := range names {
