@@ -22,12 +22,12 @@ func TestSignerServesAUserInOneIntegration(t *testing.T) {
 	m.Ok(patch, "integrations/single", fields{"signer": nil})
 	elsewhere := fields{"server_url": alias(m.Sim.URL()), "verify_connection": false}
 	for user, owner := range map[string]string{"api_t": "keyless", "API_B": "twins", "API_GL": "single"} {
-		m.RefusedAs(usererror.NotPermitted, write, "integrations/second", tokenOnly(m, user, elsewhere), owner)
+		m.RefusedAs(usererror.UserTaken, write, "integrations/second", tokenOnly(m, user, elsewhere), owner)
 	}
 	m.Ok(remove, "integrations/keyless", nil)
 	m.Ok(write, "integrations/second", tokenOnly(m, "API_T", elsewhere))
 	m.Restart()
-	m.RefusedAs(usererror.NotPermitted, write, "integrations/keyless", tokenOnly(m, "API_T", nil), "second")
+	m.RefusedAs(usererror.UserTaken, write, "integrations/keyless", tokenOnly(m, "API_T", nil), "second")
 }
 
 func TestTokensReachOnlyListedAddresses(t *testing.T) {
