@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// allowlist points to the fields of a directory or signer that limit whom it serves.
+// allowlist points to the fields of a directory or signer that limit which users, hosts and integrations it serves.
 type allowlist struct {
 	usernames, hosts, integrations *[]string
 }
@@ -36,7 +36,7 @@ func (a allowlist) merge(f fields) (warnings []string, err error) {
 		return nil, usererror.BadRequest("allowed_usernames %v", err)
 	}
 	for _, pattern := range *a.usernames {
-		if err := checkSeen("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
+		if err := checkVisible("allowed_usernames", pattern); err != nil && !slices.Contains(stored, pattern) {
 			return nil, err
 		}
 	}
@@ -71,7 +71,7 @@ func matchesMostUsers(pattern string) bool {
 	return strings.Contains(local, "*") && len(strings.Trim(local, "*._-")) < 2
 }
 
-// checkUsernames completes the sentence "allowed_usernames …".
+// checkUsernames validates user name patterns. Its error completes the sentence "allowed_usernames …".
 func checkUsernames(patterns []string) error {
 	if len(patterns) == 0 {
 		return errors.New("is required: list the users that it may serve, such as API_GL or INT_*")
@@ -83,7 +83,7 @@ func checkUsernames(patterns []string) error {
 		if len(pattern) > maxUsername || strings.ContainsFunc(pattern, unicode.IsControl) || strings.TrimSpace(pattern) != pattern {
 			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", maxUsername)
 		}
-		if unaskable(pattern) {
+		if breaksSCIMFilter(pattern) {
 			return errors.New("must not contain a quotation mark or a backslash, because directories cannot look such a user up")
 		}
 		if pattern == "" {

@@ -11,10 +11,10 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// operationPrefix names our operations in Vault's OpenAPI document.
+// operationPrefix begins the name of each operation in Vault's OpenAPI document.
 const operationPrefix = "oracle-financials"
 
-// The nouns of the paths.
+// The first segments of the paths.
 const (
 	nounPolicies     = "policies"
 	nounDirectories  = "directories"
@@ -42,25 +42,24 @@ passwords that Oracle refuses or that expire soon.
     vault read oracle-financials/status/gl-prod
 `
 
-// Options are what a backend is built of.
+// Options configures a backend.
 type Options struct {
 	Version Version
-	// Oracle is who is asked; nil means Oracle itself.
+	// Oracle sends the requests to Oracle. If nil, the real HTTP client is used.
 	Oracle rotation.Oracle
-	// Jitter gives a factor for the delay of a retry, from rotation.MinRetryJitter to MaxRetryJitter; nil means a
-	// random one.
+	// Jitter returns the factor for a retry's delay, from rotation.MinRetryJitter to MaxRetryJitter. If nil, it is random.
 	Jitter func() float64
 	// OnError, if not nil, is called with the context and error of each failed request. Vault's responses have no field for a
 	// usererror.Code, so tests read the code here.
 	OnError func(context.Context, error)
 }
 
-// Version says which build this is.
+// Version identifies a build of the plugin.
 type Version struct {
 	Name, Version, Commit, BuildTime, SDKVersion string
 }
 
-// backend is what Vault asks of one mount.
+// backend handles Vault's requests for one mount.
 type backend struct {
 	*framework.Backend
 	local   *framework.Backend // the same paths without a connection to Vault: see frameworkFor
@@ -70,7 +69,7 @@ type backend struct {
 	onError func(context.Context, error)
 }
 
-// New gives a factory of backends: Vault calls it once for each mount that a process serves.
+// New returns a backend factory. Vault calls it once for each mount that the process serves.
 func New(options Options) logical.Factory {
 	return func(ctx context.Context, config *logical.BackendConfig) (logical.Backend, error) {
 		b := newBackend(options, config.StorageView)
@@ -93,7 +92,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	b.cache = b.engine.Cache()
 	b.Paths = b.paths()
 	b.local = &framework.Backend{Paths: b.Paths}
-	b.local.Route("") // completes the patterns, which both have, before there are requests
+	b.local.Route("") // anchors the shared patterns now, before concurrent requests read them
 	b.InitializeFunc, b.Clean, b.Invalidate = b.engine.Start, b.engine.Stop, b.engine.Forget
 	b.RotateCredential = b.rotateForManager
 	return b
@@ -101,7 +100,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 
 func (b *backend) paths() []*framework.Path {
 	return []*framework.Path{
-		b.pathCreds(), b.pathConnector(), b.pathToken(), // the framework tries each pattern in turn, and these are asked for most
+		b.pathCreds(), b.pathConnector(), b.pathToken(), // the busiest paths come first, because patterns are tried in order
 		b.pathConfig(),
 		b.pathPoliciesList(), b.pathPolicies(),
 		b.pathDirectoriesList(), b.pathDirectoryRotate(), b.pathDirectoryReconcile(), b.pathDirectories(),

@@ -8,9 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// rotationSchema describes rotationFields. Both are whole numbers and come together: Vault Agent and
-// consul-template take a secret without a lease for one that rotates only when it has the two, and break on a ttl
-// that is a text.
+// rotationSchema describes the result of rotationFields. Vault Agent and consul-template treat a secret without a lease as rotating
+// only if it has both fields, and they fail if ttl is a string.
 func rotationSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"rotation_period": {Type: framework.TypeInt64, Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password. Absent if the engine cannot rotate it."},
@@ -19,9 +18,10 @@ func rotationSchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// rotationFields is what readers of a credential that can be rotated are told, also where nothing is scheduled: people rotate,
-// too, and Vault Secrets Operator never reads again after one answer without these. The period is that around the last
-// rotation, so that it stays the same until the next, and while automated rotation is disabled.
+// rotationFields returns the fields that tell an application when to read its credential again. They are present even without a
+// schedule, because operators also rotate by hand, and Vault Secrets Operator stops reading after one response without them. The
+// period is computed from the time of the last rotation, so it stays constant until the next one, even while automated rotation is
+// disabled.
 func rotationFields(p account.Policy, b account.RotationBasis, now time.Time) map[string]any {
 	ttl := account.MinCredentialTTL
 	if next := p.NextRotation(b, now); !next.IsZero() {

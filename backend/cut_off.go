@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// cutOffAnswer is the answer to a write of allowed_hosts: nothing, or whom it cuts off.
+// cutOffAnswer returns a warning that names the entries whose hosts allowed_hosts excludes, or nil if there are none.
 func (b *backend) cutOffAnswer() *logical.Response {
 	names := b.cache.CutOff()
 	var cut []string
@@ -29,7 +29,7 @@ func (b *backend) signerWarnings(name string) []string {
 	var warnings, cut, withPassword, pairs []string
 	for _, integration := range b.cache.UsersOfSigner(name) {
 		switch s, _ := b.cache.Snapshot(integration); {
-		case s.Token == nil: // changed meanwhile
+		case s.Token == nil: // a concurrent write removed the signer
 		case s.Token.NotServed != nil:
 			cut = append(cut, integration)
 			if !s.Integration.NoPassword {

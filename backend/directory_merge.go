@@ -11,13 +11,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-const (
-	// maxPatterns bounds a list of patterns; longer ones are better written as fewer.
-	maxPatterns = 100
-)
+// maxPatterns limits the length of an allowlist. Longer lists should use wildcards.
+const maxPatterns = 100
 
-// mergeDirectory lays what was sent over a directory, checks every field, and says what changed. It decides
-// only; found is false for a create.
+// mergeDirectory applies the request's fields to a directory, validates them and returns the change. It stores nothing. found is
+// false for a new directory.
 func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Time) (rotation.DirectoryChange, error) {
 	m := rotation.DirectoryChange{Entry: old.Clone()}
 	if !found {
@@ -45,7 +43,8 @@ func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Tim
 	return m, nil
 }
 
-// mergeDirectoryAge dates the password of a fusion directory. A date that was read and is written back says nothing new.
+// mergeDirectoryAge updates password_set_time of a fusion directory. A time equal to the stored one is ignored, because it comes
+// from a read that was written back.
 func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) error {
 	stated := get(f, "password_set_time", time.Time{})
 	switch m.Entry.PasswordSetTime = old.PasswordSet(); {
@@ -60,7 +59,8 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f 
 	return nil
 }
 
-// keepDirectoryPasswords gives the passwords before a write their place after it.
+// keepDirectoryPasswords carries the directory's earlier passwords over to the new entry. It refuses a new login while a rotation
+// is unfinished.
 func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
 		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): name the valid password with directories/NAME/reconcile first", phase)
@@ -68,7 +68,9 @@ func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntr
 	if !found || !m.Changed || m.Entry.Kind != oracle.FusionDirectory {
 		return nil
 	}
-	kept := store.KeptPasswords(old.Passwords(), m.Entry.Passwords(), m.Entry.URL != old.URL || m.Entry.User != old.User, m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL), now)
+	moved := m.Entry.URL != old.URL || m.Entry.User != old.User
+	same := m.Entry.CACert == old.CACert && account.IDOf(m.Entry.User, m.Entry.URL) == account.IDOf(old.User, old.URL)
+	kept := store.KeptPasswords(old.Passwords(), m.Entry.Passwords(), moved, same, now)
 	m.Entry.LoggedIn, m.Entry.KnownUser, m.Entry.Previous, m.Entry.Candidates = kept.LoggedIn, kept.KnownUser, kept.Previous, kept.Candidates
 	m.Entry.Own = kept.Own
 	m.Entry.Rotation.Revision++
@@ -76,9 +78,9 @@ func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntr
 	return nil
 }
 
-// emptied names the first of some fields that a directory cannot be without and that was sent as null. Read
-// as left out, a null secret would let the stored one be sent to another place.
-func emptied(f fields, names ...string) error {
+// refuseNull returns an error if one of the named fields is null. If a null secret counted as omitted, the stored secret could be
+// sent to a new address.
+func refuseNull(f fields, names ...string) error {
 	for _, name := range names {
 		if value, sent := f[name]; sent && value == nil {
 			return usererror.BadRequest("%s is required and must not be empty", name)
@@ -88,7 +90,7 @@ func emptied(f fields, names ...string) error {
 }
 
 func mergeKind(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, f fields) error {
-	if err := emptied(f, "type"); err != nil {
+	if err := refuseNull(f, "type"); err != nil {
 		return err
 	}
 	kind := oracle.DirectoryKind(get(f, "type", string(m.Entry.Kind)))
@@ -117,7 +119,7 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, f
 			return usererror.BadRequest("a directory of type %s uses %s and %s", m.Entry.Kind, userField, secretField)
 		}
 	}
-	if err := emptied(f, userField, secretField); err != nil {
+	if err := refuseNull(f, userField, secretField); err != nil {
 		return err
 	}
 	m.Entry.User = get(f, userField, old.User)
@@ -125,13 +127,13 @@ func mergeDirectoryUser(m *rotation.DirectoryChange, old store.DirectoryEntry, f
 	switch {
 	case m.Entry.User == "" || m.Entry.Secret == "":
 		return usererror.BadRequest("a directory of type %s needs %s and %s", m.Entry.Kind, userField, secretField)
-	case !fitsUsername(m.Entry.User):
+	case !validUsername(m.Entry.User):
 		return usererror.BadRequest("%s must have at most %d characters, and no colon, line break or surrounding space", userField, maxUsername)
-	case unaskable(m.Entry.User):
+	case breaksSCIMFilter(m.Entry.User):
 		return usererror.BadRequest("%s must not contain a quotation mark or a backslash, because directories cannot look such a user up", userField)
 	}
 	if m.Entry.User != old.User {
-		if err := checkSeen(userField, m.Entry.User); err != nil {
+		if err := checkVisible(userField, m.Entry.User); err != nil {
 			return err
 		}
 	}
@@ -155,5 +157,5 @@ func mergeAllowed(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f
 	return nil
 }
 
-// unaskable says whether a user name could be read as a part of the question about it.
-func unaskable(name string) bool { return strings.ContainsAny(name, `"\`) }
+// unaskable reports whether a user name contains a character that has a special meaning in a SCIM filter.
+func breaksSCIMFilter(name string) bool { return strings.ContainsAny(name, `"\`) }

@@ -14,7 +14,7 @@ import (
 
 func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Response, error) {
 	sent := maps.Clone(req.fields)
-	for _, field := range ofDirectory {
+	for _, field := range directoryReadOnly {
 		delete(sent, field)
 	}
 	m, err := b.engine.Writer().WriteDirectory(ctx, writeOf(req), func(old store.DirectoryEntry, found bool) (rotation.DirectoryChange, error) {
@@ -25,7 +25,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 		if err != nil {
 			return rotation.DirectoryChange{}, err
 		}
-		m.Unconfirmed = keepsLogins(old, m.Entry, sent, "replace_user=true")
+		m.Unconfirmed = checkLoginsKept(old, m.Entry, sent, "replace_user=true")
 		return m, nil
 	})
 	if err != nil {
@@ -34,15 +34,12 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	return b.directoryResponse(req.name, m), nil
 }
 
-// directoryResponse is the answer to a write.
+// directoryResponse returns the response to a write of a directory.
 func (b *backend) directoryResponse(name string, m rotation.DirectoryChange) *logical.Response {
 	if barred := b.cache.NotServed(name); len(barred) > 0 {
 		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, because it does not allow their users or hosts, or their names")
 	}
 	known, _ := b.cache.Directory(name)
 	answer := &logical.Response{Data: map[string]any{"state": string(b.cache.DirectoryStatus(name, known, time.Now()).State)}}
-	for _, warning := range m.Warnings {
-		answer.AddWarning(warning)
-	}
-	return answer
+	return withWarnings(answer, m.Warnings)
 }

@@ -1,5 +1,6 @@
-// Package backend is what an operator can say to the engine: fields in, answers out. It touches neither storage nor a mutex.
+// Package backend implements the engine's Vault API: it parses requests, calls package rotation and builds responses. It uses
+// neither storage nor locks.
 //
-// request.go types what was sent and refuses what does not fit, before Vault's framework sees it. Each path has a file of its own,
-// path_NOUN.go. What a write would store is put together in the merge files, and stored by package rotation.
+// request.go parses and validates the fields before Vault's framework sees them. Each path has its own file, path_NOUN.go. The
+// merge files compute the entry that results from a write, and package rotation stores it.
 package backend

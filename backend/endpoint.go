@@ -12,7 +12,7 @@ import (
 
 // mergeEndpoint reads the address, ca_cert and timeout of any kind of entry. hint describes a missing address.
 func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, warnings []string, err error) {
-	if err := emptied(f, e.Field); err != nil {
+	if err := refuseNull(f, e.Field); err != nil {
 		return e, nil, err
 	}
 	if text, sent := f[e.Field].(string); sent {
@@ -31,13 +31,13 @@ func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, w
 	return e, warnings, err
 }
 
-// readCACert gives the certificates that were sent, or the old ones. Whatever is stored stays good: only what is new is held to
-// the rules.
+// readCACert returns the request's ca_cert, or old if it is omitted or unchanged. Only a new value is validated, so that stored
+// entries keep working.
 func readCACert(f fields, old string) (text string, warnings []string, err error) {
 	text = old
 	set(f, "ca_cert", &text, "")
 	text = strings.TrimSpace(text)
-	if text == strings.TrimSpace(asTyped(old)) {
+	if text == strings.TrimSpace(normalizeText(old)) {
 		return old, nil, nil
 	}
 	if len(text) > maxCACert {

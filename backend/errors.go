@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// errorResponse turns an error into what Vault's client gets. Errors cross the plugin boundary by their
-// concrete type (vault/sdk plugin/pb/translation.go), so a coded error is returned bare.
+// errorResponse converts err to the response for Vault's client. A logical.CodedError is never wrapped, because errors cross the
+// plugin boundary by their concrete type (vault/sdk plugin/pb/translation.go).
 func errorResponse(err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
@@ -27,7 +27,7 @@ func errorResponse(err error) (*logical.Response, error) {
 		return logical.ErrorResponse("somebody else changed this name or its rotation at the same time: read the status, then try again"), nil
 	case errors.As(err, new(tokens.PacedError)): // Vault's clients retry a 503
 		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
-	case tokens.DomainGaveNone(err): // Vault's word for what a third party answered
+	case tokens.DomainGaveNone(err): // Vault uses 502 for the failure of an upstream service
 		return nil, logical.CodedError(http.StatusBadGateway, err.Error())
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, logical.CodedError(http.StatusServiceUnavailable,

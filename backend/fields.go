@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
-// aliases are the connector's own field names, accepted wherever ours are.
+// aliases maps the connector's field names to the engine's. Requests may use either.
 var aliases = map[string]string{
 	"oracle-financials-server-url":     "server_url",
 	"oracle-financials-username":       "username",
@@ -25,8 +25,8 @@ var aliases = map[string]string{
 // fields are the values of a request, typed by the path's schema. A nil value is JSON's null.
 type fields map[string]any
 
-// readFields types what was sent. Unknown names are refused when strict is set. No error repeats a value,
-// or a name that the path does not have: either may be a secret that slipped.
+// readFields converts the request's values to the types in schema. If strict is set, unknown fields are an error. Errors never
+// quote a value or an unknown field name, because either could be a misplaced secret.
 func readFields(schema map[string]*framework.FieldSchema, sent map[string]any, strict bool) (fields, error) {
 	read := fields{}
 	if strict && isMisreadBody(sent) {
@@ -34,13 +34,13 @@ func readFields(schema map[string]*framework.FieldSchema, sent map[string]any, s
 	}
 	for name, raw := range sent {
 		definition, known := schema[name]
-		if !known || name == "name" { // the name stands in the path
+		if !known || name == "name" { // the name comes from the path
 			if strict {
 				return nil, unknownField(schema, name)
 			}
 			continue
 		}
-		value, err := typed(definition.Type, raw)
+		value, err := parseValue(definition.Type, raw)
 		if err != nil {
 			return nil, usererror.BadRequest("%s must be %v", name, err)
 		}
@@ -77,7 +77,7 @@ func unknownField(schema map[string]*framework.FieldSchema, name string) error {
 	return usererror.New(usererror.UnknownField, "unknown field; this path accepts %s", strings.Join(known, ", "))
 }
 
-// similar finds a slip of the keyboard: a dash for an underscore, one letter too many, too few, or wrong.
+// similar reports whether name is candidate with a typo: dashes for underscores, or one extra, missing or wrong letter.
 func similar(name, candidate string) bool {
 	name = strings.ReplaceAll(name, "-", "_")
 	if name == candidate {
@@ -97,13 +97,13 @@ func similar(name, candidate string) bool {
 	return rest(a) == b || a == rest(b) || rest(a) == rest(b)
 }
 
-// typed reads one value strictly; its error completes the sentence "x must be …".
-func typed(kind framework.FieldType, raw any) (any, error) {
+// parseValue converts raw to the given type. Its error completes the sentence "FIELD must be …".
+func parseValue(kind framework.FieldType, raw any) (any, error) {
 	if raw == nil {
 		return nil, nil
 	}
 	if text, isText := raw.(string); isText {
-		raw = asTyped(text)
+		raw = normalizeText(text)
 	}
 	switch kind { //nolint:exhaustive // the schema uses these; the others are refused below
 	case framework.TypeString:
@@ -123,7 +123,7 @@ func typed(kind framework.FieldType, raw any) (any, error) {
 		return stringList(raw)
 	case framework.TypeKVPairs:
 		return stringMap(raw)
-	case framework.TypeSlice: // only what a read adds, which may be sent back
+	case framework.TypeSlice: // used only by read-only fields, which clients may write back
 		return raw, nil
 	}
 	return nil, fmt.Errorf("left out")
@@ -162,10 +162,10 @@ func trueOrFalse(raw any) (any, error) {
 	return nil, fmt.Errorf("true or false")
 }
 
-// maxSeconds is what a time.Duration can hold, rounded down.
+// maxSeconds is the largest time.Duration in seconds, rounded down.
 const maxSeconds = 9_000_000_000
 
-// duration reads whole seconds, Go's own form, or days, without the overflow that multiplying invites.
+// duration parses whole seconds, a Go duration or a number of days such as 30d. It refuses values that would overflow.
 func duration(raw any) (any, error) {
 	refused := fmt.Errorf("a number of seconds or a duration such as 90s, 24h or 30d")
 	text, isText := raw.(string)
@@ -187,7 +187,7 @@ func duration(raw any) (any, error) {
 	return nil, refused
 }
 
-// instant reads RFC 3339; the empty string is the zero time.
+// instant parses an RFC 3339 time. The empty string is the zero time.
 func instant(raw any) (any, error) {
 	text, ok := raw.(string)
 	if ok && text == "" {
@@ -225,7 +225,7 @@ func stringList(raw any) (any, error) {
 	return nil, refused
 }
 
-// stringMap reads an object of strings, in which null removes a key, or, from the command line, one or more "key=value".
+// stringMap parses an object of strings, in which null removes a key. It also accepts the command line's "key=value" form.
 func stringMap(raw any) (any, error) {
 	refused := fmt.Errorf("an object of strings, or key=value")
 	pairs := mapPatch{}
@@ -264,7 +264,7 @@ func stringMap(raw any) (any, error) {
 	return pairs, nil
 }
 
-// set writes a sent value into target: null restores the default, what was not sent is kept.
+// set stores the named field in target, or byDefault if the field is null. If the field is omitted, target is unchanged.
 func set[T any](f fields, name string, target *T, byDefault T) {
 	value, sent := f[name]
 	if !sent {
@@ -277,7 +277,7 @@ func set[T any](f fields, name string, target *T, byDefault T) {
 	}
 }
 
-// get gives a sent value, or the default.
+// get returns the named field, or byDefault if it is omitted or null.
 func get[T any](f fields, name string, byDefault T) T {
 	value := byDefault
 	set(f, name, &value, byDefault)

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// mergeAccess reads whether applications get in by a password, by tokens, or by both, and says what has to be verified.
+// mergeAccess determines whether the integration uses a password, tokens or both, and which of them need verification.
 func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, found bool, f fields) error {
 	value, sent := f["password"]
 	removes := found && sent && value == nil && !old.NoPassword
@@ -20,7 +20,8 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 	case removes && m.Entry.Standby != nil:
 		return usererror.BadRequest("the password of a pair cannot be removed: end the pair first by setting standby_username and standby_password to null")
 	case removes && old.Rotation.Phase() != account.PhaseIdle:
-		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish", old.Rotation.Phase())
+		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish",
+			old.Rotation.Phase())
 	case m.Entry.NoPassword && m.Entry.Standby != nil:
 		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
 	}

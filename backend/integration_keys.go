@@ -9,16 +9,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// otherAccount says whether a write names another user or another server.
+// otherAccount reports whether the write changes the user or the server.
 func otherAccount(m *rotation.IntegrationChange, old store.IntegrationEntry) bool {
 	return m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username
 }
 
-// keepPasswords gives the passwords before a write their place after it: the last that logged in is kept. Nothing is kept
-// for another user or server, or for another trust: whoever may write, and not read, would have it sent there.
+// keepPasswords carries the last working password of each account over to the new entry. It keeps none if the user, the server or
+// ca_cert changes: an operator who may write but not read could otherwise have the password sent to their own server.
 func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
 	trusted := m.Entry.CACert == old.CACert
-	m.Entry.PasswordsEntry = store.KeptPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry, otherAccount(m, old), trusted && m.Entry.Account() == old.Account(), now)
+	m.Entry.PasswordsEntry = store.KeptPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry,
+		otherAccount(m, old), trusted && m.Entry.Account() == old.Account(), now)
 	if m.Entry.Standby != nil {
 		before := store.PasswordsEntry{}
 		if old.Standby != nil {
@@ -38,13 +39,15 @@ func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, no
 	}
 }
 
-// allowedInPhase keeps a write from taking a password away that may be the live one.
-func allowedInPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error {
+// checkPhase refuses changes that could discard the valid password while a rotation is unfinished.
+func checkPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error {
 	if old.Rotation.Phase() == account.PhaseIdle {
 		return nil
 	}
-	if m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert || m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged || (m.Entry.Standby == nil) != (old.Standby == nil) {
-		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish", old.Rotation.Phase())
+	if m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
+		m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged || (m.Entry.Standby == nil) != (old.Standby == nil) {
+		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish",
+			old.Rotation.Phase())
 	}
 	if m.Verification {
 		m.Verification = false
@@ -53,7 +56,7 @@ func allowedInPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) e
 	return nil
 }
 
-// mergeStandby lays the second account of a pair over the old one. Both its fields, or neither.
+// mergeStandby applies standby_username and standby_password. An entry must have both or neither.
 func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
 	name, nameSent := f["standby_username"].(string)
 	password, passwordSent := f["standby_password"].(string)
@@ -76,7 +79,7 @@ func mergeStandby(m *rotation.IntegrationChange, old store.IntegrationEntry, f f
 		return usererror.BadRequest("standby_username needs standby_password: send both")
 	}
 	if nameSent && name != standby.Username {
-		if err := checkSeen("standby_username", name); err != nil && fitsUsername(name) {
+		if err := checkVisible("standby_username", name); err != nil && validUsername(name) {
 			return err
 		}
 		standby.Username = name
@@ -105,7 +108,7 @@ func checkStandby(m *rotation.IntegrationChange) error {
 	switch {
 	case standby == nil:
 		return nil
-	case !fitsUsername(standby.Username):
+	case !validUsername(standby.Username):
 		return usererror.BadRequest("standby_username must be the user's name as Fusion shows it: at most %d characters, and no colon, line break or surrounding space", maxUsername)
 	case account.IDOf(standby.Username, m.Entry.ServerURL) == m.Entry.Account():
 		return usererror.BadRequest("standby_username must differ from username, because each rotation exchanges the two accounts")
@@ -115,8 +118,8 @@ func checkStandby(m *rotation.IntegrationChange) error {
 	return nil
 }
 
-// mergeWay reads how the password is set: through a directory, by the user itself, or not at all.
-func mergeWay(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
+// mergeSelfManaged applies self_managed, which lets the user set its own password without a directory.
+func mergeSelfManaged(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
 	set(f, "self_managed", &m.Entry.SelfManaged, false)
 	switch {
 	case !m.Entry.SelfManaged:

@@ -20,23 +20,23 @@ const (
 	maxTimeout     = 60 * time.Second
 	defaultRetries = 3
 	maxRetries     = 10
-	// maxUsername is far above Fusion's own limit, and keeps a pasted file out.
+	// maxUsername is far above Fusion's own limit. It catches a file that was pasted by mistake.
 	maxUsername = 256
-	// maxPassword is the longest an identity domain allows (OCI IAM, custom password policy).
+	// maxPassword is the longest password that an identity domain allows (OCI IAM, custom password policy).
 	maxPassword = 500
-	// maxCACert holds a chain of many certificates.
+	// maxCACert is large enough for a long certificate chain.
 	maxCACert      = 64 << 10
 	maxPauseReason = 200
-	// clockSkew is how far in the future a password_set_time may lie: two clocks are never the same.
+	// clockSkew is how far password_set_time may be in the future, to allow for differences between clocks.
 	clockSkew = 5 * time.Minute
 )
 
-// selfManagedWarning is what accept_broad_privilege accepts.
+// selfManagedWarning describes the risk that accept_broad_privilege confirms.
 const selfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
 
-// merge lays what was sent over an integration, checks every field, and says what changed. It decides
-// only; found is false for a create.
-func merge(old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
+// mergeIntegration applies the request's fields to an integration, validates them and returns the change. It stores nothing. found
+// is false for a new integration.
+func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
 	if err := required(f, found); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
@@ -70,7 +70,7 @@ func merge(old store.IntegrationEntry, found bool, f fields, now time.Time) (rot
 	if err := mergeStandby(&m, old, f, now); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	if err := mergeWay(&m, old, f); err != nil {
+	if err := mergeSelfManaged(&m, old, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	m.Verification = !found || m.NewPassword || otherAccount(&m, old) || m.Entry.CACert != old.CACert ||
@@ -82,7 +82,7 @@ func merge(old store.IntegrationEntry, found bool, f fields, now time.Time) (rot
 		return rotation.IntegrationChange{}, err
 	}
 	m.StandbyVerification = m.Entry.Standby != nil && (m.NewStandby || m.Entry.ServerURL != old.ServerURL || m.Entry.CACert != old.CACert)
-	if err := allowedInPhase(&m, old); err != nil {
+	if err := checkPhase(&m, old); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
 	if m.NewPassword || !found || m.Entry.Username != old.Username {
@@ -101,7 +101,7 @@ func required(f fields, found bool) error {
 	var missing []string
 	for _, name := range []string{"server_url", "username", "password"} {
 		value, sent := f[name]
-		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess says more
+		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess checks these cases
 		if sent && (value == "" || value == nil && !optional) {
 			return usererror.BadRequest("%s is required and must not be empty", name)
 		}
@@ -115,7 +115,7 @@ func required(f fields, found bool) error {
 	return nil
 }
 
-// readOnlyUnchanged lets a read be written back as it is.
+// readOnlyUnchanged refuses changes to read-only fields. Unchanged values are accepted, so that a read can be written back.
 func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 	current := map[string]any{
 		"password_set": found && !old.NoPassword, "password_set_source": old.PasswordSetSource, "credential_version": old.CredentialVersion,
@@ -134,19 +134,19 @@ func mergeAddress(f fields, m *rotation.IntegrationChange) error {
 	return err
 }
 
-// fitsUsername says whether a name can be sent with Basic authentication and was not slipped in by accident.
-func fitsUsername(name string) bool {
+// validUsername reports whether name is valid for Basic authentication, is not too long and has no surrounding space.
+func validUsername(name string) bool {
 	return len(name) <= maxUsername && !strings.ContainsFunc(name, unicode.IsControl) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
 }
 
 func mergeUser(f fields, m *rotation.IntegrationChange) error {
 	before := m.Entry.Username
 	set(f, "username", &m.Entry.Username, "")
-	if !fitsUsername(m.Entry.Username) {
+	if !validUsername(m.Entry.Username) {
 		return usererror.BadRequest("username must be the user's name as Fusion shows it: at most %d characters, and no colon, line break or surrounding space", maxUsername)
 	}
 	if m.Entry.Username != before {
-		if err := checkSeen("username", m.Entry.Username); err != nil {
+		if err := checkVisible("username", m.Entry.Username); err != nil {
 			return err
 		}
 	}
@@ -177,7 +177,7 @@ func mergeLimits(f fields, m *rotation.IntegrationChange) error {
 	return nil
 }
 
-// sameModules says whether two lists select the same modules, in whatever order.
+// sameModules reports whether a and b contain the same modules in any order.
 func sameModules(a, b []oracle.Module) bool {
 	return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
 }
@@ -199,7 +199,7 @@ func mergeModules(f fields, m *rotation.IntegrationChange) error {
 	return nil
 }
 
-// mergePause keeps the date and the reason together: either ends the pause when it is emptied.
+// mergePause applies paused_until and pause_reason. Clearing either one ends the pause.
 func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	_, untilSent := f["paused_until"]
 	_, reasonSent := f["pause_reason"]
@@ -226,7 +226,7 @@ func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry
 	value, sent := f["password_set_time"]
 	stated, _ := value.(time.Time)
 	another := m.NewPassword || m.Entry.Username != old.Username || m.Entry.ServerURL != old.ServerURL
-	echoed := found && sent && stated.Equal(old.PasswordSetTime.Truncate(time.Second)) // a read written back
+	echoed := found && sent && stated.Equal(old.PasswordSetTime.Truncate(time.Second)) // the client wrote back the time that it read
 	switch {
 	case echoed && !another:
 	case sent && !stated.IsZero() && !echoed:
@@ -234,7 +234,7 @@ func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry
 			return errSetInFuture
 		}
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = stated, store.SetByOperator
-	case sent || another: // the date of the password before says nothing about this one
+	case sent || another: // the stored time belongs to the previous password
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = now, store.SetAssumed
 		m.AgeAssumed = true
 	}

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// writeOf is what the engine needs to know of a request that writes.
+// writeOf returns the engine's options for a write request.
 func writeOf(req request) rotation.Write {
 	_, versioned := req.fields["cas"]
 	return rotation.Write{Name: req.name, Actor: actorOf(req.Request), Verify: get(req.fields, "verify_connection", true), HasCAS: versioned}
@@ -26,14 +26,14 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.IntegrationChange{}, usererror.UnknownIntegration(req.name)
 		}
-		if err := casAllows(req.fields, old); err != nil {
+		if err := checkCAS(req.fields, old); err != nil {
 			return rotation.IntegrationChange{}, err
 		}
-		m, err := merge(old, found, req.fields, now)
+		m, err := mergeIntegration(old, found, req.fields, now)
 		if err != nil {
 			return rotation.IntegrationChange{}, err
 		}
-		m.Unconfirmed = keepsUsers(old, m.Entry, found, req.fields)
+		m.Unconfirmed = checkUsersKept(old, m.Entry, found, req.fields)
 		return m, nil
 	})
 	if err != nil {
@@ -42,19 +42,20 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	return b.writeResponse(req, m, now), nil
 }
 
-// casAllows holds a write against the version that its writer has seen.
-func casAllows(f fields, old store.IntegrationEntry) error {
+// checkCAS returns an error if the request has a cas that differs from the stored credential version.
+func checkCAS(f fields, old store.IntegrationEntry) error {
 	cas, sent := f["cas"].(int)
 	switch {
 	case !sent || cas == old.CredentialVersion:
 		return nil
 	case cas == 0:
-		return usererror.New(usererror.CASMismatch, "cas is 0, which only creates, but this integration exists with credential_version %d", old.CredentialVersion)
+		return usererror.New(usererror.CASMismatch, "cas is 0, which only creates, but this integration exists with credential_version %d",
+			old.CredentialVersion)
 	}
 	return usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again", old.CredentialVersion)
 }
 
-// writeResponse is the answer to a write.
+// writeResponse returns the response to a write of an integration.
 func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now time.Time) *logical.Response {
 	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
@@ -89,8 +90,5 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 			m.Warnings = append(m.Warnings, warning)
 		}
 	}
-	for _, warning := range m.Warnings {
-		answer.AddWarning(warning)
-	}
-	return answer
+	return withWarnings(answer, m.Warnings)
 }

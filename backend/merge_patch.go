@@ -6,11 +6,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
-// mapPatch is what a merge patch says of a map (RFC 7396): each key that it names gets its text, or is removed by nil, and the
-// others stay.
+// mapPatch is a JSON merge patch for a map (RFC 7396). A string sets its key, nil removes it, and other keys are unchanged.
 type mapPatch map[string]any
 
-// whole is the map that a write other than a patch sends: it replaces the stored one, so there is nothing to remove.
+// whole returns the patch as a plain map, or false if it contains a null.
 func (p mapPatch) whole() (map[string]string, bool) {
 	all := map[string]string{}
 	for key, value := range p {
@@ -23,7 +22,7 @@ func (p mapPatch) whole() (map[string]string, bool) {
 	return all, true
 }
 
-// wholeMaps lets maps replace what is stored, as every write but a patch means it.
+// wholeMaps converts each mapPatch in sent to a plain map, because a create or update replaces the whole stored map.
 func wholeMaps(sent fields) error {
 	for name, value := range sent {
 		patch, isMap := value.(mapPatch)
@@ -39,7 +38,7 @@ func wholeMaps(sent fields) error {
 	return nil
 }
 
-// mergeProbes lays probes over the stored ones, under the codes of their modules.
+// mergeProbes applies the probes field. Probes are stored by module code.
 func mergeProbes(f fields, m *rotation.IntegrationChange) error {
 	value, sent := f["probes"]
 	if !sent {
@@ -60,7 +59,7 @@ func mergeProbes(f fields, m *rotation.IntegrationChange) error {
 		if err != nil {
 			return usererror.BadRequest("probes: %v", err)
 		}
-		probe := "" // none
+		probe := "" // an empty probe removes the stored one
 		if text, is := text.(string); is {
 			if probe, err = oracle.ParseProbe(text); err != nil {
 				return usererror.BadRequest("probes: %v", err)

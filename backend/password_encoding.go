@@ -11,10 +11,10 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// beyondASCII says what may become of a user name or a password that was sent and holds more than ASCII; empty for any other.
-// RFC 7617 leaves the encoding of both open: the engine sends UTF-8, and what Oracle or the next application takes it for is
-// not known. An OAuth client's secret is none of them: its encoding is UTF-8 (RFC 6749, appendix B).
-func beyondASCII(f fields) string {
+// encodingWarning returns a warning if a user name or password in the request is not ASCII, or "" otherwise. RFC 7617 does not
+// specify their encoding: the engine sends UTF-8, but Oracle or an application may assume another. OAuth client secrets need no
+// warning, because they are always UTF-8 (RFC 6749, appendix B).
+func encodingWarning(f fields) string {
 	var odd []string
 	for _, name := range []string{"username", "password", "standby_username", "standby_password"} {
 		if strings.ContainsFunc(get(f, name, ""), func(char rune) bool { return char > unicode.MaxASCII }) {
@@ -28,18 +28,18 @@ func beyondASCII(f fields) string {
 		"a server that expects another one refuses the login as if the password were wrong, so use only ASCII characters", strings.Join(odd, " and "))
 }
 
-// warnedBeyondASCII is the answer to a write with the warning, where there is one.
-func warnedBeyondASCII(answer *logical.Response, f fields) *logical.Response {
-	if warning := beyondASCII(f); answer != nil && warning != "" {
+// withEncodingWarning adds the encoding warning, if any, to a response.
+func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
+	if warning := encodingWarning(f); answer != nil && warning != "" {
 		answer.AddWarning(warning)
 	}
 	return answer
 }
 
-// refusedBeyondASCII adds the same to the refusal of a login, so that nobody looks for a wrong password only.
-func refusedBeyondASCII(err error, f fields) error {
+// withEncodingHint adds the encoding warning, if any, to a LoginRefused error, because the password may be correct.
+func withEncodingHint(err error, f fields) error {
 	var user *usererror.Error
-	if warning := beyondASCII(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
+	if warning := encodingWarning(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
 		return &usererror.Error{Code: user.Code, Text: user.Text + "; " + warning}
 	}
 	return err

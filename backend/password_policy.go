@@ -10,12 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// policyDraws is how many passwords in a row have to be faulty before a Vault password policy is held to make no others.
+// policyDraws is the number of unusable passwords in a row after which a Vault password policy is considered unusable.
 const policyDraws = 20
 
-// tryPasswordPolicy draws passwords from the Vault password policy that was sent, so that a slip in its name, and one whose
-// passwords no rotation can use, show now and not in the night of the first rotation. Nothing of what Vault says is repeated,
-// and what was drawn is dropped. A warning is for what an identity domain with rules of its own may take.
+// tryPasswordPolicy generates and discards passwords from the request's Vault password policy, so that a wrong name or an unusable
+// policy is reported before the first rotation. Its errors never quote Vault's. Passwords without a digit cause only a warning,
+// because an identity domain with custom rules may accept them.
 func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []string, err error) {
 	name := get(f, "password_policy", "")
 	if name == "" {

@@ -54,7 +54,7 @@ func (b *backend) check(ctx context.Context, req request) (*logical.Response, er
 	return b.checkNow(ctx, req, options)
 }
 
-// checkNow checks for a person, and answers with the status.
+// checkNow runs a check that an operator requested and returns the status.
 func (b *backend) checkNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
 	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	return answer, nil
 }
 
-// resumeNow is a check while a rotation is under way: it carries that on, which verifies a password.
+// resumeNow continues an unfinished rotation in place of a check. The rotation verifies the password itself.
 func (b *backend) resumeNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: options.By, Actor: options.Actor})

@@ -21,7 +21,7 @@ import (
 const (
 	// maxChecks keeps a mistyped number from opening a connection for each integration at once.
 	maxChecks = 256
-	// maxHostPatterns bounds allowed_hosts; each request is held against all of them.
+	// maxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
 	maxHostPatterns = 256
 )
 
@@ -106,7 +106,7 @@ func (b *backend) configWrite(ctx context.Context, req request) (*logical.Respon
 	return b.cutOffAnswer(), nil
 }
 
-// endDate is the day as config shows and takes it.
+// endDate returns password_end_date as YYYY-MM-DD, or "" if there is none.
 func endDate(config store.Settings) string {
 	if at := config.PasswordsEnd(); !at.IsZero() {
 		return at.Format(time.DateOnly)
@@ -114,7 +114,7 @@ func endDate(config store.Settings) string {
 	return ""
 }
 
-// mergeEndDate reads the day on which password logins end; empty for none.
+// mergeEndDate applies password_end_date. An empty value means that password logins never end.
 func mergeEndDate(config *store.Settings, f fields) error {
 	text := endDate(*config)
 	set(f, "password_end_date", &text, store.DefaultPasswordEnd)
@@ -163,7 +163,7 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 	return b.cutOffAnswer(), nil
 }
 
-// answers describes a 200 for OpenAPI. A duration is written in any form, and answered in whole seconds.
+// answers describes a 200 response for OpenAPI. Durations become integers, because responses always use whole seconds.
 func answers(description string, content map[string]*framework.FieldSchema) map[int][]framework.Response {
 	fields := maps.Clone(content)
 	for name, field := range fields {
@@ -188,7 +188,7 @@ func noAnswerOrWarnings() map[int][]framework.Response {
 	return responses
 }
 
-// nameField is the schema of a path's name.
+// nameField returns the schema of the name in a path.
 func nameField(noun string) *framework.FieldSchema {
 	return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: fmt.Sprintf("Name of the %s: %s.", noun, strings.TrimPrefix(nameRule, "names are "))}
 }

@@ -31,7 +31,7 @@ func (b *backend) pathCreds() *framework.Path {
 		"password_state":      {Type: framework.TypeString, Description: "Only with watch: usable, verified, rotating, replaced or refused. Send the password only in the first two states."},
 	}
 	maps.Copy(content, rotationSchema())
-	path := b.readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
+	path := readPath(nounCreds, "credentials", "Read the user name and password for an application.", content, b.credsRead, `
 The engine returns the credential in every state, without a lease. The other fields tell the
 application how to call the REST API.
 
@@ -53,8 +53,8 @@ application how to call the REST API.
 	return path
 }
 
-// readPath is a read-only path with a name.
-func (b *backend) readPath(noun, suffix, synopsis string, content map[string]*framework.FieldSchema, do operation, help string) *framework.Path {
+// readPath returns the read-only path NOUN/NAME.
+func readPath(noun, suffix, synopsis string, content map[string]*framework.FieldSchema, do operation, help string) *framework.Path {
 	return &framework.Path{
 		Pattern:      noun + "/" + namePattern + "$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -71,7 +71,7 @@ func (b *backend) readPath(noun, suffix, synopsis string, content map[string]*fr
 }
 
 func (b *backend) pathCredsList() *framework.Path {
-	return b.listPath(nounCreds, "List the integrations that have a password.", b.credsList)
+	return listPath(nounCreds, "List the integrations that have a password.", b.credsList)
 }
 
 func (b *backend) credsList(ctx context.Context, _ request) (*logical.Response, error) {
@@ -95,7 +95,7 @@ func (b *backend) pathConnector() *framework.Path {
 		"oracle-financials-timeout":        {Type: framework.TypeInt, Required: true, Description: "Time limit for one request, in seconds."},
 		"oracle-financials-retry-attempts": {Type: framework.TypeInt, Required: true, Description: "How often to repeat a request after a temporary failure."},
 	}
-	return b.readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
+	return readPath(nounConnector, "connector-credentials", "Read the credential under the connector's own field names.", content, b.connectorRead, `
 Returns the same values as creds/, for tools that copy the fields of a secret unchanged. If
 the integration has a proxy_url, the answer has the address of the proxy, and a password that
 works only there.
@@ -142,8 +142,8 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	return &logical.Response{Data: data}, nil
 }
 
-// addSchedule adds when to read again. Reading a password never waits until the mount is read, and never fails for this:
-// where storage does not answer, readers come back soon.
+// addSchedule adds the fields that tell the application when to read again. It neither waits for the mount to load nor fails the
+// read: after a storage error it sets the shortest ttl.
 func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
 	if entry.Method() == account.MethodNone {
 		return

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// directoryContent is what a read returns, and what may be sent back unchanged.
+// directoryContent returns the schema of a directory read. A write accepts the same fields.
 func directoryContent() map[string]*framework.FieldSchema {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
@@ -43,10 +43,14 @@ func directoryContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// ofDirectory are the fields that only a read fills: sent back, they are ignored, for they change by themselves.
-var ofDirectory = []string{"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase", "last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time"}
+// directoryReadOnly lists the fields that the engine sets. A write ignores them, because they may have changed since the client's
+// read.
+var directoryReadOnly = []string{
+	"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase",
+	"last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time",
+}
 
-// directoryFields is what a write takes.
+// directoryFields returns the schema of a directory write.
 func directoryFields() map[string]*framework.FieldSchema {
 	all := directoryContent()
 	all["name"] = nameField("directory")
@@ -78,7 +82,7 @@ func (b *backend) pathDirectories() *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "directory"},
 		}
 	}
-	// One summary for both, because in OpenAPI they are one POST, and only that of the update is kept.
+	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
 	const summary = "Create or change a directory. The engine verifies a new login first. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounDirectories + "/" + namePattern + "$",
@@ -124,7 +128,7 @@ directories.
 }
 
 func (b *backend) pathDirectoriesList() *framework.Path {
-	return b.listPath(nounDirectories, "List the directories.", b.directoryList)
+	return listPath(nounDirectories, "List the directories.", b.directoryList)
 }
 
 func (b *backend) directoryList(ctx context.Context, _ request) (*logical.Response, error) {
@@ -145,7 +149,7 @@ func (b *backend) directoryRead(ctx context.Context, req request) (*logical.Resp
 	return &logical.Response{Data: b.readableDirectory(req.name, known, time.Now())}, nil
 }
 
-// readableDirectory is a directory as a read returns it: under the names a write takes, and never a secret.
+// readableDirectory returns the response data for a directory, without its secret.
 func (b *backend) readableDirectory(name string, k store.CachedDirectory, now time.Time) map[string]any {
 	e, status := k.Entry, b.cache.DirectoryStatus(name, k, now)
 	userField, _ := store.SecretOf(e.Kind)
@@ -167,7 +171,8 @@ func (b *backend) readableDirectory(name string, k store.CachedDirectory, now ti
 		data["ca_cert"] = e.CACert
 	}
 	if e.Rotation.LastError != account.NoFailure {
-		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " + account.RefusedToRotate(account.Integration{Directory: name, Rotation: account.RotationStatus{Detail: e.Rotation.LastErrorDetail}}, e.Rotation.LastError)
+		data["last_rotation_error"] = string(e.Rotation.LastError) + ": " +
+			account.RefusedToRotate(account.Integration{Directory: name, Rotation: account.RotationStatus{Detail: e.Rotation.LastErrorDetail}}, e.Rotation.LastError)
 	}
 	own := b.cache.DirectorySnapshot(name, k)
 	addTimes(data, map[string]time.Time{
@@ -177,7 +182,6 @@ func (b *backend) readableDirectory(name string, k store.CachedDirectory, now ti
 	return data
 }
 
-// directoryDelete forgets a directory.
 func (b *backend) directoryDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.Writer().DeleteDirectory(ctx, req.name, get(req.fields, "force", false)) // 204
+	return nil, b.engine.Writer().DeleteDirectory(ctx, req.name, get(req.fields, "force", false))
 }

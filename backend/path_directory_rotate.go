@@ -15,7 +15,7 @@ import (
 )
 
 func (b *backend) pathDirectoryRotate() *framework.Path {
-	return b.directoryPath("rotate", "rotate", map[string]*framework.FieldSchema{"name": nameField("directory")}, b.directoryRotate,
+	return directoryPath("rotate", "rotate", map[string]*framework.FieldSchema{"name": nameField("directory")}, b.directoryRotate,
 		"Rotate the password of a fusion directory's own user now.", `
 The engine stores the new password before it sends it to Oracle, and uses it after a login
 has verified it. The user sets its own password over Fusion SCIM, which its privilege already
@@ -27,7 +27,7 @@ engine does not rotate the client secret of an identity domain.
 }
 
 func (b *backend) pathDirectoryReconcile() *framework.Path {
-	return b.directoryPath("reconcile", "reconcile", reconcileFields("directory"), b.directoryReconcile,
+	return directoryPath("reconcile", "reconcile", reconcileFields("directory"), b.directoryReconcile,
 		"Release a hold on a directory's own logins, or name the valid password of its user.", `
 This works like reconcile/ for integrations. While it is unclear which password is valid, the
 engine does not use the directory. An identity domain accepts only action=release.
@@ -38,7 +38,7 @@ engine does not use the directory. An identity domain accepts only action=releas
 `)
 }
 
-func (b *backend) directoryPath(verb, name string, fields map[string]*framework.FieldSchema, do operation, synopsis, help string) *framework.Path {
+func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, do operation, synopsis, help string) *framework.Path {
 	return &framework.Path{
 		Pattern:      nounDirectories + "/" + namePattern + "/" + verb + "$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -54,7 +54,7 @@ func (b *backend) directoryPath(verb, name string, fields map[string]*framework.
 	}
 }
 
-// fusionDirectory is a directory whose user can set its own password.
+// fusionDirectory returns the named directory, or an error unless its type is fusion. Only that type has a password to rotate.
 func (b *backend) fusionDirectory(ctx context.Context, name string) (store.CachedDirectory, error) {
 	if err := b.cache.Load(ctx); err != nil {
 		return store.CachedDirectory{}, err
@@ -87,7 +87,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	return b.directoryAfter(ctx, req, outcome, err)
 }
 
-// directoryAfter is the directory after its rotation, as far as that got.
+// directoryAfter returns the directory after a rotation attempt, with a warning if it failed or another one is running.
 func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotation.Outcome, err error) (*logical.Response, error) {
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
@@ -131,20 +131,20 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
-	options := account.ReconcileOptions{Statement: account.UseCurrent} // release of one that is not rotating
+	options := account.ReconcileOptions{Statement: account.UseCurrent} // without an open rotation, release tests the current password
 	if get(req.fields, "action", "") != actionRelease {
 		if options, err = statementOf(req.fields); err != nil {
 			return nil, err
 		}
 	}
 	options.Side, options.Actor = account.SideCurrent, actorOf(req.Request)
-	if err := b.stateWhichIsLive(ctx, owner, options, known.Entry.URL); err != nil {
+	if err := b.applyStatement(ctx, owner, options, known.Entry.URL); err != nil {
 		return nil, err
 	}
 	return b.directoryRead(ctx, req)
 }
 
-// releaseClient spends one login of a person on the stored secret of an identity domain's client.
+// releaseClient tests the stored secret of an identity domain's client with one login from the operator budget.
 func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Response, error) {
 	if err := b.engine.ReleaseClient(ctx, req.name); err != nil {
 		return nil, err

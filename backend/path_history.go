@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// actorOf names who asked, as Vault knows them: the display name of their token.
+// actorOf returns the caller's name for the history: the token's display name, or else its entity ID.
 func actorOf(req *logical.Request) string {
 	switch {
 	case req.DisplayName != "":
@@ -24,7 +24,7 @@ func actorOf(req *logical.Request) string {
 }
 
 func (b *backend) pathHistory() *framework.Path {
-	return b.readPath(nounHistory, "history", "Read the last 100 events of an integration.", map[string]*framework.FieldSchema{
+	return readPath(nounHistory, "history", "Read the last 100 events of an integration.", map[string]*framework.FieldSchema{
 		"events": {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, release, reconcile or pause), from_state, to_state, reason, credential_version and actor."},
 	}, b.historyRead, fmt.Sprintf(`
 Each event shows what changed, when, why and by whom. The actor is the display name of a
@@ -39,7 +39,7 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 	if err := b.cache.Load(ctx); err != nil {
 		return nil, err
 	}
-	known, found := b.cache.Cached(req.name) // before the history: what leaves the record meanwhile is then in both
+	known, found := b.cache.Cached(req.name) // read first, so that an event that moves to the history meanwhile is not missed
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}

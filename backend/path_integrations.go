@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// integrationContent is what a read returns, and what may be sent back unchanged.
+// integrationContent returns the schema of an integration read. A write accepts the same fields.
 func integrationContent() map[string]*framework.FieldSchema {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
@@ -43,7 +43,7 @@ func integrationContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// integrationFields is what a write takes.
+// integrationFields returns the schema of an integration write.
 func integrationFields() map[string]*framework.FieldSchema {
 	all := integrationContent()
 	all["name"] = nameField("integration")
@@ -95,7 +95,7 @@ func (b *backend) pathIntegrations() *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "integration"},
 		}
 	}
-	// One summary for both, because in OpenAPI they are one POST, and only that of the update is kept.
+	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
 	const summary = "Create or change an integration. The engine verifies a new user or password by a login first. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounIntegrations + "/" + namePattern + "$",
@@ -138,11 +138,11 @@ The connector's own field names (oracle-financials-server-url, -username, -passw
 }
 
 func (b *backend) pathIntegrationsList() *framework.Path {
-	return b.listPath(nounIntegrations, "List the integrations.", b.integrationList)
+	return listPath(nounIntegrations, "List the integrations.", b.integrationList)
 }
 
-// listPath is the list operation of a noun.
-func (b *backend) listPath(noun, synopsis string, do operation) *framework.Path {
+// listPath returns the path that lists the entries under noun.
+func listPath(noun, synopsis string, do operation) *framework.Path {
 	return &framework.Path{
 		Pattern:      noun + "/?$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -175,7 +175,7 @@ func (b *backend) integrationRead(ctx context.Context, req request) (*logical.Re
 	return &logical.Response{Data: readableIntegration(entry)}, nil
 }
 
-// readableIntegration is an integration as a read returns it: under the names a write takes, and never the password.
+// readableIntegration returns the response data for an integration, without its passwords.
 func readableIntegration(e store.IntegrationEntry) map[string]any {
 	data := map[string]any{
 		"server_url": e.ServerURL, "username": e.Username, "timeout": seconds(e.Timeout), "retry_attempts": e.RetryAttempts,
@@ -210,7 +210,6 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 	return data
 }
 
-// integrationDelete forgets an integration.
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.Writer().DeleteIntegration(ctx, req.name, get(req.fields, "force", false)) // 204
+	return nil, b.engine.Writer().DeleteIntegration(ctx, req.name, get(req.fields, "force", false))
 }

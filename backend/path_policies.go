@@ -11,14 +11,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// policyField is one field of a policy. For a new one account.Policy gets a field, with its default in DefaultPolicy and its
-// bounds in Validate, and policyRows a row; one that moves checks is a part of ScheduleKey, one that moves rotations of
-// RotationKey. Then make docs, and the list in e2e/engine/openapi_test.go. Only fields that exclude each other need code in
-// policy_merge.go.
+// policyField describes one field of a policy.
+//
+// To add a field, declare it in account.Policy, with a default in DefaultPolicy and bounds in Validate, and add a row to
+// policyRows. Include it in ScheduleKey if it affects the times of checks, or in RotationKey if it affects those of rotations. Then
+// run make docs and update the list in e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
 type policyField struct {
 	name        string
-	at          func(*account.Policy) any // where it lies
-	absent      bool                      // a read leaves it out where it is not set
+	at          func(*account.Policy) any // returns a pointer to the field
+	absent      bool                      // a read omits the field if it is zero
 	description string
 }
 
@@ -70,11 +71,11 @@ func policyRows() []policyField {
 		},
 		{
 			"rotation_schedule", func(p *account.Policy) any { return &p.RotationSchedule }, true,
-			"Times of the rotations, as a cron expression of five fields in UTC, such as 0 2 1 * * (default: none). " + "Not together with rotation_period.",
+			"Times of the rotations, as a cron expression of five fields in UTC, such as 0 2 1 * * (default: none). Not together with rotation_period.",
 		},
 		{
 			"rotation_window", func(p *account.Policy) any { return &p.RotationWindow }, true,
-			"How long after a time of rotation_schedule the rotation may still start, at least 1h. After that, it waits for the next time " + "(default: none, so a missed rotation runs late).",
+			"How long after a time of rotation_schedule the rotation may still start, at least 1h. After that, it waits for the next time (default: none, so a missed rotation runs late).",
 		},
 		{
 			"rotate_before_expiry", func(p *account.Policy) any { return &p.RotateBeforeExpiry }, false,
@@ -95,7 +96,7 @@ func policyRows() []policyField {
 	}
 }
 
-// kind is the type that the framework knows a field by.
+// kind returns the field's type in Vault's framework.
 func (f policyField) kind() framework.FieldType {
 	switch f.at(&account.Policy{}).(type) {
 	case *time.Duration:
@@ -108,7 +109,7 @@ func (f policyField) kind() framework.FieldType {
 	return framework.TypeString
 }
 
-// merge lays what was sent over the field: null restores its default, what was not sent is kept.
+// merge applies the request's value to p. Null restores the default, and an omitted field is unchanged.
 func (f policyField) merge(p *account.Policy, sent fields) {
 	byDefault := account.DefaultPolicy()
 	switch target := f.at(p).(type) {
@@ -128,7 +129,7 @@ func mergeField[T any](sent fields, f policyField, target *T, byDefault *account
 	set(sent, f.name, target, *usual)
 }
 
-// read gives the field as an answer has it; nil where it is left out.
+// read returns the field's value for a response, or nil if it is omitted.
 func (f policyField) read(p account.Policy) any {
 	switch value := f.at(&p).(type) {
 	case *time.Duration:
@@ -165,7 +166,7 @@ func (b *backend) pathPolicies() *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "policy"},
 		}
 	}
-	// One summary for both, because in OpenAPI they are one POST, and only that of the update is kept.
+	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
 	const summary = "Create or change a policy. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounPolicies + "/" + namePattern + "$",
@@ -212,18 +213,7 @@ schedule still rotates the passwords.
 }
 
 func (b *backend) pathPoliciesList() *framework.Path {
-	return &framework.Path{
-		Pattern:      nounPolicies + "/?$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ListOperation: &framework.PathOperation{
-				Callback: handle(b.policyList), Summary: "List the policies.", Responses: listAnswer(),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "list", OperationSuffix: "policies"},
-			},
-		},
-		HelpSynopsis:    "List the policies.",
-		HelpDescription: "\n    vault list oracle-financials/policies\n",
-	}
+	return listPath(nounPolicies, "List the policies.", b.policyList)
 }
 
 func listAnswer() map[int][]framework.Response {
@@ -265,7 +255,7 @@ func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Respon
 	}
 	var answer *logical.Response
 	if sendsSchedule(req.fields) {
-		answer = b.tellManager(ctx, req)
+		answer = b.syncManager(ctx, req)
 	}
 	return withWarnings(answer, warnings), nil
 }
@@ -289,5 +279,5 @@ func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Respo
 	if err := b.engine.Store().RemovePolicy(ctx, req.name); err != nil {
 		return nil, err
 	}
-	return b.tellManager(ctx, req), nil
+	return b.syncManager(ctx, req), nil
 }

@@ -17,10 +17,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// actionRelease lifts the hold, or carries on with a rotation, at the price of one login.
+// actionRelease spends one login to end a hold or continue a rotation.
 const actionRelease = "release"
 
-// reconcileActions lists what a person can say.
+// reconcileActions returns the valid values of the action field.
 func reconcileActions() []string {
 	actions := []string{actionRelease}
 	for _, statement := range account.Statements() {
@@ -128,13 +128,13 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	}
 	options.Side, options.Actor = side, actorOf(req.Request)
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	if err := b.stateWhichIsLive(ctx, owner, options, snapshot.Integration.ServerURL); err != nil {
+	if err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL); err != nil {
 		return nil, err
 	}
 	return b.statusOf(req)
 }
 
-// countReset notes that a person says that Oracle counts from 0 again.
+// countReset applies count_reset, with which an operator states that Oracle has reset its count of failed logins.
 func (b *backend) countReset(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) error {
 	if !get(req.fields, "count_reset", false) {
 		return nil
@@ -153,7 +153,7 @@ func reconcileSide(f fields) (account.Side, error) {
 	return "", usererror.BadRequest("account must be current or standby")
 }
 
-// statementOf reads which password a person says is live.
+// statementOf parses the operator's statement about which password is valid.
 func statementOf(f fields) (account.ReconcileOptions, error) {
 	action, sent := get(f, "action", ""), get(f, "password", "")
 	for _, statement := range account.Statements() {
@@ -171,8 +171,9 @@ func statementOf(f fields) (account.ReconcileOptions, error) {
 	return account.ReconcileOptions{}, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))
 }
 
-// stateWhichIsLive verifies a statement. Whatever keeps it from being stored is an error that says that nothing changed.
-func (b *backend) stateWhichIsLive(ctx context.Context, owner account.Owner, o account.ReconcileOptions, serverURL string) error {
+// applyStatement logs in with the password that the operator named and stores it if Oracle accepts it. Otherwise it returns an
+// error that explains why nothing changed.
+func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o account.ReconcileOptions, serverURL string) error {
 	result, err := b.engine.Reconcile(ctx, owner, o)
 	switch {
 	case errors.Is(err, rotation.ErrRunning), errors.Is(err, store.ErrOvertaken):
@@ -190,13 +191,15 @@ func (b *backend) stateWhichIsLive(ctx context.Context, owner account.Owner, o a
 	case oracle.LoginRefused:
 		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): look at the account in Fusion before you try another one, because about five failed logins in a row lock it. If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
 	case oracle.LoginUnanswered:
-		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.", account.CouldNotAsk(result.Findings.Cause, serverURL))
+		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
+			account.CouldNotAsk(result.Findings.Cause, serverURL))
 	case oracle.LoginUnproved:
 	}
 	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings.Cause, serverURL))
 }
 
-// release spends one login of a person: on a rotation that is under way, else on the stored password.
+// release spends one login from the operator budget to continue an unfinished rotation or, without one, to test the stored
+// password.
 func (b *backend) release(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) (*logical.Response, error) {
 	if _, sent := req.fields["password"]; sent {
 		return nil, usererror.BadRequest("password is allowed only with action=adopt")

@@ -46,7 +46,9 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 	if err != nil {
 		return nil, usererror.BadRequest("%v", err)
 	}
-	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{Actor: actorOf(req.Request), CountReset: get(req.fields, "count_reset", false)})
+	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{
+		Actor: actorOf(req.Request), CountReset: get(req.fields, "count_reset", false),
+	})
 	if err != nil {
 		return nil, err
 	}

@@ -80,7 +80,7 @@ func (b *backend) report(ctx context.Context, req request) (*logical.Response, e
 	}
 	counts, access := b.cache.Counts(now)
 	page := []any{}
-	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // the first name that comes after it
+	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // index of the first name greater than after
 	for _, name := range all.Names[begin:] {
 		if len(page) == limit {
 			break
@@ -90,7 +90,8 @@ func (b *backend) report(ctx context.Context, req request) (*logical.Response, e
 		}
 	}
 	data := map[string]any{
-		"generated_time": clock.Stamp(now), "revision": all.Token, "full": all.Full, "counts": counts, "access": access, "integrations": page, "signers": b.reportSigners(now),
+		"generated_time": clock.Stamp(now), "revision": all.Token, "full": all.Full, "counts": counts, "access": access,
+		"integrations": page, "signers": b.reportSigners(now),
 		"directories": b.reportDirectories(now), "deleted": all.Deleted, "sweep": b.sweepHealth(now), "version": b.version.Version,
 	}
 	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
@@ -135,11 +136,6 @@ func (b *backend) sweepHealth(now time.Time) map[string]any {
 	due, lag := b.engine.Sweeper().Backlog(now)
 	health := map[string]any{"due": due, "lag_seconds": seconds(lag)}
 	times := b.engine.Sweeper().Times()
-	if !times.Started.IsZero() {
-		health["last_started_time"] = clock.Stamp(times.Started)
-	}
-	if !times.Finished.IsZero() {
-		health["last_finished_time"] = clock.Stamp(times.Finished)
-	}
+	addTimes(health, map[string]time.Time{"last_started_time": times.Started, "last_finished_time": times.Finished})
 	return health
 }

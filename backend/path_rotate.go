@@ -58,19 +58,22 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 		return nil, usererror.UnknownIntegration(req.name)
 	}
 	if cas, sent := req.fields["cas"].(int); sent && cas != snapshot.Integration.CredentialVersion {
-		return nil, usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again", snapshot.Integration.CredentialVersion)
+		return nil, usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again",
+			snapshot.Integration.CredentialVersion)
 	}
 	if snapshot.Integration.NoPassword {
-		return nil, usererror.New(usererror.NoPassword, "nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate", snapshot.Token.Name)
+		return nil, usererror.New(usererror.NoPassword, "nothing was rotated, because this integration has no password: to replace its signer's key, use signers/%s/rotate",
+			snapshot.Token.Name)
 	}
 	if snapshot.Integration.Rotation.Phase == account.PhaseUnresolved {
-		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: read status/%s, then name the valid password with reconcile/%s", req.name, req.name)
+		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: read status/%s, then name the valid password with reconcile/%s",
+			req.name, req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	before := snapshot.Integration.CredentialVersion
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
-		By: account.ByPerson, Actor: actorOf(req.Request), Permitted: func(h account.Credential) error {
-			if cas, sent := req.fields["cas"].(int); sent && cas != h.Integration.CredentialVersion {
+		By: account.ByPerson, Actor: actorOf(req.Request), Permitted: func(c account.Credential) error {
+			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
 				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
 			}
 			return nil
@@ -91,8 +94,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	return answer, statusErr
 }
 
-// notRotated is what a person is told of a rotation that has ended and certainly changed nothing: an error, so that no
-// script goes on as if it had. Nil: it did, or that is open.
+// notRotated returns an error if the rotation certainly changed nothing, so that scripts stop. It returns nil if the password
+// changed or may have changed.
 func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil
@@ -110,7 +113,7 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	return usererror.New(usererror.RotationFailed, "nothing was rotated: %s", words)
 }
 
-// warnOfRotation says in the answer what the status alone would not make plain.
+// warnOfRotation adds a warning if the rotation failed, is unfinished or was already running.
 func (b *backend) warnOfRotation(answer *logical.Response, name string, before int, outcome rotation.Outcome, err error) {
 	snapshot, _ := b.cache.Snapshot(name)
 	phase, version := snapshot.Integration.Rotation.Phase, snapshot.Integration.CredentialVersion

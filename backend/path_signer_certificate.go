@@ -48,14 +48,14 @@ func (b *backend) signerCertificate(ctx context.Context, req request) (*logical.
 	if err != nil {
 		return nil, err
 	}
-	key := signer.Keys[len(signer.Keys)-1] // the newest: the next one, while there is one
+	key := signer.Keys[len(signer.Keys)-1] // the next key if there is one, otherwise the current key
 	return &logical.Response{Data: map[string]any{
 		"certificate": key.PEM(), "alias": key.Alias, "phase": string(key.Phase), "sha1": key.SHA1(), "sha256": key.SHA256,
 		"not_after": clock.Stamp(key.NotAfter), "steps": importSteps(req.name, signer, key),
 	}}, nil
 }
 
-// importSteps are the steps in Oracle's console: all for the first certificate, and the two imports for each later one.
+// importSteps returns the instructions for Oracle's console: the full setup for a first certificate, or two imports for a renewal.
 func importSteps(name string, s store.SignerEntry, key store.SigningKey) []string {
 	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
 	check := fmt.Sprintf("vault write -f oracle-financials/signers/%s/check", name)

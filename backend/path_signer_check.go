@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-func (b *backend) signerPath(verb string, do operation, synopsis, help string) *framework.Path {
+func signerPath(verb string, do operation, synopsis, help string) *framework.Path {
 	return &framework.Path{
 		Pattern:      nounSigners + "/" + namePattern + "/" + verb + "$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -25,7 +25,7 @@ func (b *backend) signerPath(verb string, do operation, synopsis, help string) *
 }
 
 func (b *backend) pathSignerCheck() *framework.Path {
-	return b.signerPath("check", b.signerCheck, "Test now whether the identity domain trusts the signer's key.", `
+	return signerPath("check", b.signerCheck, "Test now whether the identity domain trusts the signer's key.", `
 The engine requests a token with the next key, and if that fails with the current one. After a
 refusal it tries other permitted users. As soon as the domain trusts the next key, the engine
 uses that key for all tokens.
@@ -35,7 +35,7 @@ uses that key for all tokens.
 }
 
 func (b *backend) pathSignerRotate() *framework.Path {
-	path := b.signerPath("rotate", b.signerRotate, "Create the signer's next key now.", `
+	path := signerPath("rotate", b.signerRotate, "Create the signer's next key now.", `
 The current key stays in use until the identity domain trusts the next one. If there is a
 next key already, it stays. After a leak, discard_next=true replaces it too.
 

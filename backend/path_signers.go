@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"maps"
 	"strings"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// signerContent is what a read returns, and what may be sent back unchanged.
+// signerContent returns the schema of a signer read. A write accepts the same fields.
 func signerContent() map[string]*framework.FieldSchema {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
@@ -44,8 +45,9 @@ func signerContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// ofSigner are the fields that only a read fills: sent back, they are ignored, for they change by themselves.
-var ofSigner = []string{"state", "state_since", "message", "last_success_time", "certificates"}
+// signerReadOnly lists the fields that the engine sets. A write ignores them, because they may have changed since the client's
+// read.
+var signerReadOnly = []string{"state", "state_since", "message", "last_success_time", "certificates"}
 
 func (b *backend) pathSigners() *framework.Path {
 	fields := signerContent()
@@ -57,7 +59,7 @@ func (b *backend) pathSigners() *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "signer"},
 		}
 	}
-	// One summary for both, because in OpenAPI they are one POST, and only that of the update is kept.
+	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
 	const summary = "Create a signer with its first key, or change one. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounSigners + "/" + namePattern + "$",
@@ -74,7 +76,8 @@ func (b *backend) pathSigners() *framework.Path {
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "signer"},
 			},
 			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.signerDelete), Summary: "Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.", Responses: noAnswerOrWarnings(),
+				Callback: handle(b.signerDelete), Summary: "Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
+				Responses:                 noAnswerOrWarnings(),
 				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "signer"},
 			},
@@ -97,7 +100,7 @@ matches.
 }
 
 func (b *backend) pathSignersList() *framework.Path {
-	return b.listPath(nounSigners, "List the signers.", b.signerList)
+	return listPath(nounSigners, "List the signers.", b.signerList)
 }
 
 func (b *backend) signerList(ctx context.Context, _ request) (*logical.Response, error) {
@@ -108,11 +111,8 @@ func (b *backend) signerList(ctx context.Context, _ request) (*logical.Response,
 }
 
 func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Response, error) {
-	sent := fields{}
-	for field, value := range req.fields {
-		sent[field] = value
-	}
-	for _, field := range ofSigner {
+	sent := maps.Clone(req.fields)
+	for _, field := range signerReadOnly {
 		delete(sent, field)
 	}
 	var warnings []string
@@ -133,7 +133,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	return withWarnings(answer, append(warnings, b.signerWarnings(req.name)...)), nil
 }
 
-// signerOf reads a signer that has to be there.
+// signerOf returns the named signer, or a NotFound error.
 func (b *backend) signerOf(ctx context.Context, name string) (store.SignerEntry, error) {
 	if err := b.cache.Load(ctx); err != nil {
 		return store.SignerEntry{}, err
@@ -153,12 +153,14 @@ func (b *backend) signerRead(ctx context.Context, req request) (*logical.Respons
 	return &logical.Response{Data: readableSigner(req.name, signer, time.Now())}, nil
 }
 
-// readableSigner is a signer as a read returns it: under the names that a write takes, and never a key.
+// readableSigner returns the response data for a signer, without its private keys.
 func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]any {
 	s := e.ToAccount()
 	certificates := []any{}
 	for _, k := range s.Keys {
-		certificates = append(certificates, map[string]any{"alias": k.Alias, "sha256": k.SHA256, "not_after": clock.Stamp(k.NotAfter), "phase": string(k.Phase)})
+		certificates = append(certificates, map[string]any{
+			"alias": k.Alias, "sha256": k.SHA256, "not_after": clock.Stamp(k.NotAfter), "phase": string(k.Phase),
+		})
 	}
 	data := map[string]any{
 		"url": s.URL, "audience": s.Audience, "allowed_usernames": s.AllowedUsernames, "allowed_server_hosts": s.AllowedServerHosts,
@@ -180,7 +182,7 @@ func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]
 func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Response, error) {
 	distrust, err := b.engine.Tokens().DeleteSigner(ctx, req.name)
 	if err != nil || len(distrust.Left) == 0 {
-		return nil, err // 204
+		return nil, err
 	}
 	warning := "the identity domain may still trust certificates of this signer: remove " + strings.Join(distrust.Left, ", ") +
 		" in Oracle's console, from the trusted partner certificates and from the application"

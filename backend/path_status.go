@@ -13,7 +13,7 @@ import (
 )
 
 func (b *backend) pathStatus() *framework.Path {
-	path := b.readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusContent(), b.statusRead, `
+	path := readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusContent(), b.statusRead, `
 Returns the last known state, its reason, and a message that explains the next step. Reading
 it sends nothing to Oracle.
 
@@ -21,12 +21,12 @@ it sends nothing to Oracle.
     vault list -detailed oracle-financials/status
 `)
 	read, _ := path.Operations[logical.ReadOperation].(*framework.PathOperation)
-	read.ForwardPerformanceStandby = true // the sweep's memory is on the active node
+	read.ForwardPerformanceStandby = true // only the active node has the sweep's state
 	return path
 }
 
 func (b *backend) pathStatusList() *framework.Path {
-	path := b.listPath(nounStatus, "List the integrations with their states.", b.statusList)
+	path := listPath(nounStatus, "List the integrations with their states.", b.statusList)
 	list, _ := path.Operations[logical.ListOperation].(*framework.PathOperation)
 	list.ForwardPerformanceStandby = true
 	list.Responses = answers("The names, with the most important fields of each.", map[string]*framework.FieldSchema{
@@ -43,7 +43,7 @@ func (b *backend) statusRead(ctx context.Context, req request) (*logical.Respons
 	return b.statusOf(req)
 }
 
-// statusOf is the answer of status and check.
+// statusOf returns the status response for the request's integration.
 func (b *backend) statusOf(req request) (*logical.Response, error) {
 	name := req.name
 	snapshot, found := b.cache.Snapshot(name)

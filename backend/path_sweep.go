@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// maxSweepWait keeps a request that waits for a sweep from delaying Vault's seal for long.
+// maxSweepWait limits the wait for a sweep, because a request in flight delays sealing Vault.
 const maxSweepWait = 10 * time.Second
 
 func (b *backend) pathSweep() *framework.Path {
@@ -82,7 +82,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	return sweepAnswer(progress), nil
 }
 
-// planned is a plan in the form of a sweep that has not begun.
+// planned converts a plan to the progress of a sweep that has not started.
 func planned(plan []sweep.Result, limit int) sweep.Progress {
 	var p sweep.Progress
 	for _, result := range plan {

@@ -19,7 +19,7 @@ const (
 )
 
 func (b *backend) pathToken() *framework.Path {
-	path := b.readPath(nounToken, "token", "Read an access token of the integration user.", map[string]*framework.FieldSchema{
+	path := readPath(nounToken, "token", "Read an access token of the integration user.", map[string]*framework.FieldSchema{
 		"token":           {Type: framework.TypeString, Required: true, Description: "The access token.", DisplayAttrs: &framework.DisplayAttributes{Sensitive: true}},
 		"token_type":      {Type: framework.TypeString, Required: true, Description: "Bearer."},
 		"expires_time":    {Type: framework.TypeTime, Required: true, Description: "Time at which the token expires."},
@@ -47,7 +47,7 @@ lifetime left.
 }
 
 func (b *backend) pathTokenList() *framework.Path {
-	return b.listPath(nounToken, "List the integrations that have access tokens.", b.tokenList)
+	return listPath(nounToken, "List the integrations that have access tokens.", b.tokenList)
 }
 
 func (b *backend) tokenList(ctx context.Context, _ request) (*logical.Response, error) {
@@ -68,7 +68,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}
 	if entry.Signer == "" {
 		// Package client falls back to the password on the words "has no access tokens": Vault's errors carry no code.
-		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s", req.name, req.name)
+		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s",
+			req.name, req.name)
 	}
 	b.engine.Store().RecordTokenRead(req.name)
 	token, err := b.engine.Tokens().UserToken(ctx, req.name, entry, atLeast)
@@ -92,8 +93,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	}}, nil
 }
 
-// tokenLifetime returns the lifetime to report, with a warning if the domain ignored token_ttl. Less than a minute's difference is
-// put down to the clocks.
+// tokenLifetime returns the lifetime to report, with a warning if the domain ignored token_ttl. A difference of less than a minute
+// counts as clock skew.
 func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, []string) {
 	if (granted - asked).Abs() < time.Minute {
 		return asked, nil

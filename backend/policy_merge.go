@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// mergePolicy lays what was sent over a policy. Sending one kind of schedule replaces the other.
+// mergePolicy applies the request's fields to a policy. A period replaces a stored cron schedule, and vice versa.
 func mergePolicy(p account.Policy, f fields) account.Policy {
 	byDefault := account.DefaultPolicy()
 	schedule, scheduled := f["check_schedule"].(string)
@@ -15,7 +15,7 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	case scheduled && schedule != "" && !periodic:
 		p.CheckSchedule, p.CheckPeriod = schedule, 0
 	case scheduled && schedule != "":
-		p.CheckSchedule, p.CheckPeriod = schedule, period // Validate refuses both
+		p.CheckSchedule, p.CheckPeriod = schedule, period // Validate refuses this combination
 	case periodic:
 		p.CheckSchedule, p.CheckPeriod = "", period
 	default: // null, or an empty schedule, brings the default period back
@@ -33,11 +33,11 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	}
 	schedule = p.RotationSchedule
 	if set(f, "rotation_schedule", &schedule, ""); schedule == "" {
-		p.RotationWindow = 0 // it goes with its schedule
+		p.RotationWindow = 0 // a window needs a schedule
 	}
 	for _, field := range policyRows() {
 		if field.name != "check_period" && field.name != "check_schedule" {
-			field.merge(&p, f) // Validate refuses what excludes each other
+			field.merge(&p, f) // Validate refuses conflicting fields
 		}
 	}
 	return p

@@ -12,26 +12,21 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// requestLimit is how long a request may take, whatever Oracle does: one in flight delays seal and
-// step-down of the whole Vault, a plugin sees no deadline of Vault's, and the command line gives up after
-// 60 seconds. The contract says 45.
+// requestLimit keeps every request under 45 seconds, even if Oracle hangs. A request in flight delays Vault's seal and step-down,
+// Vault passes no deadline to plugins, and the command line gives up after 60 seconds.
 const requestLimit = 44 * time.Second
 
-// nameRule is what a name may be. The paths' patterns say the same but for the two dots, with which Vault refuses every key of
-// storage.
+// nameRule describes valid names. namePattern enforces all of it except the rule against "..", which Vault refuses in storage keys.
 const nameRule = `names are letters, digits, "_", "-" and ".", beginning with a letter, a digit or "_", without two dots in a row`
 
 // namePattern captures a name at the end of a path.
 const namePattern = `(?P<name>\w[\w.-]*)`
 
-// fieldsKey carries a request's typed fields from HandleRequest to the operation.
+// fieldsKey is the context key under which serve passes the parsed fields to the operation.
 type fieldsKey struct{}
 
-// HandleRequest is where every request begins. It types what was sent, refuses what does not fit with a
-// sentence of ours, and bounds the time.
-//
-// The framework never sees what was sent: its own type errors quote the value, and Vault then writes it
-// in clear into the audit file.
+// HandleRequest implements logical.Backend. It parses the fields itself and hides them from the framework, whose type errors quote
+// the value. Vault would write such an error to the audit log in clear text.
 func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*logical.Response, error) {
 	path, checked := b.path(req)
 	if !checked {
@@ -88,9 +83,9 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	return withWarnings(answer, unitWarnings(path.Fields, req.Data)), nil
 }
 
-// frameworkFor gives the framework that handles a request. The SDK's asks Vault before each operation whether this node is a
-// standby, which takes a quarter of the time of a read, and needs the answer only for operations that a standby forwards. All
-// others go to the framework that has no connection to Vault, and so does not ask.
+// frameworkFor returns the framework.Backend that runs an operation. Before each operation, the SDK asks Vault whether this node is
+// a standby, which costs a quarter of a read's time. Only operations that a standby forwards need the answer, so all others use
+// b.local, which has no connection to Vault and does not ask.
 func (b *backend) frameworkFor(path *framework.Path, operation logical.Operation) *framework.Backend {
 	if handler, found := path.Operations[operation]; found {
 		if of := handler.Properties(); !of.ForwardPerformanceStandby && !of.ForwardPerformanceSecondary {
@@ -100,7 +95,7 @@ func (b *backend) frameworkFor(path *framework.Path, operation logical.Operation
 	return b.Backend
 }
 
-// withNulls takes the text null for JSON's: that is what the command vault patch sends for field=null.
+// withNulls replaces the string "null" with nil, because "vault patch field=null" sends a string.
 func withNulls(data map[string]any) map[string]any {
 	read := make(map[string]any, len(data))
 	for name, value := range data {
@@ -112,9 +107,10 @@ func withNulls(data map[string]any) map[string]any {
 	return read
 }
 
-// HandleExistenceCheck asks about the name only, so that nothing of what was sent can show in an error. Where it cannot be seen
-// whether the name exists, it is said to: Vault would answer 400 with the reason, or 500 without one. The write, which reads the
-// same storage, answers with both.
+// HandleExistenceCheck implements logical.Backend. It hides the request's data, so that no error can quote it.
+//
+// If storage fails, it reports that the entry exists. For an error here, Vault would send either 400 with the reason or 500 without
+// it. The write that follows meets the same failure, and returns 500 with the reason.
 func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request) (checkFound, exists bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestLimit)
 	defer cancel()
@@ -125,8 +121,8 @@ func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request
 	return true, true, nil
 }
 
-// stillExists refuses an update of a name that does not exist: it was deleted just now, or could not be seen before. Vault has
-// not asked whether the sender may create it.
+// stillExists refuses an update of a missing entry, because Vault has not checked that the caller may create it. This happens if
+// the entry was just deleted, or if storage failed during the existence check.
 func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	if req.Operation != logical.UpdateOperation {
 		return nil
@@ -138,7 +134,7 @@ func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	return err
 }
 
-// existence tells Vault whether a write is a create.
+// existence returns the check with which Vault tells a create from an update.
 func existence[T any](b *backend, find func(name string) (T, bool)) framework.ExistenceFunc {
 	return func(ctx context.Context, _ *logical.Request, d *framework.FieldData) (bool, error) {
 		if err := b.cache.Load(ctx); err != nil {
@@ -150,7 +146,7 @@ func existence[T any](b *backend, find func(name string) (T, bool)) framework.Ex
 	}
 }
 
-// path finds the request's path; checked is false for operations that carry no fields of ours.
+// path returns the path that matches the request, or nil. checked is false for operations that the framework handles alone.
 func (b *backend) path(req *logical.Request) (path *framework.Path, checked bool) {
 	switch req.Operation { //nolint:exhaustive // the others belong to the framework
 	case logical.CreateOperation, logical.UpdateOperation, logical.PatchOperation, logical.ReadOperation,
@@ -170,17 +166,17 @@ func withoutData(req *logical.Request) *logical.Request {
 	return &stripped
 }
 
-// request is what an operation gets.
+// request is a Vault request with its parsed fields and the name from its path.
 type request struct {
 	*logical.Request
 	name   string
 	fields fields
 }
 
-// operation is one operation of one path.
+// operation handles one kind of request to one path.
 type operation func(ctx context.Context, req request) (*logical.Response, error)
 
-// handle makes a framework callback of an operation.
+// handle adapts an operation to a framework callback.
 func handle(do operation) framework.OperationFunc {
 	return func(ctx context.Context, req *logical.Request, d *framework.FieldData) (*logical.Response, error) {
 		sent, _ := ctx.Value(fieldsKey{}).(fields)
@@ -190,8 +186,8 @@ func handle(do operation) framework.OperationFunc {
 		}
 		answer, err := do(ctx, r)
 		if err != nil {
-			return nil, refusedBeyondASCII(err, sent)
+			return nil, withEncodingHint(err, sent)
 		}
-		return warnedBeyondASCII(answer, sent), nil
+		return withEncodingWarning(answer, sent), nil
 	}
 }

@@ -14,19 +14,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// Vault Enterprise has a rotation manager: a plugin registers a job with a schedule, and Vault calls the plugin back by it.
-// Here it is one more clock, and never the one that matters: the engine's own sweep rotates, with or without it. What has
-// a schedule is a policy, so a policy is a job. A job is told of when somebody writes a schedule, and at no other time: what
-// the manager then holds outlives this process.
+// Vault Enterprise has a rotation manager, which calls a plugin on the schedules that the plugin registers. For this engine it is
+// only an extra trigger: the sweep rotates with or without it. Each policy with a schedule is one job. Jobs outlive the plugin
+// process, so they are registered only when a schedule is written.
 
 const (
-	// managerLimit bounds all that one write asks of the manager. The write itself is stored by then.
+	// managerLimit limits the time that a write waits for the manager. The policy is already stored by then.
 	managerLimit = 3 * time.Second
-	// managerTurn is before a policy's name in the lock under which the manager is told of it.
-	managerTurn = "rotation-manager/"
+	// managerLockPrefix begins the key of the lock that serializes calls to the manager for one policy.
+	managerLockPrefix = "rotation-manager/"
 )
 
-// sendsSchedule says whether a write of a policy says anything that the manager is told.
+// sendsSchedule reports whether a policy write has a field that affects the manager's job.
 func sendsSchedule(f fields) bool {
 	for _, name := range []string{"rotation_period", "rotation_schedule", "rotation_window", "disable_automated_rotation"} {
 		if _, sent := f[name]; sent {
@@ -36,8 +35,8 @@ func sendsSchedule(f fields) bool {
 	return false
 }
 
-// onEnterprise says whether this Vault is an edition that has a rotation manager. The community edition is not asked: nobody
-// there wants to hear, whenever he writes a schedule, of what he does not have.
+// onEnterprise reports whether this edition of Vault has a rotation manager. Without this check, users of the community edition
+// would get a warning each time they write a schedule.
 func (b *backend) onEnterprise(ctx context.Context) bool {
 	environment, err := b.System().PluginEnv(ctx)
 	if err != nil {
@@ -47,36 +46,34 @@ func (b *backend) onEnterprise(ctx context.Context) bool {
 	return isEnterprise(environment.GetVaultVersion(), environment.GetVaultVersionMetadata())
 }
 
-// isEnterprise reads the edition from a version such as 1.21.4+ent.hsm, whose metadata may come apart from it.
+// isEnterprise reports whether a version such as 1.21.4+ent.hsm is Vault Enterprise. The part after "+" may be in metadata instead.
 func isEnterprise(version, metadata string) bool {
 	_, behind, _ := strings.Cut(version, "+")
 	return slices.Contains(strings.Split(behind+"."+metadata, "."), "ent")
 }
 
-// tellManager lets Vault's rotation manager know of a policy's schedule as it is stored by now, or that it has none any
-// more. The answer is nil, or warns of what did not work: that never makes a write fail. No lock of the policy is held.
-func (b *backend) tellManager(ctx context.Context, req request) *logical.Response {
+// syncManager updates the rotation manager's job for a policy. It returns nil on success and a warning on failure, so the write
+// itself never fails. It does not hold the policy's lock.
+func (b *backend) syncManager(ctx context.Context, req request) *logical.Response {
 	ctx, cancel := context.WithTimeout(ctx, managerLimit)
 	defer cancel()
 	if !b.onEnterprise(ctx) {
 		return nil
 	}
-	registers, err := b.tellOfPolicy(ctx, req.MountPoint, req.name)
+	registers, err := b.syncJob(ctx, req.MountPoint, req.name)
 	warning := managerAnswerTo(err).warning(registers, err)
 	if warning == "" {
 		return nil
 	}
 	b.Logger().Warn("Vault's rotation manager did not store a policy's schedule as requested", "policy", req.name, "warning", warning)
-	answer := &logical.Response{}
-	answer.AddWarning(warning)
-	return answer
+	return withWarnings(nil, []string{warning})
 }
 
-// tellOfPolicy tells of one policy at a time, and of what is stored once its turn has come: of two writes at the same
-// time the manager ends up with what was stored last.
-func (b *backend) tellOfPolicy(ctx context.Context, mountPoint, name string) (registers bool, err error) {
+// syncJob registers or deregisters a policy's job. Calls for one policy run one at a time, and each reads the stored policy, so
+// after concurrent writes the manager has the latest schedule.
+func (b *backend) syncJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
 	registers = true
-	err = b.engine.PolicyInTurn(ctx, managerTurn+name, name, func(p account.Policy) error {
+	err = b.engine.PolicyInTurn(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
 		if job := jobOf(mountPoint, name, p); job != nil {
 			_, err := b.System().RegisterRotationJob(ctx, job)
 			return err
@@ -88,11 +85,11 @@ func (b *backend) tellOfPolicy(ctx context.Context, mountPoint, name string) (re
 	return registers, err
 }
 
-// jobPath is the path by which the manager knows a policy's job, and calls it.
+// jobPath returns the path that identifies a policy's job. The manager sends it with each call.
 func jobPath(policy string) string { return nounPolicies + "/" + policy }
 
-// jobOf is a policy's schedule as the manager takes it: nothing else of the policy, and no secret. It is nil without one:
-// rotate_before_expiry alone is no schedule that the manager knows.
+// jobOf returns the job for a policy, or nil if the policy has no active schedule. The job contains only the schedule, and no
+// secret. The manager has no equivalent of rotate_before_expiry.
 func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfigureRequest {
 	if p.DisableAutomatedRotation || p.RotationPeriod == 0 && p.RotationSchedule == "" {
 		return nil
@@ -103,10 +100,10 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 	}
 }
 
-// rotateForManager is a call of the manager for a policy's rotations. Those that are due go to the sweep, as when somebody
-// asks for one: it begins nothing twice, and nothing past the guard. How they end, and when they are tried again, is the
-// engine's own affair and shown in status. An error makes the manager call again after a delay, and at last give the job
-// up; so it is one only where it could not be seen what is due.
+// rotateForManager handles a call from the rotation manager. It passes the policy's due rotations to the sweeper, which starts none
+// twice and obeys the lockout guard. The engine retries failed rotations itself and shows them in status.
+//
+// It returns an error only if the mount cannot be loaded, because the manager abandons a job after repeated errors.
 func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) error {
 	ctx, cancel := context.WithTimeout(ctx, requestLimit)
 	defer cancel()

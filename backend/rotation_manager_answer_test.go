@@ -23,7 +23,7 @@ func TestTheManagersAnswerIsReadByCodeAndText(t *testing.T) {
 		written string // of the warning on a write of a schedule; empty: none
 		dropped string // of the warning where a job is dropped
 	}{
-		"it works": {nil, managerDid, "", ""},
+		"it works": {nil, managerOK, "", ""},
 		"a Vault that does not know the call": {
 			status.Error(codes.Unimplemented, "unknown method RegisterRotationJobWithResponse for service pb.SystemView"), managerAbsent,
 			"accepts no jobs from this plugin", "",
@@ -63,7 +63,7 @@ func TestTheManagersAnswerIsReadByCodeAndText(t *testing.T) {
 			}
 		}
 	}
-	for _, answer := range managerAnswers() {
+	for _, answer := range []managerAnswer{managerOK, managerAbsent, managerSilent, managerRefused} {
 		if !reached[answer] {
 			t.Errorf("nothing is read as %q", answer)
 		}

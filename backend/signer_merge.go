@@ -28,7 +28,7 @@ const (
 	maxOAuthText          = 1024 // far above Oracle's client ids and scopes
 )
 
-// mergeSigner lays what was sent over a signer, and checks every field. It decides only; found is false for a create.
+// mergeSigner applies the request's fields to a signer and validates them. It stores nothing. found is false for a new signer.
 func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.SignerEntry, warnings []string, err error) {
 	next = old.Clone()
 	if !found {
@@ -86,7 +86,8 @@ func parseScope(text string) string {
 	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(joined, " $0 ")), " ")
 }
 
-// signerApplication reads the application in the domain, which may come later than the signer: so the certificate can be had first.
+// signerApplication applies the fields of the OAuth application. They are optional, because the operator needs the signer's
+// certificate to create the application.
 func signerApplication(s *store.SignerEntry, f fields) error {
 	set(f, "client_id", &s.Signer.ClientID, "")
 	set(f, "scope", &s.Signer.Scope, "")
@@ -97,7 +98,9 @@ func signerApplication(s *store.SignerEntry, f fields) error {
 	if s.Signer.Audience == "" {
 		s.Signer.Audience = defaultAudience
 	}
-	for field, text := range map[string]string{"client_id": s.Signer.ClientID, "scope": strings.ReplaceAll(s.Signer.Scope, " ", ""), "audience": s.Signer.Audience} {
+	for field, text := range map[string]string{
+		"client_id": s.Signer.ClientID, "scope": strings.ReplaceAll(s.Signer.Scope, " ", ""), "audience": s.Signer.Audience,
+	} {
 		if len(text) > maxOAuthText || strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r == '"' || r == '\\' || r > unicode.MaxASCII }) {
 			return usererror.BadRequest("%s must be copied from Oracle's console: at most %d ASCII characters, without quotation marks", field, maxOAuthText)
 		}
@@ -129,14 +132,14 @@ func signerTimes(s *store.SignerEntry, f fields) error {
 		{"renew_before", s.Signer.RenewBefore, account.Day, s.Signer.CertificateTTL / 2},
 	} {
 		if field.value < field.least || field.value > field.most {
-			return usererror.BadRequest("%s must be from %s to %s", field.name, inWords(field.least), inWords(field.most))
+			return usererror.BadRequest("%s must be from %s to %s", field.name, formatDuration(field.least), formatDuration(field.most))
 		}
 	}
 	return nil
 }
 
-// inWords writes a bound in the largest unit that says it in whole numbers.
-func inWords(d time.Duration) string {
+// formatDuration formats d in the largest unit that divides it evenly.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d%account.Day == 0:
 		return fmt.Sprintf("%dd", d/account.Day)

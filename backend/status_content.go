@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// statusContent is what status answers. Times that are not known are absent, never zero.
+// statusContent returns the schema of a status. Unknown times are omitted, never zero.
 func statusContent() map[string]*framework.FieldSchema {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
@@ -65,7 +65,7 @@ func statusContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// status is an integration's status as an answer.
+// status returns the response data for an integration's status.
 func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry, now time.Time) map[string]any {
 	shown, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
@@ -86,17 +86,20 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	return data
 }
 
-// tokenStatus is the verdict on access by tokens.
+// tokenStatus returns the part of a status that describes access by tokens.
 func tokenStatus(s account.Snapshot, now time.Time) map[string]any {
 	verdict, record := account.TokenVerdict(s, now), s.TokenRecord()
-	data := map[string]any{"signer": s.Token.Name, "state": string(verdict.State), "severity": string(verdict.Severity), "reason": string(verdict.Reason), "message": verdict.Message}
+	data := map[string]any{
+		"signer": s.Token.Name, "state": string(verdict.State), "severity": string(verdict.Severity),
+		"reason": string(verdict.Reason), "message": verdict.Message,
+	}
 	addTimes(data, map[string]time.Time{
 		"last_check_time": record.LastCheck, "last_success_time": record.LastSuccess, "certificate_expiry_time": s.Token.Signer.CertificateEnds(),
 	})
 	return data
 }
 
-// accountStatus is the verdict on one account.
+// accountStatus returns the status fields of one account.
 func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source string, now time.Time) map[string]any {
 	record := snapshot.Current()
 	hold := snapshot.Hold(now)
@@ -116,7 +119,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	addDirectory(data, snapshot)
 	expiry := verdict.Expiry
 	if snapshot.Integration.NoPassword {
-		expiry = time.Time{} // it is the certificate's, which is with the token
+		expiry = time.Time{} // this is the certificate's expiry, which tokenStatus shows
 		delete(data, "password_set_source")
 	}
 	if !expiry.IsZero() {
@@ -133,7 +136,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	return data
 }
 
-// nextCheck is when the engine checks next; zero: not before a person acts, or a rotation is settled.
+// nextCheck returns the time of the next check, or zero if the engine is waiting for an operator or an unfinished rotation.
 func nextCheck(s account.Snapshot, now time.Time) time.Time {
 	if action, at := s.Due(now); action == account.ActionCheck {
 		return at
@@ -144,7 +147,7 @@ func nextCheck(s account.Snapshot, now time.Time) time.Time {
 	return s.DueAt(now)
 }
 
-// addTimes adds the times that are known.
+// addTimes adds the non-zero times to data.
 func addTimes(data map[string]any, times map[string]time.Time) {
 	for name, at := range times {
 		if !at.IsZero() {
@@ -153,7 +156,7 @@ func addTimes(data map[string]any, times map[string]time.Time) {
 	}
 }
 
-// addRotation adds where the rotation stands.
+// addRotation adds the rotation's phase, last error, warnings and times to data.
 func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
 	data["rotation_phase"] = string(r.Phase)
@@ -209,7 +212,7 @@ func (b *backend) usageAnswer(name string, now time.Time) map[string]any {
 	return answer
 }
 
-// addDirectory adds what the directory said; what it did not say stays absent.
+// addDirectory adds the directory's last report about the user to data. Unknown values are omitted.
 func addDirectory(data map[string]any, s account.Snapshot) {
 	if left, known := s.AttemptsLeft(); known {
 		data["attempts_left"] = left
@@ -217,34 +220,30 @@ func addDirectory(data map[string]any, s account.Snapshot) {
 	if others := s.Current().ForeignFailures; others != nil {
 		data["foreign_failed_logins"] = *others
 	}
-	view, observed, found := s.UserStatus()
+	user, observed, found := s.UserStatus()
 	if !found {
 		return
 	}
-	said := map[string]any{"observed_time": clock.Stamp(observed)}
+	report := map[string]any{"observed_time": clock.Stamp(observed)}
 	for name, fact := range map[string]oracle.Fact{
-		"found": view.Found, "active": view.Active, "locked": view.Locked, "expired": view.Expired,
-		"must_change": view.MustChange, "cannot_expire": view.CannotExpire,
+		"found": user.Found, "active": user.Active, "locked": user.Locked, "expired": user.Expired,
+		"must_change": user.MustChange, "cannot_expire": user.CannotExpire,
 	} {
 		if fact != oracle.NotKnown {
-			said[name] = fact == oracle.Yes
+			report[name] = fact == oracle.Yes
 		}
 	}
-	for name, at := range map[string]time.Time{"password_set_time": view.PasswordSet, "locked_since": view.LockedSince} {
-		if !at.IsZero() {
-			said[name] = clock.Stamp(at)
-		}
+	addTimes(report, map[string]time.Time{"password_set_time": user.PasswordSet, "locked_since": user.LockedSince})
+	if user.LockReason != oracle.LockReasonNotKnown {
+		report["lock_reason"] = string(user.LockReason)
 	}
-	if view.LockReason != oracle.LockReasonNotKnown {
-		said["lock_reason"] = string(view.LockReason)
+	if user.LoginAttempts != nil {
+		report["login_attempts"] = *user.LoginAttempts
 	}
-	if view.LoginAttempts != nil {
-		said["login_attempts"] = *view.LoginAttempts
+	if user.RolesKnown {
+		report["roles"] = user.Roles
 	}
-	if view.RolesKnown {
-		said["roles"] = view.Roles
-	}
-	data["directory_view"] = said
+	data["directory_view"] = report
 }
 
 func rulesAnswer(rules account.Rules) map[string]any {

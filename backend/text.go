@@ -9,18 +9,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// byteOrderMark is what some editors put before a text that they save as UTF-8.
+// byteOrderMark is the prefix that some editors add to UTF-8 files.
 const byteOrderMark = "\uFEFF"
 
-// asTyped is a text as somebody typed it, without what saving it as a file added: a byte-order mark before it, or UTF-16 around
-// plain ASCII. Neither can be meant: no field begins with the mark, and none holds a NUL.
-func asTyped(text string) string {
+// normalizeText removes a leading byte-order mark and decodes ASCII that was saved as UTF-16. This is safe because no valid value
+// begins with the mark or contains a NUL.
+func normalizeText(text string) string {
 	return strings.TrimPrefix(fromUTF16(text), byteOrderMark)
 }
 
-// fromUTF16 reads the ASCII out of a text in UTF-16, whose bytes Vault took for UTF-8: each character has a NUL beside it,
-// and of a byte-order mark two replacement characters are left. Anything else comes back as it is; beyond ASCII the bytes are
-// lost by now.
+// fromUTF16 recovers ASCII from UTF-16 that Vault decoded as UTF-8. In such text each character has a NUL beside it, and a
+// byte-order mark has become two replacement characters. Other text is returned unchanged, because non-ASCII bytes are already
+// lost.
 func fromUTF16(text string) string {
 	if !strings.Contains(text, "\x00") {
 		return text
@@ -51,14 +51,13 @@ func fromUTF16(text string) string {
 	return text
 }
 
-// checkSecret says why a text cannot be a password or a client's secret. Each login with one that Oracle refuses brings the
-// user nearer to its lock, so what nobody can see, and nobody typed, is found before. The sentence names the character and its
-// place, and nothing of the text around it.
+// checkSecret validates a password or client secret. It catches invisible characters before they cause a failed login, which would
+// count towards a lockout. The error names the character and its position, but no other part of the secret.
 func checkSecret(field, text string) error {
 	if len(text) > maxPassword {
 		return usererror.BadRequest("%s must be at most %d bytes", field, maxPassword)
 	}
-	if err := checkSeen(field, text); err != nil {
+	if err := checkVisible(field, text); err != nil {
 		return err
 	}
 	if strings.TrimSpace(text) != text {
@@ -67,25 +66,25 @@ func checkSecret(field, text string) error {
 	return nil
 }
 
-// checkSeen refuses a text with a character that nobody sees.
-func checkSeen(field, text string) error {
-	at := strings.IndexFunc(text, unseen)
+// checkVisible returns an error if text contains an invisible character.
+func checkVisible(field, text string) error {
+	at := strings.IndexFunc(text, isInvisible)
 	if at < 0 {
 		return nil
 	}
 	char, _ := utf8.DecodeRuneInString(text[at:])
 	return usererror.BadRequest("%s must not contain %s, but has one %s: %s, and send it again; no login was sent",
-		field, unseenName(char), place(text, at), remedy(char))
+		field, invisibleName(char), positionOf(text, at), remedy(char))
 }
 
-// unseen says whether a character does not show, or stands for one that was lost. The ordinary space does show.
-func unseen(char rune) bool {
+// isInvisible reports whether char is invisible or the Unicode replacement character. An ordinary space counts as visible.
+func isInvisible(char rune) bool {
 	return char == utf8.RuneError ||
 		char != ' ' && unicode.In(char, unicode.Cc, unicode.Cf, unicode.Z, unicode.Other_Default_Ignorable_Code_Point)
 }
 
-// unseenName names a character that does not show.
-func unseenName(char rune) string {
+// invisibleName returns the name of an invisible character for an error message.
+func invisibleName(char rune) string {
 	name := "an invisible character"
 	switch {
 	case char == '\n' || char == '\r':
@@ -110,10 +109,10 @@ func unseenName(char rune) string {
 	return fmt.Sprintf("%s (U+%04X)", name, char)
 }
 
-// place says where in a text an unseen character stands.
-func place(text string, at int) string {
+// positionOf describes the position of the invisible character at byte offset at.
+func positionOf(text string, at int) string {
 	switch {
-	case strings.TrimLeftFunc(text[at:], unseen) == "":
+	case strings.TrimLeftFunc(text[at:], isInvisible) == "":
 		return "at its end"
 	case at == 0:
 		return "at its beginning"
@@ -121,7 +120,7 @@ func place(text string, at int) string {
 	return fmt.Sprintf("as character %d", utf8.RuneCountInString(text[:at])+1)
 }
 
-// remedy is what to do about an unseen character.
+// remedy returns advice on how to remove an invisible character.
 func remedy(char rune) string {
 	switch char {
 	case '\n', '\r':
@@ -132,8 +131,8 @@ func remedy(char rune) string {
 	return "remove it, because it probably comes from a file or a web page"
 }
 
-// isMisreadBody says whether the names of what was sent are a body of JSON that Vault took for a form, because something
-// stands before its first brace. No name of a field has one.
+// isMisreadBody reports whether Vault parsed a JSON body as a form, which it does if text precedes the opening brace. The brace
+// then appears in a field name.
 func isMisreadBody(sent map[string]any) bool {
 	for name := range sent {
 		if strings.Contains(name, "{") {

@@ -55,7 +55,7 @@ func TestASecretFromAFile(t *testing.T) {
 		"after a space":                        {" " + right, []string{"begin or end with a space"}},
 		"too long":                             {strings.Repeat("x", 501), []string{"at most 500 bytes"}},
 	} {
-		read := asTyped(test.sent)
+		read := normalizeText(test.sent)
 		err := checkSecret("client_secret", read)
 		switch {
 		case len(test.says) == 0:

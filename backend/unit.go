@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// unitWarnings names the durations that were sent as a small number without a unit, which may have been meant as days, hours or
-// minutes, and are seconds. A warning turns a 204 into a 200, so check_period, where the mistake is harmless, gets none.
+// unitWarnings warns about durations that were sent as a small number without a unit. They count as seconds, but the operator may
+// have meant a larger unit. A warning turns a 204 into a 200, so check_period, where the mistake is harmless, gets none.
 func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any) []string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
@@ -19,7 +19,7 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any)
 		}
 		raw := sent[name]
 		if text, isText := raw.(string); isText {
-			raw = asTyped(text)
+			raw = normalizeText(text)
 		}
 		number, err := wholeNumber(raw)
 		n, _ := number.(int)
@@ -33,13 +33,13 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any)
 	return warnings
 }
 
-// likelyUnits says in which other units people may have meant a number, and how to write them; nothing where they mean seconds.
+// likelyUnits returns advice on the units that the operator may have meant for n, or "" if seconds are plausible.
 func likelyUnits(name string, n int) string {
 	const (
 		hour = 3600
-		// mostDays is more than any number of days that people set; service accounts get 9,999.
+		// mostDays is above any realistic number of days. Service accounts use 9,999.
 		mostDays = 10_000
-		// fewSeconds is less than these periods are ever set to by whoever counts in seconds, but for whole minutes.
+		// fewSeconds is the limit below which only whole minutes are plausible as a number of seconds.
 		fewSeconds = 300
 	)
 	switch name {

@@ -1,7 +1,4 @@
-// Package plugin is how Vault starts the engine, and which version it is.
+// Package plugin serves package backend over Vault's plugin protocol and reports the build's version.
 //
-// It is not for anything that a mount does: that is package backend.
-//
-// Invariant: one process serves every mount of the plugin, so nothing here, or below, keeps state outside
-// of a backend.
+// One process serves every mount, so neither this package nor those it imports may keep a mount's state outside its backend.
 package plugin

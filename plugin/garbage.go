@@ -7,22 +7,22 @@ import (
 	"runtime/metrics"
 )
 
-// How much garbage the process lets grow before it collects it: half of what lives, but at least minGarbage. Go's own rule, as
-// much as lives, takes 20 MiB more for a mount of 10,000 integrations, and Vault's machines have better uses for them. A small
-// mount lives in a few megabytes, and by half of them alone it would collect so often that one read in twenty is lost.
+// The collector runs when garbage reaches garbagePercent of the live heap, but not below minGarbage. Go's default of 100 percent
+// costs 20 MiB more for a mount of 10,000 integrations. Without the minimum, a small mount would collect so often that it served 5
+// percent fewer reads.
 const (
 	garbagePercent = 50
 	minGarbage     = 16 << 20
 )
 
-// limitGarbage sets the limit, and sets it anew after each collection. An operator's GOGC in Vault's environment goes before it.
+// limitGarbage adjusts the garbage collector's target now and after each collection, unless GOGC is set.
 func limitGarbage() {
 	if os.Getenv("GOGC") == "" {
 		limitUntilCollected(struct{}{})
 	}
 }
 
-// limitUntilCollected sets the limit for the next collection. That one finds an object that nobody holds, and calls this again.
+// limitUntilCollected sets the target for the next collection. A cleanup on an unreachable object calls it again afterwards.
 func limitUntilCollected(struct{}) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)
@@ -30,7 +30,7 @@ func limitUntilCollected(struct{}) {
 	runtime.AddCleanup(new([2]uint64), limitUntilCollected, struct{}{})
 }
 
-// percentOf is the garbage to allow, in percent of what lives. Go counts less than 4 MiB as 4 MiB.
+// percentOf returns the GC percentage for a live heap of the given size. Go treats a heap below 4 MiB as 4 MiB.
 func percentOf(live uint64) int {
 	const least = 4 << 20
 	return max(garbagePercent, int(minGarbage*100/max(live, least))) //nolint:gosec // G115: at most 400

@@ -11,8 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-// Serve speaks Vault's plugin protocol until Vault ends the process. args are those after the program's
-// name.
+// Serve runs Vault's plugin protocol until Vault ends the process. args excludes the program's name.
 func Serve(args []string) error {
 	limitGarbage()
 	meta := &api.PluginAPIClientMeta{}
@@ -24,7 +23,7 @@ func Serve(args []string) error {
 	}
 	err := sdkplugin.ServeMultiplex(&sdkplugin.ServeOpts{
 		BackendFactoryFunc: backend.New(backend.Options{Version: Version()}),
-		// Only Vault before 1.12 asks for it; later ones bring their own TLS.
+		// Only Vault before 1.12 uses this. Later versions set up TLS themselves.
 		TLSProviderFunc: api.VaultPluginTLSProvider(meta.GetTLSConfig()),
 	})
 	if err != nil {
@@ -33,8 +32,8 @@ func Serve(args []string) error {
 	return nil
 }
 
-// lockMemory keeps the process out of swap if Vault asks for it, which it does unless disable_mlock is set. The SDK does the
-// same a moment later, but when it fails it gives the system's words alone: "cannot allocate memory".
+// lockMemory keeps the process out of swap, unless Vault has disable_mlock set. The SDK would do the same later, but its error says
+// only "cannot allocate memory".
 func lockMemory() error {
 	if err := pluginutil.OptionallyEnableMlock(); err != nil {
 		return fmt.Errorf("lock the plugin's memory, which Vault asks for: %w: set LimitMEMLOCK=infinity in Vault's systemd unit, "+

@@ -7,18 +7,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-// Name is the plugin's name: of its program, and as which it is usually registered.
+// Name is the name of the plugin's executable, and its usual name in Vault's catalog.
 const Name = "vault-plugin-secrets-oracle-financials"
 
 // Set by the linker: -X vault-plugin-secrets-oracle-financials/plugin.version=v1.2.3
 var version, commit, buildTime string
 
-// unreleased is the version of a build that nobody gave one. Vault wants semantic versions with a v.
+// unreleased is the version of a build that has no other. Vault requires a semantic version with a leading v.
 const unreleased = "v0.1.0-dev"
 
 const sdkModule = "github.com/hashicorp/vault/sdk"
 
-// Version says which build this is: what the linker was given, else what Go recorded.
+// Version returns the build's version. Values set by the linker take precedence over Go's build information.
 func Version() backend.Version {
 	v := backend.Version{Name: Name, Version: version, Commit: commit, BuildTime: buildTime}
 	if info, ok := debug.ReadBuildInfo(); ok {

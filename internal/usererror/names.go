@@ -5,10 +5,10 @@ import (
 	"strings"
 )
 
-// maxNamed bounds how many names an error lists.
+// maxNamed limits the number of names in an error.
 const maxNamed = 10
 
-// SomeOf lists names, as many as a sentence holds.
+// SomeOf joins the first maxNamed names with commas and adds the number of remaining ones.
 func SomeOf(names []string) string {
 	if len(names) <= maxNamed {
 		return strings.Join(names, ", ")

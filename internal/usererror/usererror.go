@@ -1,11 +1,10 @@
-// Package usererror is for mistakes of the person who asked: each is a sentence that says what to do, and never repeats a value that
-// was sent. Any other error is about what went wrong here.
+// Package usererror defines the errors that the sender of a request can correct. Each has a code and a sentence with the next step,
+// and never quotes a field's value. All other errors are failures of the engine or of a service that it uses.
 package usererror
 
 import (
 	"errors"
 	"fmt"
-	"time"
 )
 
 // An Error is a mistake that the sender of a request can correct.
@@ -37,21 +36,18 @@ func CodeOf(err error) Code {
 // Is reports whether err's chain has an Error.
 func Is(err error) bool { return CodeOf(err) != "" }
 
-// UnknownIntegration is a name that is not stored.
+// UnknownIntegration returns the NotFound error for an integration.
 func UnknownIntegration(name string) error { return unknown("integration", "integrations", name) }
 
-// UnknownDirectory is a name that is not stored.
+// UnknownDirectory returns the NotFound error for a directory.
 func UnknownDirectory(name string) error { return unknown("directory", "directories", name) }
 
-// UnknownSigner is a name that is not stored.
+// UnknownSigner returns the NotFound error for a signer.
 func UnknownSigner(name string) error { return unknown("signer", "signers", name) }
 
-// UnknownPolicy is a name that is not stored.
+// UnknownPolicy returns the NotFound error for a policy.
 func UnknownPolicy(name string) error { return unknown("policy", "policies", name) }
 
 func unknown(what, listed, name string) error {
 	return New(NotFound, "there is no %s named %q: list %s/ to see the names", what, name, listed)
 }
-
-// Stamp is a time in an answer.
-func Stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }

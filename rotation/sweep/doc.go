@@ -1,3 +1,3 @@
-// Package sweep runs what is due, so many at a time and at each host. It knows neither Oracle nor Vault: Work says when something
-// is due, and does it.
+// Package sweep runs jobs when they are due, with limits on concurrency in total and for each host. It knows neither Oracle nor
+// Vault: an implementation of Work supplies the due times and runs the jobs.
 package sweep

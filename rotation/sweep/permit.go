@@ -8,29 +8,30 @@ import (
 	"time"
 )
 
-// Permit is what a job needs to ask Oracle: there are as many as may ask at once.
+// A Permit allows one job to send requests to Oracle. At most Limits.Total jobs hold one at a time.
 type Permit interface {
-	// Take waits for the permit, once. An error says that none came free in time: nothing may be asked then.
+	// Take waits for the permit, unless the job already has it. After an error the job must send no request.
 	Take(ctx context.Context) error
-	// Leave gives it to another one: nothing more is asked. Who never took it leaves nothing.
+	// Leave releases the permit after the job's last request. It may be called without Take.
 	Leave()
 }
 
 const (
-	// maxAhead is how many jobs get ready while all permits are taken, so that the next one is at hand when one comes
-	// free: as many as a mount has permits by default. Each waits with its login charged, so there shall not be many.
+	// maxAhead is the number of jobs that may prepare while all permits are taken, so that a freed permit is used at once. It
+	// equals the default number of permits, and is small because each waiting job has already charged a login to its account's
+	// budget.
 	maxAhead = 16
-	// comesFree is for how long after a permit came free another is expected to: while pods hang, nobody gets ready
-	// and then waits with a login charged.
-	comesFree = time.Second
-	// maxPermitWait is how long one waits that is ready. The login of a check has to have most of its time.
+	// aheadWindow is how long jobs may prepare ahead after a permit was released. While pods hang no permit is released, so no
+	// further job charges a login only to wait.
+	aheadWindow = time.Second
+	// maxPermitWait limits the wait for a permit, so that most of a check's time remains for its login.
 	maxPermitWait = 5 * time.Second
 )
 
-// ErrNoPermit is said to whoever waited for a permit in vain.
+// ErrNoPermit is returned by Take if no permit became free in time or the sweeper is stopping.
 var ErrNoPermit = errors.New("too many logins are running: try again later")
 
-// permits count who asks Oracle, who gets ready to, and who stores what came of it. Its sweeper's lock guards it.
+// permits counts the jobs that are preparing, sending requests and storing results. Sweeper.mu guards it.
 type permits struct {
 	ready   int // launched, without a permit yet
 	asking  int
@@ -39,15 +40,15 @@ type permits struct {
 	waiting []chan struct{}
 }
 
-// admits says whether one more may be launched.
+// admits reports whether another job may start.
 func (p *permits) admits(total int, now time.Time) bool {
 	if p.ready+p.asking+p.storing >= 2*total {
 		return false
 	}
-	return p.ready+p.asking < total || p.ready < maxAhead && now.Sub(p.freed) < comesFree
+	return p.ready+p.asking < total || p.ready < maxAhead && now.Sub(p.freed) < aheadWindow
 }
 
-// pass gives a permit that comes free to the first who waits, unless there are to be fewer by now.
+// pass hands a released permit to the first waiting job, unless the limit was lowered below the number in use.
 func (p *permits) pass(total int, now time.Time) {
 	p.freed = now
 	p.storing++
@@ -60,23 +61,23 @@ func (p *permits) pass(total int, now time.Time) {
 	p.ready--
 }
 
-// permit is that of one job of a sweeper.
+// permit implements Permit for one job.
 type permit struct {
 	sweeper *Sweeper
 	host    string
-	take    sync.Mutex // held while it is waited for
-	took    time.Time  // zero: not yet
+	take    sync.Mutex // serializes calls of Take
+	took    time.Time  // when the permit was taken, or zero
 	left    bool
 }
 
-// Take implements Permit. Once the sweep ends nobody gets one: a login that began now would be called off on its way.
-func (s *permit) Take(ctx context.Context) error {
-	s.take.Lock()
-	defer s.take.Unlock()
-	if s.sweeper.ends() {
+// Take implements Permit. It fails once the sweeper is stopping, because a login started then would be canceled in flight.
+func (p *permit) Take(ctx context.Context) error {
+	p.take.Lock()
+	defer p.take.Unlock()
+	if p.sweeper.stopping() {
 		return ErrNoPermit
 	}
-	free, turn := s.sweeper.permitOf(s)
+	free, turn := p.sweeper.tryAcquire(p)
 	if free {
 		return nil
 	}
@@ -85,23 +86,23 @@ func (s *permit) Take(ctx context.Context) error {
 	select {
 	case <-turn:
 	case <-limited.Done():
-	case <-s.sweeper.ending:
+	case <-p.sweeper.ending:
 	}
-	if s.sweeper.gaveUp(turn) {
+	if p.sweeper.cancelWait(turn) {
 		return ErrNoPermit
 	}
-	s.sweeper.noteTaken(s)
-	if s.sweeper.ends() {
+	p.sweeper.noteTaken(p)
+	if p.sweeper.stopping() {
 		return ErrNoPermit
 	}
 	return nil
 }
 
 // Leave implements Permit.
-func (s *permit) Leave() { s.sweeper.leave(s) }
+func (p *permit) Leave() { p.sweeper.leave(p) }
 
-// ends says whether the sweep was told to end.
-func (s *Sweeper) ends() bool {
+// stopping reports whether the context of Run is done.
+func (s *Sweeper) stopping() bool {
 	select {
 	case <-s.ending:
 		return true
@@ -110,18 +111,18 @@ func (s *Sweeper) ends() bool {
 	}
 }
 
-// permitOf gives a job its permit if one is free, else what is closed when its turn has come.
-func (s *Sweeper) permitOf(of *permit) (free bool, turn chan struct{}) {
+// tryAcquire takes a permit for the job if one is free. Otherwise it returns a channel that is closed when the job gets one.
+func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !of.took.IsZero() {
+	if !p.took.IsZero() {
 		return true, nil
 	}
 	if s.permits.asking < s.work.Limits().Total {
-		of.took = time.Now()
+		p.took = time.Now()
 		s.permits.ready--
 		s.permits.asking++
-		s.wake() // the next one may get ready
+		s.wake() // another job may start preparing
 		return true, nil
 	}
 	turn = make(chan struct{})
@@ -129,8 +130,8 @@ func (s *Sweeper) permitOf(of *permit) (free bool, turn chan struct{}) {
 	return false, turn
 }
 
-// gaveUp takes one who waits out of the queue; false: its turn came at the same instant.
-func (s *Sweeper) gaveUp(turn chan struct{}) bool {
+// cancelWait removes a job from the waiting list. It returns false if the job has already been given a permit.
+func (s *Sweeper) cancelWait(turn chan struct{}) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at := slices.Index(s.permits.waiting, turn)
@@ -140,32 +141,32 @@ func (s *Sweeper) gaveUp(turn chan struct{}) bool {
 	return at >= 0
 }
 
-func (s *Sweeper) noteTaken(of *permit) {
+func (s *Sweeper) noteTaken(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	of.took = time.Now()
+	p.took = time.Now()
 }
 
-// leave gives a job's permit at its host to another one: storing what it found asks nothing of the pod.
-func (s *Sweeper) leave(of *permit) {
+// leave releases a job's permit and its place at the host. Storing the result needs neither.
+func (s *Sweeper) leave(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if of.left {
+	if p.left {
 		return
 	}
-	of.left = true
+	p.left = true
 	now := time.Now()
-	if of.took.IsZero() { // it asked for nothing, and says nothing of its host
+	if p.took.IsZero() { // the job sent no request, so the host's speed is unknown
 		s.permits.ready--
 		s.permits.storing++
 	} else {
-		if delete(s.slow, of.host); now.Sub(of.took) >= slowJob {
-			s.slow[of.host] = true
+		if delete(s.slow, p.host); now.Sub(p.took) >= slowJob {
+			s.slow[p.host] = true
 		}
 		s.permits.pass(s.work.Limits().Total, now)
 	}
-	if s.running[of.host]--; s.running[of.host] == 0 {
-		delete(s.running, of.host)
+	if s.running[p.host]--; s.running[p.host] == 0 {
+		delete(s.running, p.host)
 	}
 	s.wake()
 }

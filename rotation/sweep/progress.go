@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Sweep is one sweep from its start until everything that was due then is done.
+// A Sweep tracks a set of due jobs until all of them have finished.
 type Sweep struct {
 	sweeper     *Sweeper
 	started     time.Time
@@ -16,14 +16,14 @@ type Sweep struct {
 	done        chan struct{}
 }
 
-// Progress is a sweep as far as it got.
+// Progress holds the results of a sweep so far.
 type Progress struct {
 	Due, Checked, Rotated, Skipped, Failed, Remaining int
-	Results                                           []Result // by name
+	Results                                           []Result // sorted by name
 }
 
-// Begin joins the running sweep, or starts one, for what is planned: at most limit checks (0: all). The
-// engine's own sweep may run more beside it.
+// Begin adds at most limit planned jobs to the running sweep, starting one if necessary. A limit of 0 means all. Scheduled jobs may
+// run in addition.
 func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -43,7 +43,7 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 		s.reschedule(p.Name, now)
 		e, known := s.entries[p.Name]
 		full := limit > 0 && checks >= limit
-		done := known && !e.queued && !e.running && !e.checkDue(now) // since the plan was made
+		done := known && !e.queued && !e.running && !e.checkDue(now) // the job ran after the plan was made
 		if !known || full || done {
 			continue
 		}
@@ -55,18 +55,18 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	return sweep
 }
 
-// Times tell when the last sweep started and ended.
+// Times returns when the last sweep started and finished.
 func (s *Sweeper) Times() LastSweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.last
 }
 
-// Backlog counts what is due and not running yet, and says how long the oldest has been waiting.
+// Backlog returns the number of due jobs that have not started, and the longest wait among them.
 func (s *Sweeper) Backlog(now time.Time) (due int, lag time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.keepTime(now)
+	s.handleClockStep(now)
 	for _, name := range s.schedule.upTo(now) {
 		if e := s.entries[name]; e.checkDue(now) && !e.running {
 			due++
@@ -84,8 +84,8 @@ func (s *Sweeper) open(now time.Time) {
 	}
 }
 
-// note records a result with the running sweep, if that waits for it.
-func (s *Sweeper) note(result Result, now time.Time) {
+// record adds a result to the running sweep if the sweep is waiting for it.
+func (s *Sweeper) record(result Result, now time.Time) {
 	if s.current == nil {
 		return
 	}
@@ -114,10 +114,10 @@ func (sw *Sweep) awaits(name string) bool {
 	return found
 }
 
-// Done is closed when everything that the sweep waits for has ended.
+// Done returns a channel that is closed when all jobs of the sweep have finished.
 func (sw *Sweep) Done() <-chan struct{} { return sw.done }
 
-// Progress says how far the sweep got.
+// Progress returns the results so far.
 func (sw *Sweep) Progress() Progress {
 	sw.sweeper.mu.Lock()
 	defer sw.sweeper.mu.Unlock()

@@ -7,24 +7,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// outside marks an entry that is not there.
-const outside = -1
+// notInHeap is the index of an entry that is not in the heap.
+const notInHeap = -1
 
-// entry is one integration in the sweeper.
+// entry is the scheduling state of one job.
 type entry struct {
 	name    string
 	times   Times
-	index   int // in the queue, or outside
+	index   int // index in Sweeper.queue, or notInHeap
 	queued  bool
 	running bool
-	parked  bool // due, and waiting for a sweep from outside
-	// notBefore holds back what could not be stored; it stays due.
+	// notBefore delays the retry of a job whose result could not be stored. The job still counts as due.
 	notBefore time.Time
-	comesUp   time.Time // in the schedule
-	scheduled int       // its index there, or outside
+	earliest  time.Time // sort key in Sweeper.schedule
+	scheduled int       // index in Sweeper.schedule, or notInHeap
 }
 
-// at is when the entry is next looked at; zero: never.
+// at returns when the job runs next, or zero if it is not scheduled.
 func (e *entry) at() time.Time {
 	at := e.times.Due
 	if at.IsZero() || (!e.times.Wake.IsZero() && e.times.Wake.Before(at)) {
@@ -40,36 +39,36 @@ func (e *entry) checkDue(now time.Time) bool {
 	return !e.times.Due.IsZero() && !e.times.Due.After(now)
 }
 
-// dueQueue orders entries by when they next need something.
+// dueQueue orders entries by the time of their next run.
 type dueQueue struct{ entries entryHeap }
 
-func (c *dueQueue) put(e *entry) {
-	c.remove(e)
+func (q *dueQueue) put(e *entry) {
+	q.remove(e)
 	if !e.at().IsZero() {
-		heap.Push(&c.entries, e)
+		heap.Push(&q.entries, e)
 	}
 }
 
-func (c *dueQueue) remove(e *entry) {
-	if e.index != outside {
-		heap.Remove(&c.entries, e.index)
+func (q *dueQueue) remove(e *entry) {
+	if e.index != notInHeap {
+		heap.Remove(&q.entries, e.index)
 	}
 }
 
-func (c *dueQueue) popDue(now time.Time) (*entry, bool) {
-	if len(c.entries) == 0 || c.entries[0].at().After(now) {
+func (q *dueQueue) popDue(now time.Time) (*entry, bool) {
+	if len(q.entries) == 0 || q.entries[0].at().After(now) {
 		return nil, false
 	}
-	e, ok := heap.Pop(&c.entries).(*entry)
+	e, ok := heap.Pop(&q.entries).(*entry)
 	return e, ok
 }
 
-// untilNext is how long nothing comes due, at most maxNap.
-func (c *dueQueue) untilNext(now time.Time) time.Duration {
-	if len(c.entries) == 0 {
-		return maxNap
+// untilNext returns the time until the next entry is due, at most maxSleep.
+func (q *dueQueue) untilNext(now time.Time) time.Duration {
+	if len(q.entries) == 0 {
+		return maxSleep
 	}
-	return min(maxNap, max(0, c.entries[0].at().Sub(now)))
+	return min(maxSleep, max(0, q.entries[0].at().Sub(now)))
 }
 
 // entryHeap implements heap.Interface.
@@ -95,7 +94,7 @@ func (h *entryHeap) Push(x any) {
 func (h *entryHeap) Pop() any {
 	old := *h
 	e := old[len(old)-1]
-	e.index = outside
+	e.index = notInHeap
 	old[len(old)-1] = nil
 	*h = old[:len(old)-1]
 	return e

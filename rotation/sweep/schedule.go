@@ -5,42 +5,41 @@ import (
 	"time"
 )
 
-// schedule orders everything that the sweeper knows by when a question about it may have another answer than before: a
-// check comes due or is passed over, or time alone changes what is shown. What is asked of a whole mount then costs as
-// much as what has come up, and not as much as there is.
+// schedule orders entries by the earliest of their Times. Unlike dueQueue, it keeps entries that are waiting or running. Queries
+// about a whole mount use it to visit only the entries whose time has come.
 type schedule struct{ entries scheduleHeap }
 
-// put places an entry by its times.
-func (d *schedule) put(e *entry, times Times) {
-	d.remove(e)
-	if e.comesUp = times.comesUp(); !e.comesUp.IsZero() {
-		heap.Push(&d.entries, e)
+// put inserts or moves an entry.
+func (s *schedule) put(e *entry, times Times) {
+	s.remove(e)
+	if e.earliest = times.earliest(); !e.earliest.IsZero() {
+		heap.Push(&s.entries, e)
 	}
 }
 
-func (d *schedule) remove(e *entry) {
-	if e.scheduled != outside {
-		heap.Remove(&d.entries, e.scheduled)
+func (s *schedule) remove(e *entry) {
+	if e.scheduled != notInHeap {
+		heap.Remove(&s.entries, e.scheduled)
 	}
 }
 
-// upTo lists what has come up, in no order. Below an entry of the heap that has not, nothing has.
-func (d *schedule) upTo(now time.Time) []string {
+// upTo returns the names of the entries whose time is not after now, in any order. It skips the subtrees of later entries.
+func (s *schedule) upTo(now time.Time) []string {
 	var names []string
 	for next := []int{0}; len(next) > 0; {
 		at := next[len(next)-1]
 		next = next[:len(next)-1]
-		if at >= len(d.entries) || d.entries[at].comesUp.After(now) {
+		if at >= len(s.entries) || s.entries[at].earliest.After(now) {
 			continue
 		}
-		names = append(names, d.entries[at].name)
+		names = append(names, s.entries[at].name)
 		next = append(next, 2*at+1, 2*at+2)
 	}
 	return names
 }
 
-// comesUp is the first of the times; zero: none of them comes.
-func (t Times) comesUp() time.Time {
+// earliest returns the earliest non-zero time, or zero if there is none.
+func (t Times) earliest() time.Time {
 	first := t.Due
 	for _, at := range []time.Time{t.Wake, t.Slot} {
 		if first.IsZero() || !at.IsZero() && at.Before(first) {
@@ -50,11 +49,11 @@ func (t Times) comesUp() time.Time {
 	return first
 }
 
-// Due lists the names of which a plan or what is shown may be another one by now than when they were last touched.
+// Due returns the names whose plan or status may have changed with time since they were last rescheduled.
 func (s *Sweeper) Due(now time.Time) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.keepTime(now)
+	s.handleClockStep(now)
 	return s.schedule.upTo(now)
 }
 
@@ -62,7 +61,7 @@ func (s *Sweeper) Due(now time.Time) []string {
 type scheduleHeap []*entry
 
 func (h scheduleHeap) Len() int           { return len(h) }
-func (h scheduleHeap) Less(i, j int) bool { return h[i].comesUp.Before(h[j].comesUp) }
+func (h scheduleHeap) Less(i, j int) bool { return h[i].earliest.Before(h[j].earliest) }
 
 func (h scheduleHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
@@ -81,7 +80,7 @@ func (h *scheduleHeap) Push(x any) {
 func (h *scheduleHeap) Pop() any {
 	old := *h
 	e := old[len(old)-1]
-	e.scheduled = outside
+	e.scheduled = notInHeap
 	old[len(old)-1] = nil
 	*h = old[:len(old)-1]
 	return e

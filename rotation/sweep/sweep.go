@@ -9,48 +9,46 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Limits bound how many checks ask Oracle at once. With those that get ready to, or store what they found, it is at most
-// twice as many.
+// Limits bounds the number of jobs that send requests to Oracle at once. Including jobs that prepare or store results, up to twice
+// Total may be running.
 type Limits struct {
 	Total   int
 	PerHost int
-	// Automated: what is due starts by itself; else only when a sweep is asked for.
+	// Automated starts jobs as soon as they are due. If false, they wait for Begin.
 	Automated bool
 }
 
-// Times are when an integration next needs something.
+// Times holds the host and the upcoming times of one job.
 type Times struct {
 	Host string
-	Due  time.Time // the next scheduled check or rotation; zero: none until a person acts
-	Wake time.Time // time alone changes what is shown; zero: never
-	Slot time.Time // the next check by the policy, also where it is passed over; zero: none
+	Due  time.Time // next check or rotation, or zero while waiting for an operator
+	Wake time.Time // when the status next changes without a check, or zero
+	Slot time.Time // next check according to the policy, even if it will be skipped, or zero
 }
 
-// Work is what a sweep does, and when. TimesOf must answer from memory: it is asked under the sweeper's lock.
+// Work supplies the jobs of a Sweeper. TimesOf is called with the sweeper's lock held, so it must not read storage.
 type Work interface {
 	TimesOf(name string, now time.Time) (times Times, found bool)
 	Limits() Limits
-	// Do runs what is due of one integration. Before it asks Oracle anything it takes its permit, and may leave it as
-	// soon as it asks nothing more.
+	// Do runs the named job. It must take the permit before its first request to Oracle, and may release it after the last.
 	Do(ctx context.Context, name string, permit Permit) Result
 }
 
-// Result is one integration's row in a sweep.
+// Result is the outcome of one job in a sweep.
 type Result struct {
 	Name     string
 	Action   account.Action
 	State    account.State
-	Reason   string // of the state, or why it was skipped
+	Reason   string // the reason for State, or why the job was skipped
 	DueSince time.Time
 	Failed   bool // the check itself could not be made or stored
 }
 
-// Sweeper runs what is due, always, without letting one pod's slowness hold back another's checks: work
-// waits in a line for each host, and no host takes more than its share of the workers.
+// A Sweeper runs jobs when they are due. Each host has its own queue and a limited share of the workers, so a slow pod does not
+// delay the checks of other pods.
 //
-// Rules: an integration is in the calendar, or in a host's line, or running, or parked until somebody asks
-// for a sweep; one that waits for a person is in none of them until it is touched. Times are asked for
-// anew whenever one of these changes. Nothing that is running is started again.
+// An entry moves from the due queue to its host's queue, runs, and is then rescheduled. It never runs twice at once. An entry that
+// waits for an operator or for Begin is in no queue until it is rescheduled.
 type Sweeper struct {
 	work Work
 
@@ -58,23 +56,23 @@ type Sweeper struct {
 	queue    dueQueue
 	schedule schedule
 	queues   map[string][]*entry // per host, first come first served
-	order    []string            // hosts with a queue, in turn
+	order    []string            // hosts with waiting jobs, in round-robin order
 	running  map[string]int      // per host
 	slow     map[string]bool     // hosts whose last job took long
 	permits  permits
-	latest   time.Time // that the clock has shown
+	latest   time.Time // latest wall-clock time seen
 	entries  map[string]*entry
 	current  *Sweep
 	last     LastSweep
 	changed  chan struct{}
-	ending   <-chan struct{} // closed when nothing new may begin; of the context of Run
+	ending   <-chan struct{} // closed when the context of Run is done
 	jobs     sync.WaitGroup
 }
 
-// LastSweep tell how the sweeping goes.
+// LastSweep holds the times at which a sweep last started and finished.
 type LastSweep struct{ Started, Finished time.Time }
 
-// NewSweeper gives a sweeper over work. It does nothing before Run.
+// NewSweeper returns a Sweeper for work. It starts no job before Run is called.
 func NewSweeper(work Work) *Sweeper {
 	return &Sweeper{
 		work: work, queues: map[string][]*entry{}, running: map[string]int{}, slow: map[string]bool{},
@@ -82,7 +80,7 @@ func NewSweeper(work Work) *Sweeper {
 	}
 }
 
-// Reschedule tells the sweeper that an integration was written, or is gone.
+// Reschedule reloads the times of an entry that was written or deleted.
 func (s *Sweeper) Reschedule(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -90,7 +88,7 @@ func (s *Sweeper) Reschedule(name string) {
 	s.wake()
 }
 
-// RescheduleAll replaces everything that the sweeper knows by these names.
+// RescheduleAll reloads the times of all known entries and of the given names.
 func (s *Sweeper) RescheduleAll(names []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -104,7 +102,7 @@ func (s *Sweeper) RescheduleAll(names []string) {
 	s.wake()
 }
 
-// Run starts what is due until ctx ends, then waits for what is running. Jobs get work's own context.
+// Run starts due jobs until ctx is done, then waits for the running ones. Jobs run with the context work.
 func (s *Sweeper) Run(ctx, work context.Context) {
 	s.ending = ctx.Done()
 	for {
@@ -121,19 +119,18 @@ func (s *Sweeper) Run(ctx, work context.Context) {
 	}
 }
 
-// retryPause is how long an integration rests whose check could not be stored. Vault's storage is then
-// read-only or in trouble, and needs no hurry from us.
+// retryPause is the delay before repeating a job whose result could not be stored. Storage is then read-only or failing, and quick
+// retries would add load.
 const retryPause = time.Minute
 
-// maxNap bounds how long the loop sleeps, so that a clock that was set is noticed.
-const maxNap = time.Minute
+// maxSleep limits how long Run sleeps, so that it notices changes of the system clock.
+const maxSleep = time.Minute
 
-// start moves what is due into the lines, starts what the limits allow, and says how long nothing new can
-// come due.
+// start moves due entries to their hosts' queues and starts as many as the limits allow. It returns how long Run may sleep.
 func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.keepTime(now)
+	s.handleClockStep(now)
 	limits := s.work.Limits()
 	for {
 		e, found := s.queue.popDue(now)
@@ -146,15 +143,14 @@ func (s *Sweeper) start(ctx context.Context, now time.Time) time.Duration {
 	return s.queue.untilNext(now)
 }
 
-// admit puts a due entry into its host's line, and opens a sweep if none is open.
+// admit adds a due entry to its host's queue, and opens a sweep if none is open.
 func (s *Sweeper) admit(e *entry, limits Limits, now time.Time) {
 	if !e.checkDue(now) {
-		s.enqueue(e) // only what is shown changes: no request to Oracle
+		s.enqueue(e) // the job only updates the status, without a request to Oracle
 		return
 	}
 	if !limits.Automated && (s.current == nil || !s.current.awaits(e.name)) {
-		e.parked = true // until a sweep is asked for, or it is touched
-		return
+		return // Begin or Reschedule queues the entry again
 	}
 	if s.current == nil {
 		s.open(now)
@@ -174,7 +170,7 @@ func (s *Sweeper) enqueue(e *entry) {
 	s.queues[host] = append(s.queues[host], e)
 }
 
-// startQueues goes round the hosts, one each, as long as the limits allow.
+// startQueues starts one job for each host in turn until the limits are reached.
 func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time) {
 	for skipped := 0; len(s.order) > 0 && s.permits.admits(limits.Total, now) && skipped < len(s.order); {
 		host := s.order[0]
@@ -196,11 +192,10 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time)
 	}
 }
 
-// slowJob is when a pod counts as one that hangs.
+// slowJob is how long a job must take for its host to count as slow.
 const slowJob = 10 * time.Second
 
-// share is how many workers a host may take: one while it hangs, so that several hung pods leave room for
-// the others.
+// share returns the number of workers that a host may use. A slow host gets one, so that hanging pods leave room for the others.
 func (s *Sweeper) share(host string, limits Limits) int {
 	if s.slow[host] {
 		return 1
@@ -228,19 +223,19 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	now := time.Now()
 	s.permits.storing--
 	e.running = false
-	s.note(result, now)
+	s.record(result, now)
 	s.reschedule(e.name, now)
-	if e.index != outside && !e.at().After(now) {
-		// It ended and is due at once: its outcome was not stored. It stays due, but not in a circle.
+	if e.index != notInHeap && !e.at().After(now) {
+		// The job is still due, so its result was not stored. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
 		s.queue.put(e)
 	}
 	s.wake()
 }
 
-// keepTime places everything anew after the clock was set back: what was placed by the wrong time would come up as much
-// too late. By the clock on the wall, of which a process that runs on does not notice that it was set.
-func (s *Sweeper) keepTime(now time.Time) {
+// handleClockStep reschedules all entries after the system clock was set back, because they would otherwise run late. It compares
+// wall-clock times, since the monotonic clock does not show the change.
+func (s *Sweeper) handleClockStep(now time.Time) {
 	now = now.Round(0)
 	if s.latest.Sub(now) > clock.MaxStep {
 		for name := range s.entries {
@@ -251,11 +246,11 @@ func (s *Sweeper) keepTime(now time.Time) {
 	s.latest = clock.Later(s.latest, now)
 }
 
-// reschedule asks for an integration's times and puts it where they belong.
+// reschedule reloads an entry's times and updates both heaps. It removes an entry that no longer exists.
 func (s *Sweeper) reschedule(name string, now time.Time) {
 	e, known := s.entries[name]
 	if known && (e.running || e.queued) {
-		return // placed when it ends; until then it stays where it came up
+		return // the entry is rescheduled when its job ends
 	}
 	times, found := s.work.TimesOf(name, now)
 	switch {
@@ -264,15 +259,15 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 			s.queue.remove(e)
 			s.schedule.remove(e)
 			delete(s.entries, name)
-			s.note(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
+			s.record(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
 		}
 		return
 	case !known:
-		e = &entry{name: name, index: outside, scheduled: outside}
+		e = &entry{name: name, index: notInHeap, scheduled: notInHeap}
 		s.entries[name] = e
 	}
 	s.schedule.put(e, times)
-	e.times, e.parked, e.notBefore = times, false, time.Time{}
+	e.times, e.notBefore = times, time.Time{}
 	s.queue.put(e)
 }
 
