@@ -112,8 +112,8 @@ func TestWhatANewDirectoryNeeds(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 	needs := map[string][]string{
-		"fusion":          {"type", "url", "username", "password", usererror.Invalid, "None"},
-		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", usererror.Invalid, "None"},
+		"fusion":          {"type", "url", "username", "password", "allowed_usernames"},
+		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", "allowed_server_hosts"},
 	}
 	for kind, list := range needs {
 		for _, field := range list {
@@ -130,8 +130,8 @@ func TestNullIsRefusedForWhatADirectoryNeeds(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 	for kind, list := range map[string][]string{
-		"fusion":          {"type", "url", "username", "password", usererror.Invalid, "None"},
-		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", usererror.Invalid, "None"},
+		"fusion":          {"type", "url", "username", "password", "allowed_usernames"},
+		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", "allowed_server_hosts"},
 	} {
 		m.Ok(logical.UpdateOperation, "directories/"+kind, m.Kinds()[kind])
 		m.Sim.Pod().ResetLogs()
