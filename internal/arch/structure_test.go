@@ -77,7 +77,7 @@ func TestMethodsPerType(t *testing.T) {
 		return n
 	}
 	exceptions := map[string]int{
-		"backend.backend": 108, // has a method for each path and operation
+		"backend.backend": 105, // has a method for each path and operation
 		"pod.Pod":         122, // the simulator embeds its parts
 	}
 	for name := range methods {
