@@ -28,12 +28,12 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 		}
 	}
 	base := "http://" + strings.TrimSuffix(strings.TrimPrefix(c.address, "http://"), "/")
-	request, err := http.NewRequestWithContext(ctx, method, base+path, &payload) //nolint:gosec // G704: the address is the caller's own choice.
+	request, err := http.NewRequestWithContext(ctx, method, base+path, &payload)
 	if err != nil {
 		return usagef("control address %q is not HOST:PORT", c.address)
 	}
 	direct := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // no proxy: the port is on this machine
-	response, err := direct.Do(request)                                         //nolint:gosec // G704: as above.
+	response, err := direct.Do(request)
 	if err != nil {
 		return fmt.Errorf("no simulator answers on %s: start one with \"%s serve\" or name its port with --control: %w",
 			base, program, err)

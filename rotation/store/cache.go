@@ -210,6 +210,7 @@ func (c *Cache) Names() []string {
 	return sortedKeys(c.integrations)
 }
 
+// NamesWith returns the sorted names of the integrations for which fits returns true.
 func (c *Cache) NamesWith(fits func(IntegrationEntry) bool) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()

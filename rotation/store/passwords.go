@@ -60,6 +60,7 @@ func (e PasswordsEntry) Kept() int {
 	return n
 }
 
+// ToAccount converts the stored form to the type that package account decides on.
 func (e PasswordsEntry) ToAccount() account.Passwords {
 	passwords := account.Passwords{
 		Username: e.Username, LoginRevision: e.LoginRevision, Stored: secret.New(e.Password), LoggedIn: e.LoggedIn, KnownUser: e.KnownUser, Own: e.Own,

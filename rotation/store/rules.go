@@ -80,6 +80,7 @@ func (c *Cache) CutOff() map[string][]string {
 	return cut
 }
 
+// Labels returns the label of each reference.
 func Labels(refs []Reference) []string {
 	all := make([]string, len(refs))
 	for i, ref := range refs {

@@ -81,13 +81,13 @@ func (t *userTokens) await(ctx context.Context, kept *cachedToken, flight *token
 		limit = patience
 	}
 	if deadline, bounded := ctx.Deadline(); bounded {
-		limit = min(limit, time.Until(deadline)-replyTime)
+		limit = min(limit, max(time.Until(deadline)-replyTime, time.Millisecond))
 	}
 	var err error
 	select {
 	case <-flight.done:
 		err = flight.err
-	case <-time.After(max(limit, time.Nanosecond)):
+	case <-time.After(limit):
 	case <-ctx.Done():
 	}
 	switch known := t.peek(kept); {

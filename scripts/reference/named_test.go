@@ -86,7 +86,7 @@ func TestEveryClaimAboutEnterpriseSaysWhetherItWasTried(t *testing.T) {
 // The page about upgrades names the storage version and every kind of entry.
 func TestUpgradePageNamesTheStorage(t *testing.T) {
 	t.Parallel()
-	source, err := os.ReadFile(filepath.Join(root, "rotation", "storage.go"))
+	source, err := os.ReadFile(filepath.Join(root, "rotation", "store", "storage.go"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -78,7 +78,10 @@ func (r *reader) readAtOnce(ctx context.Context, what readable) (int64, error) {
 				}
 				wait, _ := time.ParseDuration(match[1]) // the engine formatted it
 				repeated.Add(1)
-				time.Sleep(wait)
+				select {
+				case <-time.After(wait):
+				case <-ctx.Done():
+				}
 			}
 		})
 	}
