@@ -111,6 +111,18 @@ func TestPathThatAnswers401IsHeldAlone(t *testing.T) {
 	}
 }
 
+func TestRefusalDuringAPastOutageHoldsNoPath(t *testing.T) {
+	t.Parallel()
+	run(t, config.Proxy{}, func(t *testing.T, f *fixture) {
+		f.want(200, get(rest))
+		f.set(func() { f.live = 2 })
+		f.want(502, get(rest))
+		time.Sleep(8 * time.Hour)
+		f.set(func() { f.live, f.checks = 1, true })
+		f.want(200, get(rest))
+	})
+}
+
 func TestChangedPasswordStaysWithinTheBudget(t *testing.T) {
 	t.Parallel()
 	for checks, budget := range map[bool]int{true: 4, false: 3} {
