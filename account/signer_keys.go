@@ -166,11 +166,20 @@ func (s Signer) regainTrust(current SigningKey) (SignerStep, time.Time) {
 // domainFull reports whether the import of the next certificate must wait for the removal of an old one.
 func (s Signer) domainFull() bool { return len(s.Keys) > maxCertificates }
 
+// DestroyAt returns when a retired key is destroyed: after its last token, or at once (zero) if it is the oldest key and the
+// import of the next certificate needs its place.
+func (s Signer) DestroyAt(k SigningKey) time.Time {
+	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.domainFull() && oldest.Alias == k.Alias {
+		return time.Time{}
+	}
+	return k.Over
+}
+
 // retiredDue is when a retired key is destroyed, and then when its certificate is taken out of the domain, or forgotten.
 func (s Signer) retiredDue(k SigningKey) time.Time {
 	switch {
 	case !k.Destroyed:
-		return k.Over
+		return s.DestroyAt(k)
 	case s.Directory != "":
 		return k.ImportTried.Add(keyRetry)
 	}
@@ -213,8 +222,6 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 			s.Keys[i].TrialError, s.Keys[i].DirectoryError = "", ""
 		case k.Phase == KeyCurrent:
 			s.Keys[i].Phase, s.Keys[i].Over = KeyRetired, now.Add(longestToken)
-		case k.Phase == KeyRetired && len(s.Keys) >= maxCertificates: // makes room for another renewal
-			s.Keys[i].Over = clock.Earlier(k.Over, now)
 		}
 	}
 	return s

@@ -105,7 +105,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) error {
 	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
-			if k.Phase == account.KeyRetired && !k.Over.After(now) {
+			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
 				s.Keys[i].Private, s.Keys[i].Destroyed, s.Keys[i].ImportTried = "", true, now
 			}
 		}
