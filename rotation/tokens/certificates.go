@@ -29,6 +29,9 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	}
 	answer := m.withDirectoryToken(ctx, signer, key, m.oracle.ImportCertificate)
 	done := answer.Outcome == oracle.Rows
+	if !done && interrupted(ctx) {
+		return nil
+	}
 	failure := ""
 	if !done {
 		failure = account.DirectoryFailure(signer.Signer.Directory, answer)

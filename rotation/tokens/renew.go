@@ -106,7 +106,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Phase == account.KeyRetired && !s.ToAccount().DestroyAt(k.SigningKey).After(now) {
-				s.Keys[i].Private, s.Keys[i].Destroyed, s.Keys[i].ImportTried = "", true, now
+				s.Keys[i].Private, s.Keys[i].Destroyed, s.Keys[i].ImportTried = "", true, time.Time{}
 			}
 		}
 		return s, nil
@@ -140,14 +140,17 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	_, err = m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
 		for i, k := range s.Keys {
-			if failure, failed := failures[k.Alias]; failed {
-				s.Keys[i].DirectoryError = failure
+			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
+				s.Keys[i].DirectoryError, s.Keys[i].ImportTried = failure, now
 			}
 		}
 		return s, nil
 	})
 	return err
 }
+
+// interrupted reports whether a step was cancelled, as by a change of leader. The next process repeats it without a delay.
+func interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }
 
 // SignerTrial is the result of a trial of a signer's keys.
 type SignerTrial struct {
