@@ -18,6 +18,10 @@ type Event struct {
 	Reason            account.Reason    `json:"reason"`
 	CredentialVersion int64             `json:"credential_version"`
 	Actor             string            `json:"actor"`
+	Result            string            `json:"result,omitempty"`  // a rotation's result: rotated, failed, unverified or unresolved
+	Account           string            `json:"account,omitempty"` // the Oracle user name
+	RolesAdded        []string          `json:"roles_added,omitempty"`
+	RolesRemoved      []string          `json:"roles_removed,omitempty"`
 }
 
 // ReadHistory reads the data of an answer of an integration's history path.

@@ -16,6 +16,7 @@ type Signer struct {
 
 	URL          string              `json:"url"` // of the identity domain
 	State        account.SignerState `json:"state"`
+	Disabled     bool                `json:"disabled"`
 	StateSince   *time.Time          `json:"state_since"`
 	Message      string              `json:"message"`
 	LastSuccess  *time.Time          `json:"last_success_time"`

@@ -28,6 +28,13 @@ type Status struct {
 	Policy    string   `json:"policy"`
 	Selected  []string `json:"modules_selected"`
 
+	Owner       string       `json:"owner"`
+	Description string       `json:"description"`
+	Directory   string       `json:"directory"`
+	Disabled    bool         `json:"disabled"`     // disabled in Vault, as opposed to in Oracle
+	AutoRotate  *bool        `json:"auto_rotate"`  // nil means true; see RotationOff
+	RolesChange *RolesChange `json:"roles_change"` // the last change in the past 35 days, or nil
+
 	Expiry       *time.Time `json:"password_expiry_time"`
 	ExpiryDays   *int       `json:"days_until_expiry"`
 	LastCheck    *time.Time `json:"last_check_time"`
@@ -53,6 +60,16 @@ type Status struct {
 
 	// Said is everything the engine said of it, for whoever reads it on: /api/v1/report and --output json.
 	Said json.RawMessage `json:"-"`
+}
+
+// RotationOff reports whether scheduled rotation is turned off, as it is after an import.
+func (s Status) RotationOff() bool { return s.AutoRotate != nil && !*s.AutoRotate }
+
+// RolesChange is a change of a user's roles in Oracle.
+type RolesChange struct {
+	Time    time.Time `json:"time"`
+	Added   []string  `json:"added"`
+	Removed []string  `json:"removed"`
 }
 
 // Module is what one finance module answered.
