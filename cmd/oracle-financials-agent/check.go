@@ -40,12 +40,12 @@ The time limit is 15 minutes, or the value of --timeout.`,
 			return nil
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			a, ctx, cancel, err := s.ask(cmd.Context(), checkTime)
+			c, ctx, cancel, err := s.connect(cmd.Context(), checkTime)
 			if err != nil {
 				return err
 			}
 			defer cancel()
-			return a.check(ctx, args)
+			return c.check(ctx, args)
 		},
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "check every integration of every configured mount")
@@ -53,28 +53,28 @@ The time limit is 15 minutes, or the value of --timeout.`,
 }
 
 // check checks the named integrations, or without names all that there are.
-func (a *asking) check(ctx context.Context, args []string) error {
+func (c *connection) check(ctx context.Context, args []string) error {
 	var faults []output.Fault
-	names, err := a.names(ctx, args)
+	names, err := c.names(ctx, args)
 	if err != nil {
 		return err
 	}
 	if len(args) == 0 {
-		read := a.ofMounts(once.Read(ctx, a.engine, a.config.Mounts))
+		read := c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
 		faults = read.Faults
 		for _, status := range read.Statuses {
 			names = append(names, once.Name{Mount: status.Mount, Name: status.Name})
 		}
 	}
-	bar := a.progress(len(names))
-	answers := once.Check(ctx, a.engine, names, func(answer once.Answer) { bar.Add(answer.Name.Name) })
+	bar := c.progress(len(names))
+	answers := once.Check(ctx, c.engine, names, func(answer once.Answer) { bar.Add(answer.Name.Name) })
 	bar.End()
 	for _, answer := range answers {
 		for _, warning := range answer.Warnings {
-			a.warn("%s: %s", a.called(answer.Name), warning)
+			c.warn("%s: %s", c.label(answer.Name), warning)
 		}
 	}
-	shown := a.ofAnswers(answers)
+	shown := c.estateOfAnswers(answers)
 	shown.Faults = append(faults, shown.Faults...)
-	return a.show(shown)
+	return c.show(shown)
 }

@@ -15,5 +15,5 @@ func main() { os.Exit(start()) }
 func start() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	return run(ctx, os.Args[1:], surroundings{environ: os.Getenv, in: os.Stdin, out: os.Stdout, err: os.Stderr})
+	return run(ctx, os.Args[1:], process{environ: os.Getenv, in: os.Stdin, out: os.Stdout, err: os.Stderr})
 }

@@ -75,7 +75,7 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 		all.Go(func() { tried.All[i] = tryReceiver(ctx, to, message) })
 	}
 	all.Wait()
-	return finish(s.around.out, func(w io.Writer) error { return tried.Write(w, format) }, tried.ExitCode())
+	return finish(s.proc.out, func(w io.Writer) error { return tried.Write(w, format) }, tried.ExitCode())
 }
 
 // chosenReceivers are the named receivers, or without names all of them.

@@ -26,9 +26,9 @@ The policy does not allow rotations: they need an operator's token (deploy/polic
 			if err != nil {
 				return err
 			}
-			fmt.Fprint(s.around.out, output.Policy(loaded.Mounts))
+			fmt.Fprint(s.proc.out, output.Policy(loaded.Mounts))
 			for _, p := range loaded.Proxies {
-				fmt.Fprint(s.around.out, "\n", output.ProxyPolicy(p.Mount, p.Name))
+				fmt.Fprint(s.proc.out, "\n", output.ProxyPolicy(p.Mount, p.Name))
 			}
 			return nil
 		},

@@ -17,8 +17,8 @@ import (
 
 const program = "oracle-financials-agent"
 
-// surroundings are what the program reads and writes.
-type surroundings struct {
+// process are what the program reads and writes.
+type process struct {
 	environ  func(string) string
 	in       *os.File
 	out, err io.Writer
@@ -30,13 +30,13 @@ type exitError int
 func (e exitError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
 // run is the program without its process: it returns the exit code.
-func run(ctx context.Context, args []string, around surroundings) int {
-	s := &settings{around: around}
+func run(ctx context.Context, args []string, proc process) int {
+	s := &settings{proc: proc}
 	root := rootCommand(s) //nolint:contextcheck // cobra hands the context on to each command
 	root.SetArgs(args)
-	root.SetIn(around.in)
-	root.SetOut(around.out)
-	root.SetErr(around.err)
+	root.SetIn(proc.in)
+	root.SetOut(proc.out)
+	root.SetErr(proc.err)
 	err := root.ExecuteContext(ctx)
 	var code exitError
 	switch {
@@ -49,7 +49,7 @@ func run(ctx context.Context, args []string, around surroundings) int {
 		s.warn("%s: %s", program, line)
 	}
 	if s.output == string(output.Nagios) {
-		_ = output.NagiosFault(around.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // a pipe that is gone can't be told so
+		_ = output.NagiosFault(proc.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // a pipe that is gone can't be told so
 	}
 	return output.ExitUnknown
 }

@@ -53,12 +53,12 @@ Vault after it.`,
 			if err := s.confirm(args[0], yes); err != nil {
 				return err
 			}
-			a, ctx, cancel, err := s.ask(cmd.Context(), rotateTime)
+			c, ctx, cancel, err := s.connect(cmd.Context(), rotateTime)
 			if err != nil {
 				return err
 			}
 			defer cancel()
-			return a.rotate(ctx, args)
+			return c.rotate(ctx, args)
 		},
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
@@ -70,11 +70,11 @@ func (s *settings) confirm(name string, yes bool) error {
 	if yes {
 		return nil
 	}
-	if !term.IsTerminal(int(s.around.in.Fd())) {
+	if !term.IsTerminal(int(s.proc.in.Fd())) {
 		return errors.New("nothing was rotated, because there is no terminal to ask for confirmation: use --yes to confirm")
 	}
-	fmt.Fprintf(s.around.err, "Rotate the password of %s now? Enter yes to confirm: ", output.Line(name))
-	answer, err := bufio.NewReader(s.around.in).ReadString('\n')
+	fmt.Fprintf(s.proc.err, "Rotate the password of %s now? Enter yes to confirm: ", output.Line(name))
+	answer, err := bufio.NewReader(s.proc.in).ReadString('\n')
 	if err != nil || strings.TrimSpace(strings.ToLower(answer)) != "yes" {
 		s.warn("Nothing was rotated.")
 		return exitError(output.ExitWarning)
@@ -82,30 +82,30 @@ func (s *settings) confirm(name string, yes bool) error {
 	return nil
 }
 
-func (a *asking) rotate(ctx context.Context, args []string) error {
-	names, err := a.names(ctx, args)
+func (c *connection) rotate(ctx context.Context, args []string) error {
+	names, err := c.names(ctx, args)
 	if err != nil {
 		return err
 	}
 	name := names[0]
-	result, err := once.Rotate(ctx, a.engine, name, func(told once.Told) {
+	result, err := once.Rotate(ctx, c.engine, name, func(told once.Told) {
 		if words := output.PhaseWords(told.Phase); words != "" { // else it has ended, and its outcome follows
-			a.warn("%s: %s", a.called(name), words)
+			c.warn("%s: %s", c.label(name), words)
 		}
 		for _, warning := range told.Warnings {
-			a.warn("%s: %s", a.called(name), warning)
+			c.warn("%s: %s", c.label(name), warning)
 		}
 	})
 	if err != nil {
-		return notTold(name, err)
+		return explainLostResponse(name, err)
 	}
-	a.warn("%s: %s", a.called(name), outcomeWords(result))
-	shown := output.Estate{Mounts: a.config.Mounts, Now: time.Now(), Statuses: []estate.Status{result.Status}}
-	return a.showWith(shown, rotateCode(result))
+	c.warn("%s: %s", c.label(name), outcomeWords(result))
+	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now(), Statuses: []estate.Status{result.Status}}
+	return c.showWith(shown, rotateCode(result))
 }
 
-// notTold says of a lost answer that the rotation may have begun.
-func notTold(name once.Name, err error) error {
+// explainLostResponse says of a lost answer that the rotation may have begun.
+func explainLostResponse(name once.Name, err error) error {
 	var fault *engine.Fault
 	if errors.As(err, &fault) && fault.Kind == engine.Unreachable {
 		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again", err, program, name.Mount, name.Name)

@@ -23,8 +23,8 @@ import (
 
 // settings are the flags of every command, and what the program runs in.
 type settings struct {
-	around surroundings
-	flags  *pflag.FlagSet // of the command that runs: those that were given are looked up here
+	proc  process
+	flags *pflag.FlagSet // of the command that runs: those that were given are looked up here
 
 	config    string
 	output    string
@@ -73,7 +73,7 @@ func texts[T ~string](list []T) []string {
 
 // load reads the configuration, with what flags say before what the environment and the file say.
 func (s *settings) load() (config.Config, error) {
-	loaded, err := config.Load(s.config, s.around.environ)
+	loaded, err := config.Load(s.config, s.proc.environ)
 	if err != nil {
 		return config.Config{}, err
 	}
@@ -104,13 +104,13 @@ func (s *settings) format() (output.Format, error) { return output.ParseFormat(s
 // logger logs to standard error.
 func (s *settings) logger(c config.Config) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{
-		Name: program, Level: hclog.LevelFromString(c.LogLevel), Output: s.around.err, JSONFormat: c.LogFormat == "json",
+		Name: program, Level: hclog.LevelFromString(c.LogLevel), Output: s.proc.err, JSONFormat: c.LogFormat == "json",
 		TimeFn: func() time.Time { return time.Now().UTC() },
 	})
 }
 
-// asking is a command that has logged in to Vault.
-type asking struct {
+// connection is a command that has logged in to Vault.
+type connection struct {
 	*settings
 	config config.Config
 	engine *engine.Engine
@@ -118,7 +118,7 @@ type asking struct {
 }
 
 // ask loads, logs in and gives what a command needs to ask the engine, with a context that ends with its time.
-func (s *settings) ask(ctx context.Context, limit time.Duration) (*asking, context.Context, context.CancelFunc, error) {
+func (s *settings) connect(ctx context.Context, limit time.Duration) (*connection, context.Context, context.CancelFunc, error) {
 	format, err := s.format()
 	if err != nil {
 		return nil, nil, nil, err
@@ -147,7 +147,7 @@ func (s *settings) ask(ctx context.Context, limit time.Duration) (*asking, conte
 		cancel()
 		session.Leave(ctx)
 	}
-	return &asking{settings: s, config: loaded, engine: engine.New(session), format: format}, bounded, leave, nil
+	return &connection{settings: s, config: loaded, engine: engine.New(session), format: format}, bounded, leave, nil
 }
 
 // cacheDir is the folder in which commands remember something for the next one; empty where their user has no home.
@@ -160,18 +160,18 @@ func cacheDir() string {
 }
 
 // names finds which integrations the arguments mean.
-func (a *asking) names(ctx context.Context, texts []string) ([]once.Name, error) {
-	return once.Resolve(ctx, a.engine, a.config.Mounts, texts)
+func (c *connection) names(ctx context.Context, texts []string) ([]once.Name, error) {
+	return once.Resolve(ctx, c.engine, c.config.Mounts, texts)
 }
 
 // warn says something beside the answer, on a line of its own.
 func (s *settings) warn(format string, args ...any) {
-	fmt.Fprintln(s.around.err, output.Line(fmt.Sprintf(format, args...)))
+	fmt.Fprintln(s.proc.err, output.Line(fmt.Sprintf(format, args...)))
 }
 
 // called is the name by which an integration can be asked for.
-func (a *asking) called(name once.Name) string {
-	if len(a.config.Mounts) > 1 {
+func (c *connection) label(name once.Name) string {
+	if len(c.config.Mounts) > 1 {
 		return name.Mount + "/" + name.Name
 	}
 	return name.Name

@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// ofMounts is what was read of whole mounts.
-func (a *asking) ofMounts(mounts []estate.Mount) output.Estate {
-	shown := output.Estate{Mounts: a.config.Mounts, Now: time.Now()}
+// estateOfMounts is what was read of whole mounts.
+func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
+	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now()}
 	for _, mount := range mounts {
 		if !mount.Up {
 			shown.Faults = append(shown.Faults, output.Fault{Mount: mount.Path, Message: mount.Fault})
@@ -21,9 +21,9 @@ func (a *asking) ofMounts(mounts []estate.Mount) output.Estate {
 	return shown
 }
 
-// ofAnswers is what was learned of integrations that were asked one by one.
-func (a *asking) ofAnswers(answers []once.Answer) output.Estate {
-	shown := output.Estate{Mounts: a.config.Mounts, Now: time.Now()}
+// estateOfAnswers is what was learned of integrations that were asked one by one.
+func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
+	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now()}
 	for _, answer := range answers {
 		if answer.Fault != "" {
 			shown.Faults = append(shown.Faults, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: answer.Fault})
@@ -35,20 +35,20 @@ func (a *asking) ofAnswers(answers []once.Answer) output.Estate {
 }
 
 // show writes the estate, says what could not be asked, and ends with the exit code of the worst.
-func (a *asking) show(shown output.Estate) error { return a.showWith(shown, shown.ExitCode()) }
+func (c *connection) show(shown output.Estate) error { return c.showWith(shown, shown.ExitCode()) }
 
-func (a *asking) showWith(shown output.Estate, code int) error {
-	a.complain(shown.Faults)
-	return finish(a.around.out, func(w io.Writer) error { return shown.Write(w, a.format, style(w, a.around.environ)) }, code)
+func (c *connection) showWith(shown output.Estate, code int) error {
+	c.printFaults(shown.Faults)
+	return finish(c.proc.out, func(w io.Writer) error { return shown.Write(w, c.format, style(w, c.proc.environ)) }, code)
 }
 
-// complain says on standard error what could not be asked.
-func (a *asking) complain(faults []output.Fault) {
+// printFaults says on standard error what could not be asked.
+func (c *connection) printFaults(faults []output.Fault) {
 	for _, fault := range faults {
 		where := fault.Mount
 		if fault.Name != "" {
 			where += "/" + fault.Name
 		}
-		a.warn("%s: %s: %s", program, where, fault.Message)
+		c.warn("%s: %s: %s", program, where, fault.Message)
 	}
 }

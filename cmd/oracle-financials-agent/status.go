@@ -29,19 +29,19 @@ The time limit is one minute, or the value of --timeout.`,
   oracle-financials-agent status --output nagios gl-prod`,
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			a, ctx, cancel, err := s.ask(cmd.Context(), statusTime)
+			c, ctx, cancel, err := s.connect(cmd.Context(), statusTime)
 			if err != nil {
 				return err
 			}
 			defer cancel()
 			if len(args) == 0 {
-				return a.show(a.ofMounts(once.Read(ctx, a.engine, a.config.Mounts)))
+				return c.show(c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts)))
 			}
-			names, err := a.names(ctx, args)
+			names, err := c.names(ctx, args)
 			if err != nil {
 				return err
 			}
-			return a.show(a.ofAnswers(once.Statuses(ctx, a.engine, names)))
+			return c.show(c.estateOfAnswers(once.Statuses(ctx, c.engine, names)))
 		},
 	}
 }

@@ -62,17 +62,17 @@ sweep --dry-run.`,
 
 // sweep runs or plans a sweep, and then reads the estate for the exit code.
 func (s *settings) sweep(ctx context.Context, dryRun bool) error {
-	a, bounded, cancel, err := s.ask(ctx, sweepTime)
+	c, bounded, cancel, err := s.connect(ctx, sweepTime)
 	if err != nil {
 		return err
 	}
 	defer cancel()
-	bar := a.progress(0)
-	swept := once.Sweep(bounded, a.engine, a.config.Mounts, dryRun, soFar(bar))
+	bar := c.progress(0)
+	swept := once.Sweep(bounded, c.engine, c.config.Mounts, dryRun, sweepProgress(bar))
 	bar.End()
 	reading, done := context.WithTimeout(ctx, reportTime)
 	defer done()
-	answer := output.Sweep{DryRun: dryRun, Estate: a.ofMounts(once.Read(reading, a.engine, a.config.Mounts))}
+	answer := output.Sweep{DryRun: dryRun, Estate: c.estateOfMounts(once.Read(reading, c.engine, c.config.Mounts))}
 	for _, mount := range swept {
 		if mount.Asked {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
@@ -82,12 +82,12 @@ func (s *settings) sweep(ctx context.Context, dryRun bool) error {
 			answer.Estate.Faults = append(answer.Estate.Faults, fault)
 		}
 	}
-	a.complain(answer.Estate.Faults)
-	return finish(a.around.out, func(w io.Writer) error { return answer.Write(w, a.format, style(w, a.around.environ)) }, answer.Estate.ExitCode())
+	c.printFaults(answer.Estate.Faults)
+	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.Estate.ExitCode())
 }
 
-// soFar shows on a bar how far all mounts are.
-func soFar(bar *output.Progress) func(estate.Progress) {
+// sweepProgress shows on a bar how far all mounts are.
+func sweepProgress(bar *output.Progress) func(estate.Progress) {
 	var mu sync.Mutex
 	mounts := map[string]estate.Progress{}
 	return func(p estate.Progress) {

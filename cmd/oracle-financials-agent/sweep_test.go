@@ -11,7 +11,7 @@ import (
 func TestBarOfASweepCountsAllMounts(t *testing.T) {
 	t.Parallel()
 	var screen strings.Builder
-	tell := soFar(output.NewProgress(&screen, 80, 0))
+	tell := sweepProgress(output.NewProgress(&screen, 80, 0))
 	tell(estate.Progress{Mount: "of", Due: 4, Remaining: 3})
 	tell(estate.Progress{Mount: "og", Due: 6, Remaining: 6})
 	tell(estate.Progress{Mount: "of", Due: 4, Remaining: 0})

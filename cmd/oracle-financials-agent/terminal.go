@@ -36,10 +36,10 @@ func terminalWidth(w io.Writer) (width int, terminal bool) {
 }
 
 // progress is a bar for people who look at a terminal; nil for everybody else.
-func (a *asking) progress(total int) *output.Progress {
-	width, terminal := terminalWidth(a.around.err)
-	if !terminal || a.format != output.Text || a.around.environ("TERM") == "dumb" {
+func (c *connection) progress(total int) *output.Progress {
+	width, terminal := terminalWidth(c.proc.err)
+	if !terminal || c.format != output.Text || c.proc.environ("TERM") == "dumb" {
 		return nil
 	}
-	return output.NewProgress(a.around.err, width, total)
+	return output.NewProgress(c.proc.err, width, total)
 }

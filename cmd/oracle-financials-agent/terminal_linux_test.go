@@ -46,7 +46,7 @@ func onTerminal(t *testing.T, width uint16, environ map[string]string, args ...s
 		_, _ = io.Copy(&text, keyboard) // ends with an error when the screen is closed
 		seen <- text.String()
 	}()
-	run(t.Context(), args, surroundings{
+	run(t.Context(), args, process{
 		environ: func(name string) string { return environ[name] }, in: screen, out: screen, err: screen,
 	})
 	screen.Close()

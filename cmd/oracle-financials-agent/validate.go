@@ -32,7 +32,7 @@ does not connect to Vault. Exit code: 0, or 3 if there is an error.`,
 			if s.config != "" {
 				what = s.config
 			}
-			fmt.Fprintf(s.around.out, "%s is valid.\n", what)
+			fmt.Fprintf(s.proc.out, "%s is valid.\n", what)
 			return nil
 		},
 	}

@@ -51,7 +51,7 @@ func versionCommand(s *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return finish(s.around.out, func(w io.Writer) error { return builtAs().Write(w, format) }, output.ExitOK)
+			return finish(s.proc.out, func(w io.Writer) error { return builtAs().Write(w, format) }, output.ExitOK)
 		},
 	}
 }
