@@ -4,10 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/url"
 	"regexp"
-	"strings"
 	"sync"
 	"time"
 
@@ -54,10 +51,10 @@ type SweepRequest struct {
 
 // Sweep starts what is due, or joins the sweep that runs, and says how far it got.
 func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
-	asked := ask{mount: mount, path: "sweep", verb: "update"}
-	data, _, err := e.write(ctx, asked, map[string]any{
+	var data json.RawMessage
+	_, err := e.Write(ctx, mount, "sweep", Fields{
 		"wait": int(min(max(request.Wait, 0), maxWait) / time.Second), "dry_run": request.DryRun, "limit": max(request.Limit, 0),
-	})
+	}, &data)
 	if err != nil {
 		return estate.Progress{}, err
 	}
@@ -115,7 +112,8 @@ func (e *Engine) act(ctx context.Context, mount, verb, name string) (estate.Stat
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
-	data, warnings, err := e.write(ctx, asked, map[string]any{})
+	var data json.RawMessage
+	warnings, err := e.Write(ctx, mount, asked.path, nil, &data)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
@@ -146,68 +144,4 @@ func (a ask) status(data []byte) (estate.Status, error) {
 // unreadable is the fault of an answer that is not what the engine answers.
 func unreadable(err error) *Fault {
 	return &Fault{Kind: Broken, cause: err, Text: err.Error() + "; check the mount, and check that the agent and the engine have the same version"}
-}
-
-// read gives the data of an answer as it was sent, for numbers lose nothing in it.
-func (e *Engine) read(ctx context.Context, asked ask, query url.Values) ([]byte, error) {
-	client, err := e.vault.Client()
-	if err != nil {
-		return nil, noLogin(err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	response, err := client.Logical().ReadRawWithDataWithContext(ctx, asked.where(), query)
-	if response != nil {
-		defer response.Body.Close()
-	}
-	if err != nil {
-		return nil, e.failed(client, asked, err)
-	}
-	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		return nil, e.failed(client, asked, err)
-	}
-	var answer struct {
-		Data json.RawMessage `json:"data"`
-	}
-	if err := json.Unmarshal(body, &answer); err != nil {
-		return nil, e.failed(client, asked, err)
-	}
-	return answer.Data, nil
-}
-
-// write sends a request once, and gives the data and the warnings of the answer. It goes over the API's parsed answer,
-// because that of its raw writes ends with its context before it is read.
-func (e *Engine) write(ctx context.Context, asked ask, body map[string]any) (data []byte, warnings []string, err error) {
-	client, err := e.vault.Client()
-	if err != nil {
-		return nil, nil, noLogin(err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	answer, err := client.Logical().WriteWithContext(ctx, asked.where(), body)
-	if err != nil {
-		return nil, nil, e.failed(client, asked, err)
-	}
-	if answer == nil || answer.Data == nil {
-		return nil, nil, unreadable(fmt.Errorf("read what %s answered: it has no data", asked.where()))
-	}
-	data, err = json.Marshal(answer.Data)
-	if err != nil {
-		return nil, nil, unreadable(err)
-	}
-	return data, answer.Warnings, nil
-}
-
-// failed says what came of a request, and lets the session know of a 403.
-func (e *Engine) failed(client *api.Client, asked ask, err error) *Fault {
-	fault := asked.fault(err)
-	if fault.Kind == Denied {
-		e.vault.Rejected()
-	}
-	if token := client.Token(); token != "" {
-		// Vault never repeats a token; what stands before it may.
-		fault.Text = strings.ReplaceAll(fault.Text, token, "[redacted]")
-	}
-	return fault
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/hashicorp/vault/api"
@@ -49,8 +50,11 @@ func (f *Fault) Error() string { return f.Text }
 // Unwrap is what lay under it.
 func (f *Fault) Unwrap() error { return f.cause }
 
-// shippedPolicy is the Vault policy that allows all that the agent does by itself.
-const shippedPolicy = "deploy/policies/agent.hcl"
+// IsKind reports whether err is a Fault of one of the kinds.
+func IsKind(err error, kinds ...Kind) bool {
+	var fault *Fault
+	return errors.As(err, &fault) && slices.Contains(kinds, fault.Kind)
+}
 
 // ask is one request, for what is said of its failure.
 type ask struct {
@@ -129,12 +133,17 @@ func (a ask) refusal(answer *api.ResponseError) *Fault {
 	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", answer.StatusCode, a.where(), orNothing(words))
 }
 
-// policy is the shipped policy that allows the request.
+// policy returns the shipped policy that allows the request.
 func (a ask) policy() string {
-	if strings.HasPrefix(a.path, "rotate/") {
+	switch a.verbPath() {
+	case "report", "sweep", "status", "history", "check":
+		return "deploy/policies/agent.hcl"
+	case "audit":
+		return "deploy/policies/auditor.hcl"
+	case "rotate":
 		return "deploy/policies/operator.hcl, which allows rotate/,"
 	}
-	return shippedPolicy
+	return "deploy/policies/operator.hcl"
 }
 
 // verbPath is the path without a name.

@@ -40,8 +40,8 @@ type Answer struct {
 // atOnce is how many integrations are asked for at a time. The engine bounds what reaches Oracle by itself.
 const atOnce = 8
 
-// ended says why a context is over.
-func ended(ctx context.Context) string {
+// WhyEnded returns a clause that explains why the context of a command ended.
+func WhyEnded(ctx context.Context) string {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return "the time limit of the command ended, which --timeout sets"
 	}
@@ -60,7 +60,7 @@ func Statuses(ctx context.Context, asked Engine, names []Name) []Answer {
 func Check(ctx context.Context, asked Engine, names []Name, tell func(Answer)) []Answer {
 	return each(names, func(name Name) Answer {
 		if ctx.Err() != nil {
-			return Answer{Name: name, Fault: "was not checked, because " + ended(ctx)}
+			return Answer{Name: name, Fault: "was not checked, because " + WhyEnded(ctx)}
 		}
 		status, warnings, err := asked.Check(ctx, name.Mount, name.Name)
 		a := answer(ctx, name, status, warnings, err)
@@ -74,7 +74,7 @@ func answer(ctx context.Context, name Name, status estate.Status, warnings []str
 	switch {
 	case err == nil:
 	case ctx.Err() != nil:
-		a.Fault = "did not answer before " + ended(ctx)
+		a.Fault = "did not answer before " + WhyEnded(ctx)
 	default:
 		a.Fault = err.Error()
 	}

@@ -44,7 +44,7 @@ func resolve(ctx context.Context, asked Engine, mounts []string, text string) (N
 		switch {
 		case err == nil:
 			found = append(found, Name{mount, name.Name})
-		case !isKind(err, engine.NotFound):
+		case !engine.IsKind(err, engine.NotFound):
 			return Name{}, fmt.Errorf("cannot look for %s in %s (%w): put the mount before the name, as in %s/%s", name.Name, mount, err, mounts[0], name.Name)
 		}
 	}
@@ -78,9 +78,4 @@ func alternatives(names []Name) string {
 		texts = append(texts, name.Mount+"/"+name.Name)
 	}
 	return strings.Join(texts, " or ")
-}
-
-func isKind(err error, kinds ...engine.Kind) bool {
-	var fault *engine.Fault
-	return errors.As(err, &fault) && slices.Contains(kinds, fault.Kind)
 }

@@ -63,7 +63,7 @@ func Rotate(ctx context.Context, asked Engine, name Name, tell func(Told)) (Rota
 				tell(Told{Phase: now.Phase})
 			}
 			result.Status = now
-		case !isKind(err, engine.Unreachable, engine.Sealed, engine.Standby):
+		case !engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.Standby):
 			return result, err
 		}
 	}
@@ -72,7 +72,7 @@ func Rotate(ctx context.Context, asked Engine, name Name, tell func(Told)) (Rota
 // refused tells a rotation that was begun and came to nothing, which the engine answers with an error and keeps in the
 // status, from one that was never begun, or of which nothing is known.
 func refused(ctx context.Context, asked Engine, name Name, tell func(Told), why error) (Rotation, error) {
-	if !isKind(why, engine.Refused) {
+	if !engine.IsKind(why, engine.Refused) {
 		return Rotation{}, why
 	}
 	now, err := asked.Status(ctx, name.Mount, name.Name)

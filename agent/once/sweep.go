@@ -68,7 +68,7 @@ func sweep(ctx context.Context, asked Engine, mount string, dryRun bool, tell fu
 // unfinished says why a sweep was not seen to its end.
 func unfinished(ctx context.Context, asked bool, err error) string {
 	if asked && ctx.Err() != nil {
-		return "the sweep was still running when " + ended(ctx) + ": it continues in Vault, and the command status shows its result"
+		return "the sweep was still running when " + WhyEnded(ctx) + ": it continues in Vault, and the command status shows its result"
 	}
 	return err.Error()
 }

@@ -32,6 +32,7 @@ type settings struct {
 	mounts    []string
 	address   string
 	namespace string
+	dryRun    bool
 }
 
 // ofCommand marks a flag that means its own command's, and not the configuration.

@@ -20,12 +20,13 @@ var mayImport = map[string][]string{
 	"cmd/oracle-financials-agent": {
 		"agent", "agent/config", "agent/login", "agent/engine", "agent/estate",
 		"agent/metrics", "agent/notify", "agent/once", "agent/output", "agent/page",
-		"agent/proxy", "agent/receiver", "agent/web",
+		"agent/proxy", "agent/receiver", "agent/web", "agent/fleet",
 	},
 
 	"agent":                       {"agent/config", "agent/engine", "agent/estate", "account"},
 	"agent/once":                  {"agent/engine", "agent/estate", "account"},
-	"agent/engine":                {"agent/login", "agent/estate"},
+	"agent/engine":                {"agent/login", "agent/estate", "internal/secret"},
+	"agent/fleet":                 {"agent/engine", "agent/estate", "agent/once", "agent/output", "account"},
 	"agent/login":                 {"agent/config", "internal/secret"},
 	"agent/config":                {"account", "internal/secret"},
 	"agent/metrics":               {"agent/estate", "account"},

@@ -1,0 +1,161 @@
+package fleet
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/output"
+)
+
+// Schema identifies the JSON form of a Report. Fields may be added, but existing ones do not change.
+const Schema = "oracle-financials.bulk/v1"
+
+// Outcome is how a task ended.
+type Outcome string
+
+// The outcomes. The first three count as success.
+const (
+	Done       Outcome = "done"       // the entry was changed as requested
+	Planned    Outcome = "planned"    // a dry run found work to do
+	Unchanged  Outcome = "unchanged"  // the entry needed no change
+	Skipped    Outcome = "skipped"    // the change is unsafe or impossible, and was not tried
+	Failed     Outcome = "failed"     // Vault or Oracle refused the change
+	Unfinished Outcome = "unfinished" // the task did not start, or its result is not known
+)
+
+// Succeeded reports whether the outcome counts as success.
+func (o Outcome) Succeeded() bool { return o == Done || o == Planned || o == Unchanged }
+
+// The exit codes of a bulk command that has started. One that cannot start exits with output.ExitUnknown.
+const (
+	ExitAll  = 0 // every task succeeded
+	ExitSome = 1 // some tasks succeeded
+	ExitNone = 2 // no task succeeded
+)
+
+// Result is the result of one task.
+type Result struct {
+	Mount    string   `json:"mount"`
+	Name     string   `json:"name"`
+	Outcome  Outcome  `json:"result"`
+	Message  string   `json:"message"`
+	Warnings []string `json:"warnings,omitempty"`
+}
+
+// Resultf returns a result with a formatted message.
+func Resultf(outcome Outcome, format string, args ...any) Result {
+	return Result{Outcome: outcome, Message: fmt.Sprintf(format, args...)}
+}
+
+// Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the
+// request may have taken effect.
+func Failure(err error) Result {
+	if engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.Standby) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
+		return Resultf(Unfinished, "%v", err)
+	}
+	return Resultf(Failed, "%v", err)
+}
+
+// Report is the output of a bulk command.
+type Report struct {
+	Command string   `json:"command"`
+	DryRun  bool     `json:"dry_run"`
+	Results []Result `json:"results"`
+	Notes   []string `json:"notes,omitempty"` // sentences about the whole run, such as the next step
+}
+
+// ExitCode returns ExitAll, ExitSome or ExitNone.
+func (r Report) ExitCode() int {
+	switch {
+	case !slices.ContainsFunc(r.Results, func(result Result) bool { return !result.Outcome.Succeeded() }):
+		return ExitAll
+	case slices.ContainsFunc(r.Results, func(result Result) bool { return result.Outcome.Succeeded() }):
+		return ExitSome
+	}
+	return ExitNone
+}
+
+func (r Report) counts() map[Outcome]int {
+	counts := map[Outcome]int{}
+	for _, result := range r.Results {
+		counts[result.Outcome]++
+	}
+	return counts
+}
+
+// WriteJSON writes the report as one JSON object.
+func (r Report) WriteJSON(w io.Writer, now time.Time) error {
+	r.Results = append([]Result{}, r.Results...) // never null
+	encoder := json.NewEncoder(w)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	return encoder.Encode(struct {
+		Schema    string          `json:"schema"`
+		Generated string          `json:"generated_time"`
+		Counts    map[Outcome]int `json:"counts"`
+		Report
+	}{Schema, now.UTC().Format(time.RFC3339), r.counts(), r})
+}
+
+// WriteText writes a table, each distinct warning once, a summary and the notes. Problems come last in the table, where they
+// stay visible on a terminal. If withMounts is set, each name is prefixed with its mount.
+func (r Report) WriteText(w io.Writer, withMounts bool) error {
+	var text strings.Builder
+	var summary, warnings []string
+	warned, counts := map[string][]string{}, r.counts()
+	table := tabwriter.NewWriter(&text, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "NAME\tRESULT\tMESSAGE")
+	for _, outcome := range []Outcome{Done, Planned, Unchanged, Skipped, Failed, Unfinished} {
+		if counts[outcome] > 0 {
+			summary = append(summary, fmt.Sprintf("%d %s", counts[outcome], outcome))
+		}
+		for _, result := range r.Results {
+			if result.Outcome != outcome {
+				continue
+			}
+			if withMounts {
+				result.Name = result.Mount + "/" + result.Name
+			}
+			fmt.Fprintf(table, "%s\t%s\t%s\n", output.Line(result.Name), outcome, output.Line(result.Message))
+			for _, warning := range result.Warnings {
+				if warned[warning] == nil {
+					warnings = append(warnings, warning)
+				}
+				warned[warning] = append(warned[warning], result.Name)
+			}
+		}
+	}
+	_ = table.Flush() // a strings.Builder cannot fail
+	text.WriteString("\n")
+	for _, warning := range warnings {
+		fmt.Fprintln(&text, output.Line("Warning for "+Abbreviate(warned[warning])+": "+warning))
+	}
+	if len(summary) > 0 {
+		fmt.Fprintf(&text, "%s.\n", strings.Join(summary, ", "))
+	}
+	if r.DryRun {
+		text.WriteString("This was a dry run: nothing was changed, and no login was sent to Oracle.\n")
+	}
+	for _, note := range r.Notes {
+		fmt.Fprintln(&text, output.Line(note))
+	}
+	_, err := io.WriteString(w, text.String())
+	return err
+}
+
+// Abbreviate joins the first five names, and counts the rest.
+func Abbreviate(names []string) string {
+	const shown = 5
+	if len(names) <= shown {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+}

@@ -1,0 +1,91 @@
+package fleet
+
+import (
+	"context"
+	"sync"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/once"
+)
+
+// Task is the work of a bulk command for one entry.
+type Task struct {
+	Mount string
+	Name  string
+	Pod   string // the URL of the pod that the task loads, if any
+
+	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
+	// Done. The runner fills in the mount and name of the result.
+	Run func(ctx context.Context, dryRun bool) Result
+}
+
+// Limits are the numbers of tasks that may run at once.
+type Limits struct {
+	Total  int `json:"max_concurrent_checks"`
+	PerPod int `json:"max_concurrent_checks_per_host"`
+}
+
+// ReadLimits returns the lowest limits that the mounts have configured, and at most 8 tasks in total and 4 for each pod.
+// It ignores a mount whose configuration cannot be read, because not every policy allows that.
+func ReadLimits(ctx context.Context, e *engine.Engine, mounts []string) Limits {
+	limits := Limits{Total: 8, PerPod: 4}
+	for _, mount := range mounts {
+		configured := limits
+		if e.Read(ctx, mount, "config", nil, &configured) == nil {
+			limits = Limits{min(limits.Total, configured.Total), min(limits.PerPod, configured.PerPod)}
+		}
+	}
+	return limits
+}
+
+// Runner runs tasks. The zero value runs one task at a time.
+type Runner struct {
+	Limits   Limits
+	DryRun   bool
+	Progress func(name string) // if not nil, called after each task, possibly concurrently
+}
+
+// Run returns one result for each task, in the order of the tasks. A task that fails does not stop the others, and each pod has
+// its own queue. After ctx ends, no further task starts.
+func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
+	byPod := map[string][]int{}
+	for i, task := range tasks {
+		byPod[podOf(task.Pod)] = append(byPod[podOf(task.Pod)], i)
+	}
+	results := make([]Result, len(tasks))
+	slots := make(chan struct{}, max(r.Limits.Total, 1))
+	var workers sync.WaitGroup
+	for _, indexes := range byPod {
+		queue := make(chan int, len(indexes))
+		for _, i := range indexes {
+			queue <- i
+		}
+		close(queue)
+		for range max(r.Limits.PerPod, 1) {
+			workers.Go(func() {
+				for i := range queue {
+					slots <- struct{}{}
+					results[i] = r.runOne(ctx, tasks[i])
+					results[i].Mount, results[i].Name = tasks[i].Mount, tasks[i].Name
+					<-slots
+				}
+			})
+		}
+	}
+	workers.Wait()
+	return results
+}
+
+func (r Runner) runOne(ctx context.Context, task Task) Result {
+	if ctx.Err() != nil {
+		return Resultf(Unfinished, "not started, because %s: run the command again", once.WhyEnded(ctx))
+	}
+	result := task.Run(ctx, r.DryRun)
+	if result.Outcome == Unfinished && ctx.Err() != nil {
+		result.Message = "the result is not known, because " + once.WhyEnded(ctx) + ": run the command again"
+	}
+	if r.Progress != nil {
+		r.Progress(task.Name)
+	}
+	return result
+}

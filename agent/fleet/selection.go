@@ -1,0 +1,170 @@
+package fleet
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// ErrEmpty is the error of a selection that has no criterion or matches no integration.
+var ErrEmpty = errors.New("no integration is selected")
+
+// Selection picks the integrations that match at least one value of each list that is set. Except in states, * matches any
+// text and ? matches one character.
+type Selection struct {
+	All         bool     // select every integration; no list may be set
+	Names       []string // NAME or MOUNT/NAME
+	Pods        []string // URLs or hosts
+	Owners      []string
+	Directories []string
+	Signers     []string
+	States      []string
+}
+
+// IsZero reports whether the selection has no criterion.
+func (s Selection) IsZero() bool { return len(s.Names) == 0 && s.OnlyNames() }
+
+// OnlyNames reports whether the selection has no criterion other than exact names.
+func (s Selection) OnlyNames() bool {
+	return !s.All && len(slices.Concat(s.Pods, s.Owners, s.Directories, s.Signers, s.States)) == 0 && !slices.ContainsFunc(s.Names, isPattern)
+}
+
+// Validate returns an error if the selection has no criterion or an invalid one.
+func (s Selection) Validate() error {
+	if s.IsZero() {
+		return fmt.Errorf("%w: give names or patterns, --pod, --owner, --directory, --signer, --state, or --all", ErrEmpty)
+	}
+	for _, c := range s.criteria() {
+		switch {
+		case s.All:
+			return fmt.Errorf("--all cannot be combined with %s: remove one of them", c.flag)
+		case slices.ContainsFunc(c.values, func(value string) bool { return strings.TrimSpace(value) == "" }):
+			return fmt.Errorf("%w, because %s is empty: give it a value", ErrEmpty, c.flag)
+		}
+	}
+	for _, state := range s.States {
+		if !slices.Contains(account.States(), account.State(strings.ToLower(state))) {
+			return fmt.Errorf("--state is not a state: use one of %v", account.States())
+		}
+	}
+	return nil
+}
+
+// Select returns the matching statuses, in their order. A value that matches no integration at all is an error, so that a
+// misspelling does not silently leave integrations out. Errors never quote a value, which could be a misplaced secret.
+func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
+	if err := s.Validate(); err != nil {
+		return nil, err
+	}
+	if err := s.checkAmbiguity(statuses); err != nil {
+		return nil, err
+	}
+	selected := slices.Clone(statuses)
+	for _, c := range s.criteria() {
+		var matchers []matcher
+		for i, value := range c.values {
+			matches := c.compile(value)
+			if !c.mayMiss && !slices.ContainsFunc(statuses, matches) {
+				return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, c.describe(i))
+			}
+			matchers = append(matchers, matches)
+		}
+		selected = slices.DeleteFunc(selected, func(status estate.Status) bool {
+			return !slices.ContainsFunc(matchers, func(matches matcher) bool { return matches(status) })
+		})
+	}
+	if len(selected) == 0 {
+		return nil, fmt.Errorf("%w, because none matches the whole selection: the command status lists all integrations", ErrEmpty)
+	}
+	return selected, nil
+}
+
+// checkAmbiguity returns an error if an exact name without a mount exists in several mounts.
+func (s Selection) checkAmbiguity(statuses []estate.Status) error {
+	for _, name := range s.Names {
+		var found []string
+		for _, status := range statuses {
+			if strings.EqualFold(status.Name, name) {
+				found = append(found, status.Mount+"/"+status.Name)
+			}
+		}
+		if len(found) > 1 {
+			return fmt.Errorf("%s exists in several mounts: use %s", name, strings.Join(found, " or "))
+		}
+	}
+	return nil
+}
+
+type matcher = func(estate.Status) bool
+
+type criterion struct {
+	flag    string
+	values  []string
+	compile func(value string) matcher
+	mayMiss bool // a value that matches no integration is not an error
+}
+
+// criteria returns the criteria that have values.
+func (s Selection) criteria() []criterion {
+	return slices.DeleteFunc([]criterion{
+		{"NAME", s.Names, matchName, false},
+		{"--pod", s.Pods, matchPod, false},
+		{"--owner", s.Owners, matchField(func(s estate.Status) string { return s.Owner }), false},
+		{"--directory", s.Directories, matchField(func(s estate.Status) string { return s.Directory }), false},
+		{"--signer", s.Signers, matchField(signerOf), false},
+		{"--state", s.States, matchField(func(s estate.Status) string { return string(s.State) }), true},
+	}, func(c criterion) bool { return len(c.values) == 0 })
+}
+
+// describe names the value at index i by its position.
+func (c criterion) describe(i int) string {
+	if len(c.values) == 1 {
+		return c.flag
+	}
+	return fmt.Sprintf("%s number %d", c.flag, i+1)
+}
+
+// matchField returns a compiler for patterns of one field. Patterns ignore letter case, and never match an empty field.
+func matchField(field func(estate.Status) string) func(string) matcher {
+	return func(pattern string) matcher {
+		quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
+		re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
+		return func(s estate.Status) bool { return field(s) != "" && re.MatchString(field(s)) }
+	}
+}
+
+func matchName(pattern string) matcher {
+	slash := strings.LastIndex(pattern, "/")
+	matches := matchField(func(s estate.Status) string { return s.Name })(pattern[slash+1:])
+	return func(s estate.Status) bool {
+		return (slash < 0 || s.Mount == strings.Trim(pattern[:slash], "/")) && matches(s)
+	}
+}
+
+func matchPod(pattern string) matcher {
+	return matchField(func(s estate.Status) string { return podOf(s.ServerURL) })(podOf(pattern))
+}
+
+// podOf returns the host of a URL or host in lower case, with its port unless that is 443.
+func podOf(address string) string {
+	address = strings.ToLower(strings.TrimSpace(address))
+	if _, rest, found := strings.Cut(address, "://"); found {
+		address = rest
+	}
+	host, _, _ := strings.Cut(address, "/")
+	return strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ".")
+}
+
+func signerOf(s estate.Status) string {
+	if s.Token == nil {
+		return ""
+	}
+	return s.Token.Signer
+}
+
+func isPattern(name string) bool { return strings.ContainsAny(name, "*?") }

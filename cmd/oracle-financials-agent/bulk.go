@@ -1,0 +1,89 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/output"
+)
+
+// bulkTime is the default time limit of a bulk command.
+const bulkTime = time.Hour
+
+const selectionHelp = `Select integrations by NAME, by a quoted pattern such as 'gl-*', or with --pod, --owner,
+--directory, --signer and --state. Different flags must all match; a repeated flag gives
+alternatives. If several mounts have a NAME, write MOUNT/NAME. An empty selection is an error.`
+
+const bulkHelp = `You can interrupt the command and run it again. The time limit is one hour, or --timeout.
+
+Exit code:
+  0  everything succeeded, or needed no change
+  1  some entries succeeded, and others failed, were skipped or are unfinished
+  2  no entry succeeded
+  3  the command did not start, and changed nothing`
+
+// selectionFlags adds the selection flags to cmd. The caller sets Names from the arguments.
+func selectionFlags(cmd *cobra.Command, selection *fleet.Selection) {
+	flags := cmd.Flags()
+	flags.BoolVar(&selection.All, "all", false, "select every integration of every configured mount")
+	flags.StringArrayVar(&selection.Pods, "pod", nil, "select by the pod's `URL` or host")
+	flags.StringArrayVar(&selection.Owners, "owner", nil, "select by `OWNER`")
+	flags.StringArrayVar(&selection.Directories, "directory", nil, "select by the directory's `NAME`")
+	flags.StringArrayVar(&selection.Signers, "signer", nil, "select by the signer's `NAME`")
+	flags.StringArrayVar(&selection.States, "state", nil, "select by `STATE`, such as rejected or expiring")
+	cmd.ValidArgsFunction = cobra.NoFileCompletions
+}
+
+// dryRunFlag adds --dry-run to cmd.
+func (s *settings) dryRunFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "show what would happen, without a change or a login to Oracle")
+}
+
+// bulk logs in to Vault and calls work. It prints the report that work returns, and ends with the report's exit code.
+func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connection) (fleet.Report, error)) error {
+	if s.output == string(output.Nagios) {
+		return errors.New("a bulk command has no output for Nagios: use --output text or json")
+	}
+	c, ctx, cancel, err := s.connect(cmd.Context(), bulkTime)
+	if err != nil {
+		return err
+	}
+	defer cancel()
+	report, err := work(ctx, c)
+	if err != nil {
+		return err
+	}
+	report.Command, report.DryRun = cmd.Name(), s.dryRun
+	return finish(s.proc.out, func(w io.Writer) error {
+		if c.format == output.JSON {
+			return report.WriteJSON(w, time.Now())
+		}
+		return report.WriteText(w, len(c.config.Mounts) > 1)
+	}, report.ExitCode())
+}
+
+// runTasks runs tasks within the limits of the mounts, and shows progress on a terminal.
+func (c *connection) runTasks(ctx context.Context, tasks []fleet.Task) []fleet.Result {
+	bar := c.progress(len(tasks))
+	defer bar.End()
+	return fleet.Runner{Limits: fleet.ReadLimits(ctx, c.engine, c.config.Mounts), DryRun: c.dryRun, Progress: bar.Add}.Run(ctx, tasks)
+}
+
+// readMounts reads the report of every mount. It fails if one cannot be read, because a selection would then be incomplete.
+func (c *connection) readMounts(ctx context.Context) (estate.Snapshot, error) {
+	mounts := once.Read(ctx, c.engine, c.config.Mounts)
+	for _, mount := range mounts {
+		if !mount.Up {
+			return estate.Snapshot{}, fmt.Errorf("%s: %s", mount.Path, mount.Fault)
+		}
+	}
+	return estate.Snapshot{Mounts: mounts}, nil
+}
