@@ -96,11 +96,15 @@ func TestCertificatesAreRenewedUnderLoad(t *testing.T) {
 		m = m.On(active)
 		alias = renewed(m, alias)
 	}
+	for _, r := range readers {
+		before := r.reads.Load()
+		e2etest.Await(t, time.Minute, "ten more tokens from each node", func() bool { return r.reads.Load() >= before+10 })
+	}
 	stop()
 	applications.Wait()
 	for n, r := range readers {
 		t.Logf("node %d served %d reads, the longest pause was %v", n+1, r.reads.Load(), r.gap.Round(time.Millisecond))
-		if r.reads.Load() < 10 || r.gap > 30*time.Second {
+		if r.gap > 30*time.Second {
 			t.Errorf("node %d served %d reads, and none for %v", n+1, r.reads.Load(), r.gap)
 		}
 	}

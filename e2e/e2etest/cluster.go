@@ -24,6 +24,9 @@ func OwnCluster(t *testing.T) *vaultdev.Cluster {
 	MustDo(t, err)
 	first := cluster.Nodes()[0]
 	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(cluster.Describe(t.Context()))
+		}
 		KeepLogs(t, cluster.Nodes())
 		for _, node := range cluster.Nodes() {
 			for _, fault := range LeftoversIn(node, node.LogPath(), AuditPath(first)) {

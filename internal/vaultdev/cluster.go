@@ -8,6 +8,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/hashicorp/vault/api"
 )
 
 // Cluster is several Vaults that keep one state in raft, each with its own files and plugins. Between them stand
@@ -23,8 +25,8 @@ const (
 	// electionTimeout bounds how long a cluster may take to agree: a node that was stopped in the middle of a TLS
 	// handshake lets nobody in for a minute, and on a busy machine a second election follows a first that was lost.
 	electionTimeout = 3 * time.Minute
-	// healthTimeout is more than a Vault takes that works, and what one that was stopped costs whoever asks it.
-	healthTimeout = 2 * time.Second
+	// tryTimeout limits one round of requests to the nodes.
+	tryTimeout = 10 * time.Second
 )
 
 // StartCluster starts a raft cluster of so many Vaults, initialized and unsealed; the first is active. The context
@@ -161,64 +163,62 @@ func (c *Cluster) AwaitReign(ctx context.Context, before Reign) (now Reign, err 
 	})
 }
 
-// AwaitActive waits until a node is active.
-func (c *Cluster) AwaitActive(ctx context.Context) (active *Server, err error) {
-	return active, c.await(ctx, "an active node", func(ctx context.Context) error {
-		if active = c.Active(ctx); active == nil {
-			return errors.New("no node is active")
-		}
-		return nil
-	})
-}
-
-// AwaitWhole waits until a node is active and all the others follow it. Whoever stops a node earlier may stop it in the
-// middle of a TLS handshake, and Vault lets nobody else in before it has waited a minute for its end.
+// AwaitWhole waits until a node is active, and the others follow it and have applied the writes from before the wait. A node that is
+// suspended earlier may be in a TLS handshake, and its peer then accepts no connection for a minute.
 func (c *Cluster) AwaitWhole(ctx context.Context) (active *Server, err error) {
-	return active, c.await(ctx, "a whole cluster", func(ctx context.Context) error {
+	// The target index is read once for each reign. During constant writes, standbys are always behind the newest index.
+	var target *api.LeaderResponse
+	err = c.await(ctx, "a whole cluster", func(ctx context.Context) error {
 		if active = c.Active(ctx); active == nil {
 			return errors.New("no node is active")
 		}
-		return c.follow(ctx, active)
-	})
-}
-
-// follow says whether every node follows this one, and has caught up.
-func (c *Cluster) follow(ctx context.Context, active *Server) error {
-	led, err := active.client.Sys().LeaderWithContext(ctx)
-	if err != nil {
-		return fmt.Errorf("ask for the leader: %w", err)
-	}
-	for n, node := range c.nodes {
-		follows, err := node.client.Sys().LeaderWithContext(ctx)
+		leader, err := active.client.Sys().LeaderWithContext(ctx)
 		if err != nil {
 			return fmt.Errorf("ask for the leader: %w", err)
 		}
-		if follows.LeaderAddress != led.LeaderAddress || follows.RaftAppliedIndex < led.RaftCommittedIndex {
-			return fmt.Errorf("node %d follows %q up to %d, want %q up to %d",
-				n+1, follows.LeaderAddress, follows.RaftAppliedIndex, led.LeaderAddress, led.RaftCommittedIndex)
+		if !leader.IsSelf {
+			return errors.New("the active node became a standby")
+		}
+		if target == nil || !target.ActiveTime.Equal(leader.ActiveTime) {
+			target = leader
+		}
+		return c.follow(ctx, target.LeaderAddress, target.RaftAppliedIndex)
+	})
+	return active, err
+}
+
+// follow returns an error unless every node follows the leader and has applied the index.
+func (c *Cluster) follow(ctx context.Context, leader string, index uint64) error {
+	for n, node := range c.nodes {
+		state, err := node.client.Sys().LeaderWithContext(ctx)
+		if err != nil {
+			return fmt.Errorf("ask node %d for the leader: %w", n+1, err)
+		}
+		if state.LeaderAddress != leader || state.RaftAppliedIndex < index {
+			return fmt.Errorf("node %d follows %q up to %d, want %q up to %d", n+1, state.LeaderAddress, state.RaftAppliedIndex, leader, index)
 		}
 	}
 	return nil
 }
 
-// await asks until there is no fault.
-func (*Cluster) await(ctx context.Context, what string, fault func(context.Context) error) error {
+// await calls try until it succeeds. After electionTimeout it returns the last error and a description of the nodes.
+func (c *Cluster) await(ctx context.Context, what string, try func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, electionTimeout)
 	defer cancel()
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		limited, cancel := context.WithTimeout(ctx, healthTimeout)
-		err := fault(limited)
+		// The last try runs to its end, so that its error is about the cluster and not about ctx.
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), tryTimeout)
+		err := try(limited)
 		cancel()
 		if err == nil {
 			return nil
 		}
-		select {
-		case <-ctx.Done():
-			return fmt.Errorf("wait for %s (%w): %w", what, ctx.Err(), err)
-		case <-tick.C:
+		if ctx.Err() != nil {
+			return fmt.Errorf("wait for %s (%w): %w\n%s", what, ctx.Err(), err, c.Describe(ctx))
 		}
+		<-tick.C
 	}
 }
 

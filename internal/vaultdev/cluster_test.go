@@ -3,6 +3,7 @@ package vaultdev_test
 import (
 	"context"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -54,16 +55,14 @@ func TestClusterHandsOverWhateverHappensToItsActiveNode(t *testing.T) {
 		},
 	}
 	for _, loss := range losses {
-		before, err := cluster.AwaitWhole(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
+		reign := awaitWhole(t, cluster)
+		before := reign.Node
 		begun := time.Now()
 		if err := loss.falls(t.Context(), before); err != nil {
 			t.Fatalf("%s: %v", loss.what, err)
 		}
-		after := awaitOther(t, cluster, before)
-		t.Logf("when %s, another was active after %s", loss.what, time.Since(begun).Round(time.Millisecond))
+		after := awaitNext(t, cluster, reign).Node
+		t.Logf("when %s, a node was active after %s", loss.what, time.Since(begun).Round(time.Millisecond))
 		if err := loss.rises(t.Context(), before); err != nil {
 			t.Fatalf("after %s: %v", loss.what, err)
 		}
@@ -79,11 +78,9 @@ func TestClusterHandsOverWhateverHappensToItsActiveNode(t *testing.T) {
 func TestNodeThatIsCutOffLosesItsClusterAndFindsItAgain(t *testing.T) {
 	t.Parallel()
 	cluster := startCluster(t)
-	before, err := cluster.AwaitWhole(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	err = cluster.CutOff(before)
+	reign := awaitWhole(t, cluster)
+	before := reign.Node
+	err := cluster.CutOff(before)
 	if runtime.GOOS != "linux" {
 		if err == nil {
 			t.Error("a node was cut off where nobody can tell whose a connection is")
@@ -93,40 +90,49 @@ func TestNodeThatIsCutOffLosesItsClusterAndFindsItAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	after := awaitOther(t, cluster, before)
+	after := awaitNext(t, cluster, reign).Node
 	if err := vaultdev.Mount(t.Context(), after.Client(), "there", "kv", ""); err != nil {
 		t.Errorf("the part with two nodes does not work: %v", err)
 	}
 	if err := vaultdev.Mount(t.Context(), before.Client(), "here", "kv", ""); err == nil {
 		t.Error("the node that was cut off stored something")
 	}
+	if text := cluster.Describe(t.Context()); strings.Count(text, "(*Core).runStandby") < len(cluster.Nodes()) {
+		t.Errorf("the description lacks a node's goroutines:\n%s", text)
+	}
 	cluster.Mend()
 	if _, err := cluster.AwaitWhole(t.Context()); err != nil {
 		t.Error(err)
 	}
-	// It serves what was stored without it.
-	if _, err := before.Client().Sys().GetMountWithContext(t.Context(), "there"); err != nil {
-		t.Errorf("the node that was cut off does not know what the others stored: %v", err)
+	// It serves what was stored without it, as soon as it has connected to the active node.
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
+		_, err := before.Client().Sys().GetMountWithContext(t.Context(), "there")
+		if err == nil {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the node that was cut off does not know what the others stored: %v", err)
+		}
 	}
 }
 
-func awaitOther(t *testing.T, cluster *vaultdev.Cluster, before *vaultdev.Server) *vaultdev.Server {
+// awaitWhole returns the reign of a whole cluster's active node.
+func awaitWhole(t *testing.T, cluster *vaultdev.Cluster) vaultdev.Reign {
 	t.Helper()
-	deadline := time.After(time.Minute)
-	for {
-		after, err := cluster.AwaitActive(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		if after != before {
-			return after
-		}
-		select {
-		case <-deadline:
-			t.Fatal("no other node became active")
-		case <-time.After(20 * time.Millisecond):
-		}
+	if _, err := cluster.AwaitWhole(t.Context()); err != nil {
+		t.Fatal(err)
 	}
+	return awaitNext(t, cluster, vaultdev.Reign{})
+}
+
+// awaitNext returns the next reign. Raft may elect a node again that has stepped down.
+func awaitNext(t *testing.T, cluster *vaultdev.Cluster, before vaultdev.Reign) vaultdev.Reign {
+	t.Helper()
+	next, err := cluster.AwaitReign(t.Context(), before)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return next
 }
 
 func TestSocketIsFoundByBothItsEnds(t *testing.T) {

@@ -122,15 +122,15 @@ func childEnv(home string, extra []string) []string {
 	return append(append(env, "HOME="+home), extra...)
 }
 
-// logTail is the end of Vault's log, for an error that says why it did not start.
+// logTail returns the end of Vault's log, without the levels trace and debug.
 func logTail(path string) string {
-	const most = 2000
+	const most = 20
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return "no log: " + err.Error()
 	}
-	if len(raw) > most {
-		raw = raw[len(raw)-most:]
-	}
-	return strings.TrimSpace(string(raw))
+	lines := slices.DeleteFunc(strings.Split(strings.TrimSpace(string(raw)), "\n"), func(line string) bool {
+		return strings.Contains(line, "[TRACE]") || strings.Contains(line, "[DEBUG]")
+	})
+	return strings.Join(lines[max(0, len(lines)-most):], "\n")
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/vault/api"
 )
@@ -80,6 +81,8 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 		"address":         node.api,
 		"cluster_address": node.cluster,
 		"tls_disable":     true,
+		// Describe needs the goroutines of standbys, and of nodes that hang and cannot check a token.
+		"profiling": map[string]any{"unauthenticated_pprof_access": true},
 	}}
 	raft := map[string]any{
 		"path":                   l.dataDir,
@@ -149,12 +152,22 @@ func (s *Server) Unseal(ctx context.Context) error {
 	return s.waitFor(ctx, "active", s.active)
 }
 
-// StepDown makes the active node of a cluster hand over to another, and returns when it has said yes.
+// StepDown makes the active node of a cluster hand over, and returns when its reign has ended. Vault answers the request before that.
 func (s *Server) StepDown(ctx context.Context) error {
+	begun := time.Now()
 	if _, err := s.client.Logical().WriteWithContext(ctx, "sys/step-down", nil); err != nil {
 		return fmt.Errorf("step down: %w", err)
 	}
-	return nil
+	return s.waitFor(ctx, "a standby", func(ctx context.Context) error {
+		state, err := s.client.Sys().LeaderWithContext(ctx)
+		if err != nil {
+			return fmt.Errorf("ask for the leader: %w", err)
+		}
+		if state.IsSelf && state.ActiveTime.Before(begun) {
+			return errors.New("vault is still active")
+		}
+		return nil
+	})
 }
 
 // initialized says whether Vault has something to unseal.

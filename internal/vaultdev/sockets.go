@@ -11,15 +11,17 @@ import (
 	"strings"
 )
 
-// holdsConnection says whether a process on this machine has the other end of a connection over IPv4, by Linux's /proc:
-// its list of TCP sockets names a socket by both its addresses and gives its inode, and the process's own list of open
-// files names that.
-func holdsConnection(pid int, conn net.Conn) bool {
+// peerInode returns the inode of the socket at the other end of a local IPv4 connection, or "" if Linux's /proc does not list it.
+func peerInode(conn net.Conn) string {
 	table, err := os.ReadFile("/proc/net/tcp")
 	if err != nil {
-		return false
+		return ""
 	}
-	inode := socketInode(string(table), conn.RemoteAddr().String(), conn.LocalAddr().String())
+	return socketInode(string(table), conn.RemoteAddr().String(), conn.LocalAddr().String())
+}
+
+// holdsSocket reports whether a process has the socket with this inode open.
+func holdsSocket(pid int, inode string) bool {
 	if inode == "" {
 		return false
 	}

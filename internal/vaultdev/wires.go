@@ -103,8 +103,9 @@ func (w *wires) opener(near net.Conn) *Server {
 		nodes = append(nodes, end.node)
 	}
 	w.mu.Unlock()
+	inode := peerInode(near)
 	for _, node := range nodes {
-		if p := node.current(); p != nil && holdsConnection(p.vault.Process.Pid, near) {
+		if p := node.current(); p != nil && holdsSocket(p.vault.Process.Pid, inode) {
 			return node
 		}
 	}
