@@ -51,7 +51,7 @@ func TestEachAlertHasAPage(t *testing.T) {
 		}
 		for _, part := range []string{
 			"# " + name, "Severity **" + r.Labels["severity"] + "**, " + waits(t, r) + ".",
-			"## What it means", "## How bad it is", "## What to do first", "## How to know that it is over",
+			"## Meaning", "## Impact", "## Steps", "## Resolved when",
 		} {
 			if !slices.Contains(strings.Split(page, "\n"), part) {
 				t.Errorf("the page of %s has no line %q", name, part)
