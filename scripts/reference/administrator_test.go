@@ -12,9 +12,9 @@ import (
 
 const guide = "docs/oracle-administrator.md"
 
-func readGuide(t *testing.T) string {
+func readFile(t *testing.T, path string) string {
 	t.Helper()
-	raw, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(guide)))
+	raw, err := os.ReadFile(filepath.Join(root, filepath.FromSlash(path)))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -24,7 +24,7 @@ func readGuide(t *testing.T) string {
 // The guide tells of each module what the engine really asks first, a privilege code, and how sure that is.
 func TestGuideTellsThePrivilegeOfEachModule(t *testing.T) {
 	t.Parallel()
-	text := readGuide(t)
+	text := readFile(t, guide)
 	for _, module := range oracle.Modules() {
 		row := regexp.MustCompile(`(?m)^\| ` + string(module) + ` \| (.+) \| (.+) \| (.+) \|$`).FindStringSubmatch(text)
 		if row == nil {
@@ -55,7 +55,7 @@ func TestGuideExplainsTheChecklist(t *testing.T) {
 	if len(items) != 6 {
 		t.Fatalf("the status has the items %q, want six", items)
 	}
-	text := readGuide(t)
+	text := readFile(t, guide)
 	for _, item := range items {
 		if !strings.Contains(text, "\n| `"+item[1]+"` | ") {
 			t.Errorf("the guide has no row for %s", item[1])
@@ -66,7 +66,7 @@ func TestGuideExplainsTheChecklist(t *testing.T) {
 // A statement with a source that is not named, or a source that nothing rests on.
 func TestSourcesOfTheGuide(t *testing.T) {
 	t.Parallel()
-	text := readGuide(t)
+	text := readFile(t, guide)
 	defined := map[string]bool{}
 	for _, definition := range regexp.MustCompile(`(?m)^\[(\w+)\]: https://\S+ ".+"$`).FindAllStringSubmatch(text, -1) {
 		defined[definition[1]] = true
