@@ -24,7 +24,7 @@ func codesPage(root string) (string, error) {
 	var page strings.Builder
 	page.WriteString(codesIntroduction)
 	for _, section := range []func(string) (string, error){
-		states, severities, reasons, confidences, phases, failures, moduleResults, directoryStates, eventKinds,
+		states, severities, reasons, confidences, phases, failures, moduleResults, directoryStates, signerStates, eventKinds,
 	} {
 		text, err := section(root)
 		if err != nil {
@@ -142,6 +142,10 @@ func directoryStates(root string) (string, error) {
 		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden,
 		account.DirectoryUnreachable, account.DirectoryUnchecked,
 	}, "## States of directories\n\n`state` in `directories/`.", "state")
+}
+
+func signerStates(root string) (string, error) {
+	return plainTable(root, "account/signer_keys.go", account.SignerStates(), "## States of signers\n\n`state` in `signers/`.", "state")
 }
 
 func eventKinds(root string) (string, error) {

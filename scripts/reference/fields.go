@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -9,7 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
-// Words in the engine's schema that the columns of a table say already.
+// Words in the engine's schema that the heading of a group says already.
 const (
 	readOnly  = "Read only: "
 	writeOnly = " Write-only."
@@ -56,32 +57,30 @@ func plainDescription(text string) string {
 	return string(unicode.ToUpper(rune(text[0]))) + text[1:]
 }
 
-// String is the table. A column that would say the same in each row stands above it instead.
-func (t fieldTable) String() string {
-	if len(t) == 0 {
-		return ""
-	}
-	slices.SortFunc(t, func(a, b fieldRow) int { return strings.Compare(a.name, b.name) })
-	same := !slices.ContainsFunc(t, func(row fieldRow) bool {
-		return !slices.Equal(row.sent, t[0].sent) || !slices.Equal(row.returned, t[0].returned)
-	})
-	var b strings.Builder
-	if same {
-		fmt.Fprintf(&b, "\n%s:\n\n| field | type | meaning |\n|---|---|---|\n", t[0].use())
-	} else {
-		b.WriteString("\n| field | type | sent with | returned by | meaning |\n|---|---|---|---|---|\n")
-	}
-	for _, row := range t {
-		fmt.Fprintf(&b, "| `%s` | %s |", row.name, row.kind)
-		if !same {
-			fmt.Fprintf(&b, " %s | %s |", operations(row.sent), operations(row.returned))
+// firstUses maps a field's name and description to the first path that has it.
+type firstUses map[[2]string]string
+
+// longDescription is the length in bytes above which a link replaces a repeated description.
+const longDescription = 70
+
+// write lists the fields of path, grouped by the operations that use them, with parameters first.
+func (t fieldTable) write(page *strings.Builder, path string, first firstUses) {
+	slices.SortFunc(t, func(a, b fieldRow) int { return cmp.Or(cmp.Compare(b.use(), a.use()), cmp.Compare(a.name, b.name)) })
+	for i, row := range t {
+		if i == 0 || row.use() != t[i-1].use() {
+			fmt.Fprintf(page, "\n%s:\n\n", row.use())
 		}
-		fmt.Fprintf(&b, " %s |\n", cell(row.description))
+		text, key := cell(row.description), [2]string{row.name, row.description}
+		if earlier, found := first[key]; !found {
+			first[key] = path
+		} else if len(text) > longDescription {
+			text = "See " + link(earlier) + "."
+		}
+		fmt.Fprintf(page, "- `%s` (%s): %s\n", row.name, row.kind, text)
 	}
-	return b.String()
 }
 
-// use says for what all fields of a table are.
+// use returns the heading of the field's group.
 func (r fieldRow) use() string {
 	switch {
 	case len(r.returned) == 0:

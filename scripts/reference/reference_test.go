@@ -102,6 +102,9 @@ func TestEveryWordOfTheClosedListsIsTold(t *testing.T) {
 	for _, f := range account.Failures() {
 		words = append(words, string(f))
 	}
+	for _, s := range account.SignerStates() {
+		words = append(words, string(s))
+	}
 	words = append(words, string(oracle.Empty), string(account.DirectoryHeld), string(account.PhaseSent), string(account.EventRelease))
 	for _, word := range words {
 		if !strings.Contains(page, "\n| `"+word+"` |") {
