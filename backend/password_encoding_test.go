@@ -39,7 +39,7 @@ func TestAPasswordBeyondASCII(t *testing.T) {
 			return map[string]any{"password": umlauts}
 		}, "password: "},
 		"a client, whose encoding is known": {logical.PatchOperation, "directories/domain", func(m *mounttest.Mount) map[string]any {
-			mounttest.Must(m.T, m.Sim.Pod().SetClientSecret(mounttest.ClientID, umlauts))
+			mounttest.Must(m.T, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, umlauts))
 			return map[string]any{"client_secret": umlauts}
 		}, ""},
 		"ASCII": {logical.PatchOperation, "integrations/gl", func(m *mounttest.Mount) map[string]any {

@@ -37,10 +37,10 @@ func TestRotationsKeepTheDomainsRules(t *testing.T) {
 			if test.policy != nil {
 				m.Ok(logical.UpdateOperation, "policies/default", test.policy)
 			}
-			m.Sim.Pod().SetDomainRules(test.checked)
+			m.Sim.Pod().Domain.SetDomainRules(test.checked)
 			m.Checks()
 			if test.rotated != nil {
-				m.Sim.Pod().SetDomainRules(*test.rotated)
+				m.Sim.Pod().Domain.SetDomainRules(*test.rotated)
 			}
 			for range 3 {
 				m.Rotates()

@@ -121,19 +121,19 @@ func TestSimulatedFailures(t *testing.T) {
 		},
 
 		"domain, wrong secret": {
-			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.SetClientSecret(clientID, "other") },
+			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") },
 			login: "refused", outcome: "refused", delivery: "answered", asks: "token",
 		},
 		"domain, no such client": {
-			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.RemoveClient(clientID) },
+			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) },
 			login: "refused", outcome: "refused", delivery: "answered", asks: "token",
 		},
 		"domain, no right": {
 			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error {
-				if err := p.RemoveClient(clientID); err != nil {
+				if err := p.Domain.RemoveClient(clientID); err != nil {
 					return err
 				}
-				return p.AddClient(oraclesim.Client{ID: clientID, Secret: clientSecret, Rights: []oraclesim.Right{oraclesim.RightChangeState}})
+				return p.Domain.AddClient(oraclesim.Client{ID: clientID, Secret: clientSecret, Rights: []oraclesim.Right{oraclesim.RightChangeState}})
 			},
 			login: "accepted", outcome: "forbidden", delivery: "answered", asks: "token Users",
 		},
@@ -216,12 +216,12 @@ func TestSimulatedTokens(t *testing.T) {
 	}
 	look(oracle.LoginAccepted, "token Users policy")
 	look(oracle.LoginUnproved, "Users policy")
-	p.sim.Pod().RevokeTokens()
+	p.sim.Pod().Domain.RevokeTokens()
 	look(oracle.LoginAccepted, "Users token Users policy")
 	p.sim.Pod().AdvanceClock(2 * time.Hour) // the domain's clock alone
 	look(oracle.LoginAccepted, "Users token Users policy")
 
-	p.sim.Pod().RevokeTokens()
+	p.sim.Pod().Domain.RevokeTokens()
 	p.sim.Pod().ResetLogs()
 	if got, ok := client.LookUpByToken(within(t, patience), domain, user); ok || asks(p) != "Users" {
 		t.Errorf("by a token that was revoked: %+v, %v after %q", got, ok, asks(p))
@@ -350,7 +350,7 @@ func TestSimulatedViews(t *testing.T) {
 			switches: oraclesim.Switches{PasswordPolicy: oraclesim.PolicyVeryComplex, ForbiddenCharacters: "<&"},
 			setUp: func(t *testing.T, p pod) {
 				t.Helper()
-				p.sim.Pod().SetDomainRules(oraclesim.DomainRules{
+				p.sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{
 					MinLength: 14, MaxLength: 30, MinLowerCase: 2, MinUpperCase: 3, MinNumerals: 4, MinSpecialChars: 5, MaxSpecialChars: 6, MinAlphas: 7,
 					MinAlphaNumerals: 8, MinUniqueChars: 9, MaxRepeatedChars: 10, StartsWithAlphabet: true, AllowedChars: "cab!", RequiredChars: "!",
 					DisallowedSubstrings: []string{"welcome"}, UserNameDisallowed: true,

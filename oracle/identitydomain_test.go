@@ -291,8 +291,8 @@ func TestClientsOfAnyName(t *testing.T) {
 		"idcs_plain-1.2~3":   "0123-abcd_EF",
 	} {
 		p, _, domain := startDirectories(t, oraclesim.Switches{})
-		must(t, p.sim.Pod().RemoveClient(domain.Login.Username))
-		must(t, p.sim.Pod().AddClient(oraclesim.Client{ID: id, Secret: word}))
+		must(t, p.sim.Pod().Domain.RemoveClient(domain.Login.Username))
+		must(t, p.sim.Pod().Domain.AddClient(oraclesim.Client{ID: id, Secret: word}))
 		domain.Login = oracle.Login{Username: id, Password: secret.New(word)}
 		if look := newClient(t).LookUp(within(t, patience), domain, user); look.Login != oracle.LoginAccepted || !look.Answered() {
 			t.Errorf("%s: %+v", id, look)

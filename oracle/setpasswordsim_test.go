@@ -210,10 +210,10 @@ func TestSetLate(t *testing.T) {
 // rights leaves the domain's client with these rights only.
 func rights(all ...oraclesim.Right) func(*oraclesim.Pod) error {
 	return func(p *oraclesim.Pod) error {
-		if err := p.RemoveClient(clientID); err != nil {
+		if err := p.Domain.RemoveClient(clientID); err != nil {
 			return err
 		}
-		return p.AddClient(oraclesim.Client{ID: clientID, Secret: clientSecret, Rights: all})
+		return p.Domain.AddClient(oraclesim.Client{ID: clientID, Secret: clientSecret, Rights: all})
 	}
 }
 
@@ -266,8 +266,8 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"a sign-in page":             {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
 		"a body cut short":           {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
 
-		"a wrong secret":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetClientSecret(clientID, "other") }},
-		"no such client":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.RemoveClient(clientID) }},
+		"a wrong secret":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }},
+		"no such client":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) }},
 		"a token endpoint that is down":  {want: token("unproved", "unavailable", 503), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0"})},
 		"a token endpoint down at first": {want: set, by: changed, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
 		"a token that is lost":           {want: token("unanswered", "no_connection", 0), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "lost_reply"})},
@@ -312,21 +312,21 @@ func TestSetWithTokens(t *testing.T) {
 	step("the first", whole, accepted, set, true, "token "+id)
 	step("with it", whole, unproved, set, true, id)
 	step("by it alone", byToken, unproved, set, true, id)
-	p.sim.Pod().RevokeTokens()
+	p.sim.Pod().Domain.RevokeTokens()
 	step("revoked", byToken, unproved, not, false, id)
 	step("not used again", byToken, unproved, not, false, "")
 	step("renewed", whole, accepted, set, true, "token "+id)
-	p.sim.Pod().RevokeTokens()
+	p.sim.Pod().Domain.RevokeTokens()
 	step("revoked and renewed in one", whole, accepted, set, true, id+" token "+id)
 
 	must(t, rights(oraclesim.RightReadUsers)(p.sim.Pod()))
 	step("without the right", whole, accepted, denied, true, id+" token "+id) // the token went with the client
 	step("without the right, by token", byToken, unproved, denied, true, id)
-	must(t, p.sim.Pod().SetClientSecret(clientID, "other"))
-	p.sim.Pod().RevokeTokens()
+	must(t, p.sim.Pod().Domain.SetClientSecret(clientID, "other"))
+	p.sim.Pod().Domain.RevokeTokens()
 	step("revoked, and a wrong secret", whole, oracle.LoginRefused, denied, true, id+" token")
 
-	must(t, p.sim.Pod().SetClientSecret(clientID, clientSecret))
+	must(t, p.sim.Pod().Domain.SetClientSecret(clientID, clientSecret))
 	must(t, p.sim.Pod().Inject(oraclesim.Fault{Kind: "status", Status: 401, Domain: true, Path: changerPlace}))
 	step("a new token that is no use", whole, accepted, denied, true, "token "+id)
 	step("which is not used again", byToken, unproved, not, false, "")

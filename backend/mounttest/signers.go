@@ -23,7 +23,7 @@ func NewTokenMount(t *testing.T, switches oraclesim.Switches) *Mount {
 // Signs gives the mount the signer fin, which the domain trusts.
 func (m *Mount) Signs(more map[string]any) {
 	m.T.Helper()
-	Must(m.T, m.Sim.Pod().AddApplication(oraclesim.Application{ID: Application}))
+	Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: Application}))
 	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(more))
 	m.Trusts("fin")
 	if state := m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data["state"]; state != "ok" {
@@ -34,7 +34,7 @@ func (m *Mount) Signs(more map[string]any) {
 // Signer are the fields of a signer at the simulated domain.
 func (m *Mount) Signer(more map[string]any) map[string]any {
 	return Laid(map[string]any{
-		"url": m.domainURL(), "client_id": Application, "scope": m.Sim.Pod().FusionScope(), "allowed_usernames": "API_*",
+		"url": m.domainURL(), "client_id": Application, "scope": m.Sim.Pod().Domain.FusionScope(), "allowed_usernames": "API_*",
 		"allowed_server_hosts": m.host(), "ca_cert": string(m.Sim.CACertPEM()),
 	}, more)
 }
@@ -45,6 +45,6 @@ func (m *Mount) Trusts(name string) {
 	certificate := m.Read("signers/" + name + "/certificate")
 	alias, _ := certificate["alias"].(string)
 	text, _ := certificate["certificate"].(string)
-	Must(m.T, m.Sim.Pod().ImportCertificate(alias, []byte(text)))
-	Must(m.T, m.Sim.Pod().AssignCertificate(Application, alias, []byte(text)))
+	Must(m.T, m.Sim.Pod().Domain.ImportCertificate(alias, []byte(text)))
+	Must(m.T, m.Sim.Pod().Domain.AssignCertificate(Application, alias, []byte(text)))
 }

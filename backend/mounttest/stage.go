@@ -184,7 +184,7 @@ func (s *Stage) Begin(rt *rapid.T) {
 	s.Pod.AdvanceClock(-s.Moved)
 	s.Moved = 0
 	s.Tally.Add("requests to Oracle", len(s.Pod.Requests()))
-	s.Pod.RevokeTokens()
+	s.Pod.Domain.RevokeTokens()
 	s.Outside(func() { s.Pod.ReleaseLate() })
 	s.Pod.ResetLogs()
 	for _, state := range s.Pod.States() {

@@ -187,7 +187,7 @@ func (o serveOptions) printSummary(w io.Writer, sim *oraclesim.Server) {
 		fmt.Fprintf(w, "client   %s\n", o.client)
 	}
 	if o.application != "" {
-		fmt.Fprintf(w, "app      %s\nscope    %s\n", o.application, sim.Pod().FusionScope())
+		fmt.Fprintf(w, "app      %s\nscope    %s\n", o.application, sim.Pod().Domain.FusionScope())
 	}
 	fmt.Fprintln(w, "serving until interrupted")
 }

@@ -46,9 +46,9 @@ func newBehindProxy(t *testing.T) *behindProxy {
 // signed gives the integration a signer that the pod's domain trusts.
 func (b *behindProxy) signed() {
 	b.T.Helper()
-	e2etest.MustDo(b.T, b.pod.Pod().AddApplication(oraclesim.Application{ID: trustedApplication}))
+	e2etest.MustDo(b.T, b.pod.Pod().Domain.AddApplication(oraclesim.Application{ID: trustedApplication}))
 	b.Write("signers/fin", e2etest.Fields{
-		"url": b.pod.DomainURL(), "client_id": trustedApplication, "scope": b.pod.Pod().FusionScope(), "allowed_usernames": "API_*",
+		"url": b.pod.DomainURL(), "client_id": trustedApplication, "scope": b.pod.Pod().Domain.FusionScope(), "allowed_usernames": "API_*",
 		"allowed_server_hosts": "localhost", "ca_cert": string(b.pod.CACertPEM()),
 	}).Want(http.StatusOK)
 	b.trusted()
@@ -60,8 +60,8 @@ func (b *behindProxy) trusted() {
 	b.T.Helper()
 	made := b.Read("signers/fin/certificate").Want(http.StatusOK)
 	alias, certificate := made.Text("alias"), []byte(made.Text("certificate"))
-	e2etest.MustDo(b.T, b.pod.Pod().ImportCertificate(alias, certificate))
-	e2etest.MustDo(b.T, b.pod.Pod().AssignCertificate(trustedApplication, alias, certificate))
+	e2etest.MustDo(b.T, b.pod.Pod().Domain.ImportCertificate(alias, certificate))
+	e2etest.MustDo(b.T, b.pod.Pod().Domain.AssignCertificate(trustedApplication, alias, certificate))
 	b.Write("signers/fin/check", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 }
 

@@ -116,15 +116,15 @@ func newJournal(pod *oraclesim.Server) []byte {
 // requireTokens gives the integration gl a signer, and ends password logins at the pod.
 func requireTokens(m e2etest.Mount, pod *oraclesim.Server) {
 	m.T.Helper()
-	e2etest.MustDo(m.T, pod.Pod().AddApplication(oraclesim.Application{ID: e2etest.SigningApp}))
+	e2etest.MustDo(m.T, pod.Pod().Domain.AddApplication(oraclesim.Application{ID: e2etest.SigningApp}))
 	m.Write("signers/fin", e2etest.Fields{
-		"url": pod.DomainURL(), "client_id": e2etest.SigningApp, "scope": pod.Pod().FusionScope(),
+		"url": pod.DomainURL(), "client_id": e2etest.SigningApp, "scope": pod.Pod().Domain.FusionScope(),
 		"allowed_usernames": e2etest.User, "allowed_server_hosts": "localhost", "ca_cert": string(pod.CACertPEM()),
 	}).Want(http.StatusOK)
 	key := m.Read("signers/fin/certificate").Want(http.StatusOK)
 	alias, certificate := key.Text("alias"), []byte(key.Text("certificate"))
-	e2etest.MustDo(m.T, pod.Pod().ImportCertificate(alias, certificate))
-	e2etest.MustDo(m.T, pod.Pod().AssignCertificate(e2etest.SigningApp, alias, certificate))
+	e2etest.MustDo(m.T, pod.Pod().Domain.ImportCertificate(alias, certificate))
+	e2etest.MustDo(m.T, pod.Pod().Domain.AssignCertificate(e2etest.SigningApp, alias, certificate))
 	m.Write("signers/fin/check", nil).Want(http.StatusOK)
 	m.Patch("integrations/gl", e2etest.Fields{"signer": "fin"}).Want(http.StatusOK)
 	e2etest.MustDo(m.T, pod.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))

@@ -61,7 +61,7 @@ func TestCertificatesAreRenewedUnderLoad(t *testing.T) {
 	e2etest.MustDo(t, err)
 	m = m.On(active)
 	m.Write("directories/domain", e2etest.DomainDirectory(pod, password)).Want(http.StatusOK)
-	m.Write("signers/fin", signer.With(e2etest.Fields{"client_id": e2etest.SigningApp, "scope": pod.Pod().FusionScope(), "directory": "domain"})).Want(http.StatusOK)
+	m.Write("signers/fin", signer.With(e2etest.Fields{"client_id": e2etest.SigningApp, "scope": pod.Pod().Domain.FusionScope(), "directory": "domain"})).Want(http.StatusOK)
 	renewed := func(m e2etest.Mount, before string) string {
 		t.Helper()
 		var alias string

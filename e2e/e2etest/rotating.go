@@ -88,7 +88,7 @@ func (m Mount) AddFusion(pod *oraclesim.Server, name string) {
 func (m Mount) addDomain(pod *oraclesim.Server, name string) {
 	m.T.Helper()
 	client, secret := "client-"+name, NewPassword()
-	MustDo(m.T, pod.Pod().AddClient(oraclesim.Client{ID: client, Secret: secret}))
+	MustDo(m.T, pod.Pod().Domain.AddClient(oraclesim.Client{ID: client, Secret: secret}))
 	m.Write("directories/"+name, DomainDirectory(pod, secret).With(Fields{"client_id": client})).Want(200)
 }
 

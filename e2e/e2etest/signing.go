@@ -17,6 +17,6 @@ func Signing(t *testing.T, password string) (*oraclesim.Server, Fields) {
 	})
 	MustDo(t, err)
 	t.Cleanup(pod.Close)
-	MustDo(t, pod.Pod().AddApplication(oraclesim.Application{ID: SigningApp}))
+	MustDo(t, pod.Pod().Domain.AddApplication(oraclesim.Application{ID: SigningApp}))
 	return pod, Fields{"url": pod.DomainURL(), "allowed_usernames": User, "allowed_server_hosts": "localhost", "ca_cert": string(pod.CACertPEM())}
 }

@@ -116,7 +116,7 @@ func useDirectories(m e2etest.Mount, pod *oraclesim.Server) {
 	m.T.Helper()
 	admin, key := e2etest.NewPassword(), e2etest.NewPassword()
 	e2etest.MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: e2etest.AdminUser, Password: admin, IdentityAdmin: true}))
-	e2etest.MustDo(m.T, pod.Pod().AddClient(oraclesim.Client{ID: e2etest.ClientID, Secret: key}))
+	e2etest.MustDo(m.T, pod.Pod().Domain.AddClient(oraclesim.Client{ID: e2etest.ClientID, Secret: key}))
 	m.Write("directories/fusion", e2etest.FusionDirectory(pod, e2etest.NewPassword())).Want(http.StatusBadRequest)
 	m.Write("directories/domain", e2etest.DomainDirectory(pod, e2etest.NewPassword())).Want(http.StatusBadRequest)
 	m.Write("directories/fusion", e2etest.FusionDirectory(pod, admin).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK)

@@ -95,8 +95,8 @@ func TestDirectoryThatIsDownOrRefusedIsNoEvidence(t *testing.T) {
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Read("directories/domain").Want(http.StatusOK).Has(e2etest.Fields{"state": "unreachable"})
 	e2etest.MustDo(t, pod.Pod().SetDomainDown(false))
-	e2etest.MustDo(t, pod.Pod().SetClientSecret(e2etest.ClientID, e2etest.NewPassword()))
-	pod.Pod().RevokeTokens()
+	e2etest.MustDo(t, pod.Pod().Domain.SetClientSecret(e2etest.ClientID, e2etest.NewPassword()))
+	pod.Pod().Domain.RevokeTokens()
 	for range 3 {
 		m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	}

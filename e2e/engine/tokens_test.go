@@ -13,8 +13,8 @@ func imports(m e2etest.Mount, pod *oraclesim.Server) {
 	m.T.Helper()
 	certificate := m.Read("signers/fin/certificate").Want(http.StatusOK)
 	alias, text := certificate.Text("alias"), []byte(certificate.Text("certificate"))
-	e2etest.MustDo(m.T, pod.Pod().ImportCertificate(alias, text))
-	e2etest.MustDo(m.T, pod.Pod().AssignCertificate(e2etest.SigningApp, alias, text))
+	e2etest.MustDo(m.T, pod.Pod().Domain.ImportCertificate(alias, text))
+	e2etest.MustDo(m.T, pod.Pod().Domain.AssignCertificate(e2etest.SigningApp, alias, text))
 }
 
 // opens sends a token to the pod, as an application does.
@@ -41,7 +41,7 @@ func TestMoveOffPasswords(t *testing.T) {
 	operator.Write("signers/fin", signer).Want(http.StatusForbidden)
 	administrator.Write("signers/fin", signer).Want(http.StatusOK).Has(e2etest.Fields{"state": "unproven"})
 	imports(administrator, pod)
-	administrator.Patch("signers/fin", e2etest.Fields{"client_id": e2etest.SigningApp, "scope": pod.Pod().FusionScope()}).Want(http.StatusOK)
+	administrator.Patch("signers/fin", e2etest.Fields{"client_id": e2etest.SigningApp, "scope": pod.Pod().Domain.FusionScope()}).Want(http.StatusOK)
 	administrator.Write("signers/fin/check", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	before := e2etest.Logins(pod, e2etest.User)
 	operator.Patch("integrations/gl", e2etest.Fields{"signer": "fin"}).Want(http.StatusOK)

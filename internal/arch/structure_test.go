@@ -78,7 +78,6 @@ func TestMethodsPerType(t *testing.T) {
 	}
 	exceptions := map[string]int{
 		"backend.backend": 105, // has a method for each path and operation
-		"pod.Pod":         122, // the simulator embeds its parts
 	}
 	for name := range methods {
 		if n, limit := count(name), max(80, exceptions[name]); n > limit {

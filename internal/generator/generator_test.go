@@ -164,7 +164,7 @@ func kept(password string, r rules, pods ...*oraclesim.Pod) string {
 		return fault
 	}
 	for _, pod := range pods {
-		if err := pod.JudgePassword(user, password); err != nil {
+		if err := pod.Domain.JudgePassword(user, password); err != nil {
 			return "is refused by a pod: " + err.Error()
 		}
 	}
@@ -182,7 +182,7 @@ func startPod(t *testing.T, complexity oraclesim.PasswordPolicy, r rules) *oracl
 		t.Fatal(err)
 	}
 	t.Cleanup(sim.Close)
-	sim.Pod().SetDomainRules(oraclesim.DomainRules{
+	sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{
 		MinLength: r.MinLength, MaxLength: r.MaxLength, MinLowerCase: r.MinLower, MinUpperCase: r.MinUpper, MinNumerals: r.MinDigits,
 		MinSpecialChars: r.MinSpecial, MaxSpecialChars: r.MaxSpecial, MinAlphas: r.MinAlphas, MinAlphaNumerals: r.MinAlphanumerics,
 		MinUniqueChars: r.MinUnique, MaxRepeatedChars: r.MaxRepeated, StartsWithAlphabet: r.StartsWithLetter,

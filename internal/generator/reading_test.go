@@ -55,7 +55,7 @@ func TestDrawnForEveryReading(t *testing.T) {
 				}
 				for range 200 {
 					password := drawn(t, test.r)
-					if err := pod.JudgePassword(user, password); err != nil {
+					if err := pod.Domain.JudgePassword(user, password); err != nil {
 						t.Fatalf("%s: %q: %v", reading, password, err)
 					}
 				}

@@ -129,31 +129,31 @@ func TestCertificatePlaces(t *testing.T) {
 		switches oraclesim.Switches
 		want     string
 	}{
-		"not trusted": {change: func(_ *testing.T, p *oraclesim.Pod) error { return p.RemoveCertificate(alias) }, want: unknown},
+		"not trusted": {change: func(_ *testing.T, p *oraclesim.Pod) error { return p.Domain.RemoveCertificate(alias) }, want: unknown},
 		"not trusted, and the domain is enough": {
-			change:   func(_ *testing.T, p *oraclesim.Pod) error { return p.RemoveCertificate(alias) },
+			change:   func(_ *testing.T, p *oraclesim.Pod) error { return p.Domain.RemoveCertificate(alias) },
 			switches: oraclesim.Switches{PartnerCertificateEnough: true}, want: unknown,
 		},
-		"not the application's": {change: func(_ *testing.T, p *oraclesim.Pod) error { return p.UnassignCertificate(app, alias) }, want: notHad},
+		"not the application's": {change: func(_ *testing.T, p *oraclesim.Pod) error { return p.Domain.UnassignCertificate(app, alias) }, want: notHad},
 		"not the application's, and the domain is enough": {
-			change:   func(_ *testing.T, p *oraclesim.Pod) error { return p.UnassignCertificate(app, alias) },
+			change:   func(_ *testing.T, p *oraclesim.Pod) error { return p.Domain.UnassignCertificate(app, alias) },
 			switches: oraclesim.Switches{PartnerCertificateEnough: true},
 		},
 		"another application's": {change: func(t *testing.T, p *oraclesim.Pod) error {
 			t.Helper()
-			must(t, p.AddApplication(oraclesim.Application{ID: "other"}))
-			must(t, p.AssignCertificate("other", alias, certificateOf(t, signingKey(), 0)))
-			return p.UnassignCertificate(app, alias)
+			must(t, p.Domain.AddApplication(oraclesim.Application{ID: "other"}))
+			must(t, p.Domain.AssignCertificate("other", alias, certificateOf(t, signingKey(), 0)))
+			return p.Domain.UnassignCertificate(app, alias)
 		}, want: notHad},
 		"another one of the same alias": {change: func(t *testing.T, p *oraclesim.Pod) error {
 			t.Helper()
-			must(t, p.UnassignCertificate(app, alias))
-			return p.AssignCertificate(app, alias, certificateOf(t, otherKey(), 0))
+			must(t, p.Domain.UnassignCertificate(app, alias))
+			return p.Domain.AssignCertificate(app, alias, certificateOf(t, otherKey(), 0))
 		}, want: notHad},
 		"ended": {change: func(t *testing.T, p *oraclesim.Pod) error {
 			t.Helper()
-			must(t, p.RemoveCertificate(alias))
-			must(t, p.ImportCertificate(alias, certificateOf(t, signingKey(), ending)))
+			must(t, p.Domain.RemoveCertificate(alias))
+			must(t, p.Domain.ImportCertificate(alias, certificateOf(t, signingKey(), ending)))
 			p.AdvanceClock(time.Hour)
 			return nil
 		}, want: "names a certificate that has ended"},

@@ -35,10 +35,10 @@ func TestBearer(t *testing.T) {
 		"another password":   {change: func(p pod) error { return p.SetPassword(user, "x") }, want: oraclesim.BearerAccepted, whose: user},
 		"passwords ended":    {switches: switches{PasswordLoginsEnded: true}, want: oraclesim.BearerAccepted, whose: user},
 		"federated":          {change: func(p pod) error { return p.SetFederated(user, true) }, want: oraclesim.BearerAccepted, whose: user},
-		"no application":     {change: func(p pod) error { return p.RemoveApplication(app) }, want: oraclesim.BearerAccepted, whose: user},
-		"inactive":           {change: func(p pod) error { return p.SetApplicationActive(app, false) }, want: oraclesim.BearerAccepted, whose: user},
-		"no certificate":     {change: func(p pod) error { return p.RemoveCertificate(alias) }, want: oraclesim.BearerAccepted, whose: user},
-		"clients' revoked":   {change: func(p pod) error { p.RevokeTokens(); return nil }, want: oraclesim.BearerAccepted, whose: user},
+		"no application":     {change: func(p pod) error { return p.Domain.RemoveApplication(app) }, want: oraclesim.BearerAccepted, whose: user},
+		"inactive":           {change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) }, want: oraclesim.BearerAccepted, whose: user},
+		"no certificate":     {change: func(p pod) error { return p.Domain.RemoveCertificate(alias) }, want: oraclesim.BearerAccepted, whose: user},
+		"clients' revoked":   {change: func(p pod) error { p.Domain.RevokeTokens(); return nil }, want: oraclesim.BearerAccepted, whose: user},
 		"locked":             {change: func(p pod) error { return p.Lock(user) }, want: oraclesim.BearerAccepted, whose: user},
 		"locked, switch": {
 			change: func(p pod) error { return p.Lock(user) }, switches: switches{LockedUserTokenRefused: true},
@@ -54,7 +54,7 @@ func TestBearer(t *testing.T) {
 		"disabled":           {change: func(p pod) error { return p.Disable(user) }, want: oraclesim.BearerDisabled, whose: user},
 		"removed":            {change: func(p pod) error { return p.RemoveUser(user) }, want: oraclesim.BearerUnknownUser, whose: user},
 		"expired":            {change: func(p pod) error { p.AdvanceClock(5 * time.Minute); return nil }, want: oraclesim.BearerExpired, whose: user},
-		"revoked":            {change: func(p pod) error { p.RevokeUserTokens(); return nil }, want: oraclesim.BearerRevoked, whose: user},
+		"revoked":            {change: func(p pod) error { p.Domain.RevokeUserTokens(); return nil }, want: oraclesim.BearerRevoked, whose: user},
 		"no token": {
 			token: func(*testing.T, *oraclesim.Server) string { return "abc" }, want: oraclesim.BearerForeign,
 		},
@@ -171,7 +171,7 @@ func TestRefusedTokensLock(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{BearerRefusalsCount: true})
 	value := userToken(t, sim, user)
-	sim.Pod().RevokeUserTokens()
+	sim.Pod().Domain.RevokeUserTokens()
 	for range 5 {
 		withToken(ledgers, value).do(t, sim)
 	}
@@ -218,7 +218,7 @@ func TestUserTokens(t *testing.T) {
 	pod.AdvanceClock(time.Minute)
 	value := userToken(t, sim, admin)
 	withToken(ledgers, value).do(t, sim)
-	tokens := pod.UserTokens()
+	tokens := pod.Domain.UserTokens()
 	if len(tokens) != 2 || tokens[0].ID == "" || tokens[1].ID != pod.BearerRequests(admin)[0].TokenID {
 		t.Fatalf("tokens = %+v", tokens)
 	}
@@ -233,7 +233,7 @@ func TestUserTokens(t *testing.T) {
 		t.Errorf("request = %+v, want the user whom its token names", last)
 	}
 	pod.AdvanceClock(4 * time.Minute)
-	if revoked := pod.RevokeUserTokens(); revoked != 1 || len(pod.UserTokens()) != 0 {
+	if revoked := pod.Domain.RevokeUserTokens(); revoked != 1 || len(pod.Domain.UserTokens()) != 0 {
 		t.Errorf("%d revoked, want the one that was good", revoked)
 	}
 	pod.ResetLogs()
@@ -266,9 +266,9 @@ func TestConcurrentTokens(t *testing.T) {
 				t.Parallel()
 				for range each {
 					withToken(ledgers, userToken(t, sim, user)).do(t, sim)
-					pod.RevokeUserTokens()
-					pod.Certificates()
-					pod.Applications()
+					pod.Domain.RevokeUserTokens()
+					pod.Domain.Certificates()
+					pod.Domain.Applications()
 				}
 			})
 		}

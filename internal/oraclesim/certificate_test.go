@@ -26,63 +26,63 @@ func TestCertificates(t *testing.T) {
 	}
 	check := func(want ...oraclesim.CertificateState) {
 		t.Helper()
-		if diff := cmp.Diff(want, pod.Certificates()); diff != "" {
+		if diff := cmp.Diff(want, pod.Domain.Certificates()); diff != "" {
 			t.Errorf("certificates (-want +got):\n%s", diff)
 		}
 	}
 	check(known(alias, one, true, app))
-	must(t, pod.AddApplication(oraclesim.Application{ID: "b", Inactive: true}))
-	must(t, pod.AssignCertificate("b", alias, one)) // the same one for two
-	must(t, pod.AssignCertificate("b", "A", two))
-	must(t, pod.ImportCertificate("a", asPEM(one))) // another one of the same alias
+	must(t, pod.Domain.AddApplication(oraclesim.Application{ID: "b", Inactive: true}))
+	must(t, pod.Domain.AssignCertificate("b", alias, one)) // the same one for two
+	must(t, pod.Domain.AssignCertificate("b", "A", two))
+	must(t, pod.Domain.ImportCertificate("a", asPEM(one))) // another one of the same alias
 	check(known("a", one, true), known("A", two, false, "b"), known(alias, one, true, "b", app))
 	wantApplications := []oraclesim.ApplicationState{
 		{ID: "b", Certificates: []string{alias, "A"}},
 		{ID: app, Active: true, HasSecret: true, Certificates: []string{alias}},
 	}
-	if diff := cmp.Diff(wantApplications, pod.Applications()); diff != "" {
+	if diff := cmp.Diff(wantApplications, pod.Domain.Applications()); diff != "" {
 		t.Errorf("applications (-want +got):\n%s", diff)
 	}
-	must(t, pod.UnassignCertificate("b", "a"))
-	must(t, pod.RemoveCertificate("A"))
-	must(t, pod.RemoveCertificate(alias))
+	must(t, pod.Domain.UnassignCertificate("b", "a"))
+	must(t, pod.Domain.RemoveCertificate("A"))
+	must(t, pod.Domain.RemoveCertificate(alias))
 	check(known(alias, one, false, "b", app))
-	must(t, pod.UnassignCertificate("b", alias))
-	must(t, pod.UnassignCertificate(app, strings.ToUpper(alias)))
+	must(t, pod.Domain.UnassignCertificate("b", alias))
+	must(t, pod.Domain.UnassignCertificate(app, strings.ToUpper(alias)))
 	check()
 }
 
 func TestBadTrustIsRefused(t *testing.T) {
 	t.Parallel()
 	pod := startTokens(t, oraclesim.Switches{}).Pod()
-	must(t, pod.AddApplication(oraclesim.Application{ID: "b"}))
+	must(t, pod.Domain.AddApplication(oraclesim.Application{ID: "b"}))
 	good, other := certificateOf(t, signingKey(), 0), certificateOf(t, otherKey(), 0)
 	const noX509 = `certificate "x" is not one X.509 certificate, as PEM or DER`
 	tests := map[string]struct {
 		err  error
 		want string
 	}{
-		"no id":                  {pod.AddApplication(oraclesim.Application{}), `application id "" must be non-empty and hold no colon`},
-		"a colon":                {pod.AddApplication(oraclesim.Application{ID: "a:b"}), `application id "a:b" must be non-empty and hold no colon`},
-		"there already":          {pod.AddApplication(oraclesim.Application{ID: app}), `application "signer-app" exists already`},
-		"removing none":          {pod.RemoveApplication("x"), `application "x": the domain has no such application`},
-		"activating none":        {pod.SetApplicationActive("x", true), `application "x": the domain has no such application`},
-		"no alias":               {pod.ImportCertificate("", good), `certificate alias "" must have 1 to 255 characters`},
-		"long alias":             {pod.ImportCertificate(strings.Repeat("x", 256), good), fmt.Sprintf("certificate alias %q must have 1 to 255 characters", strings.Repeat("x", 256))},
-		"taken alias":            {pod.ImportCertificate(strings.ToUpper(alias), other), `certificate "SIGNER-1": the alias is taken`},
-		"nothing":                {pod.ImportCertificate("x", nil), noX509},
-		"no certificate":         {pod.ImportCertificate("x", []byte("Canary")), noX509},
-		"another kind of PEM":    {pod.ImportCertificate("x", []byte("-----BEGIN PRIVATE KEY-----\nQ2FuYXJ5\n-----END PRIVATE KEY-----\n")), noX509},
-		"two of them":            {pod.ImportCertificate("x", append(asPEM(good), asPEM(other)...)), noX509},
-		"ended":                  {pod.ImportCertificate("x", certificateOf(t, otherKey(), 365*day)), `certificate "x" ended on 2026-01-01`},
-		"removing no such":       {pod.RemoveCertificate("x"), `certificate "x": there is no such certificate`},
-		"assigning ended":        {pod.AssignCertificate(app, "x", certificateOf(t, otherKey(), 365*day)), `certificate "x" ended on 2026-01-01`},
-		"assigning again":        {pod.AssignCertificate(app, alias, good), `certificate "signer-1": the alias is taken`},
-		"assigning another":      {pod.AssignCertificate(app, alias, other), `certificate "signer-1": the alias is taken`},
-		"another to another":     {pod.AssignCertificate("b", alias, other), `certificate "signer-1": the alias is taken`},
-		"assigning to nobody":    {pod.AssignCertificate("x", alias, good), `application "x": the domain has no such application`},
-		"taking what is not had": {pod.UnassignCertificate(app, "x"), `application "signer-app": certificate "x": there is no such certificate`},
-		"taking from nobody":     {pod.UnassignCertificate("x", alias), `application "x": the domain has no such application`},
+		"no id":                  {pod.Domain.AddApplication(oraclesim.Application{}), `application id "" must be non-empty and hold no colon`},
+		"a colon":                {pod.Domain.AddApplication(oraclesim.Application{ID: "a:b"}), `application id "a:b" must be non-empty and hold no colon`},
+		"there already":          {pod.Domain.AddApplication(oraclesim.Application{ID: app}), `application "signer-app" exists already`},
+		"removing none":          {pod.Domain.RemoveApplication("x"), `application "x": the domain has no such application`},
+		"activating none":        {pod.Domain.SetApplicationActive("x", true), `application "x": the domain has no such application`},
+		"no alias":               {pod.Domain.ImportCertificate("", good), `certificate alias "" must have 1 to 255 characters`},
+		"long alias":             {pod.Domain.ImportCertificate(strings.Repeat("x", 256), good), fmt.Sprintf("certificate alias %q must have 1 to 255 characters", strings.Repeat("x", 256))},
+		"taken alias":            {pod.Domain.ImportCertificate(strings.ToUpper(alias), other), `certificate "SIGNER-1": the alias is taken`},
+		"nothing":                {pod.Domain.ImportCertificate("x", nil), noX509},
+		"no certificate":         {pod.Domain.ImportCertificate("x", []byte("Canary")), noX509},
+		"another kind of PEM":    {pod.Domain.ImportCertificate("x", []byte("-----BEGIN PRIVATE KEY-----\nQ2FuYXJ5\n-----END PRIVATE KEY-----\n")), noX509},
+		"two of them":            {pod.Domain.ImportCertificate("x", append(asPEM(good), asPEM(other)...)), noX509},
+		"ended":                  {pod.Domain.ImportCertificate("x", certificateOf(t, otherKey(), 365*day)), `certificate "x" ended on 2026-01-01`},
+		"removing no such":       {pod.Domain.RemoveCertificate("x"), `certificate "x": there is no such certificate`},
+		"assigning ended":        {pod.Domain.AssignCertificate(app, "x", certificateOf(t, otherKey(), 365*day)), `certificate "x" ended on 2026-01-01`},
+		"assigning again":        {pod.Domain.AssignCertificate(app, alias, good), `certificate "signer-1": the alias is taken`},
+		"assigning another":      {pod.Domain.AssignCertificate(app, alias, other), `certificate "signer-1": the alias is taken`},
+		"another to another":     {pod.Domain.AssignCertificate("b", alias, other), `certificate "signer-1": the alias is taken`},
+		"assigning to nobody":    {pod.Domain.AssignCertificate("x", alias, good), `application "x": the domain has no such application`},
+		"taking what is not had": {pod.Domain.UnassignCertificate(app, "x"), `application "signer-app": certificate "x": there is no such certificate`},
+		"taking from nobody":     {pod.Domain.UnassignCertificate("x", alias), `application "x": the domain has no such application`},
 		"odd audience":           {pod.SetSwitches(oraclesim.Switches{DomainAudience: "all"}), `domain audience "all" is unknown: use domain or generic, or leave it empty for either`},
 		"odd error form":         {pod.SetSwitches(oraclesim.Switches{DomainErrorForm: "html"}), `domain error form "html" is unknown: use bare, or leave it empty for JSON`},
 		"negative life":          {pod.SetSwitches(oraclesim.Switches{DomainTokenLife: -1}), "domain token life must not be negative"},

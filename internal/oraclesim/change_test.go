@@ -154,14 +154,14 @@ func TestRolesOfAUser(t *testing.T) {
 		`user "NOBODY": the pod has no such user`:          pod.RemoveRole("NOBODY", "X"),
 		`user "N": a role needs a code`:                    pod.AddUser(oraclesim.User{Name: "N", Password: "x", Roles: []oraclesim.Role{{}}}),
 		`user "Nobody": the pod has no such user`:          pod.RemoveUser("Nobody"),
-		`client id "" must be non-empty and hold no colon`: pod.AddClient(oraclesim.Client{Secret: "x"}),
-		`client "c" needs a secret`:                        pod.AddClient(oraclesim.Client{ID: "c"}),
-		`client "vault-app" exists already`:                pod.AddClient(oraclesim.Client{ID: client, Secret: "x"}),
-		`client "c": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`: pod.AddClient(
+		`client id "" must be non-empty and hold no colon`: pod.Domain.AddClient(oraclesim.Client{Secret: "x"}),
+		`client "c" needs a secret`:                        pod.Domain.AddClient(oraclesim.Client{ID: "c"}),
+		`client "vault-app" exists already`:                pod.Domain.AddClient(oraclesim.Client{ID: client, Secret: "x"}),
+		`client "c": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`: pod.Domain.AddClient(
 			oraclesim.Client{ID: "c", Secret: "x", Rights: []oraclesim.Right{"all"}}),
-		`client "c": the domain has no such client`: pod.SetClientSecret("c", "x"),
-		`client "vault-app" needs a secret`:         pod.SetClientSecret(client, ""),
-		`client "d": the domain has no such client`: pod.RemoveClient("d"),
+		`client "c": the domain has no such client`: pod.Domain.SetClientSecret("c", "x"),
+		`client "vault-app" needs a secret`:         pod.Domain.SetClientSecret(client, ""),
+		`client "d": the domain has no such client`: pod.Domain.RemoveClient("d"),
 	} {
 		if err == nil || err.Error() != want {
 			t.Errorf("error = %q, want %q", err, want)

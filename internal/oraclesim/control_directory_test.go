@@ -155,8 +155,8 @@ func TestNoSecretGetsOut(t *testing.T) {
 	}
 	say(tokenCall(clientSecret, "grant_type=x").do(t, sim).body)
 	say(act(t, sim, "updatePassword", `{"password":"`+newPassword+`"}`).do(t, sim).body)
-	say(fmt.Sprint(pod.AddClient(oraclesim.Client{ID: client, Secret: clientSecret})))
-	say(pod.Clients())
+	say(fmt.Sprint(pod.Domain.AddClient(oraclesim.Client{ID: client, Secret: clientSecret})))
+	say(pod.Domain.Clients())
 	say(pod.PasswordChanges(user))
 	say(pod.States())
 	say(pod.Requests())

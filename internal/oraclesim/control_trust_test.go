@@ -30,7 +30,7 @@ func TestControlOfTokens(t *testing.T) {
 		}}}
 	}
 	known := func(partner bool, applications ...any) object {
-		state := sim.Pod().Certificates()[0]
+		state := sim.Pod().Domain.Certificates()[0]
 		return object{"certificates": []any{object{
 			"alias": alias, "sha1": thumbprint(der), "sha256": state.SHA256, "not_after": "2027-01-01T12:00:00Z", "partner": partner,
 			"applications": append([]any{}, applications...),
@@ -49,7 +49,7 @@ func TestControlOfTokens(t *testing.T) {
 	equal("GET /applications", "", application(true, true, alias))
 
 	withToken(ledgers, userToken(t, sim, user)).do(t, sim)
-	issued := sim.Pod().UserTokens()[0]
+	issued := sim.Pod().Domain.UserTokens()[0]
 	equal("GET /user-tokens", "", object{"user_tokens": []any{object{
 		"id": issued.ID, "user": user, "application": app, "issued_time": "2026-01-01T12:00:00Z", "expires_time": "2026-01-01T12:05:00Z",
 	}}})
@@ -135,11 +135,11 @@ func TestNoTokenGetsOut(t *testing.T) {
 		withToken(ledgers, value).do(t, sim)
 		say(call{path: domainUsers, domain: true, token: value}.do(t, sim).body)
 	}
-	say(fmt.Sprint(pod.AddApplication(oraclesim.Application{ID: app, Secret: appSecret})))
-	say(fmt.Sprint(pod.ImportCertificate("x", []byte(good))))
-	say(pod.Applications())
-	say(pod.Certificates())
-	say(pod.UserTokens())
+	say(fmt.Sprint(pod.Domain.AddApplication(oraclesim.Application{ID: app, Secret: appSecret})))
+	say(fmt.Sprint(pod.Domain.ImportCertificate("x", []byte(good))))
+	say(pod.Domain.Applications())
+	say(pod.Domain.Certificates())
+	say(pod.Domain.UserTokens())
 	say(pod.BearerRequests(user))
 	say(pod.BearerRequests(""))
 	say(pod.Requests())

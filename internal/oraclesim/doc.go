@@ -92,7 +92,7 @@
 //
 // The application authenticates with its secret in a Basic header, or with a second assertion about itself (client_assertion). Both
 // assertions are JWTs signed with RS256, whose header identifies a certificate by alias (kid) or thumbprint (x5t). The certificate
-// must be registered with both Pod.ImportCertificate and Pod.AssignCertificate. Each assertion is accepted only once. Pod.UserTokens
+// must be registered with both Domain.ImportCertificate and Domain.AssignCertificate. Each assertion is accepted only once. Domain.UserTokens
 // lists the tokens.
 //
 // # The control port
@@ -127,7 +127,7 @@
 //	POST   /clients                  {"id": "…", "secret": "…", "rights": ["read_users"]}; the default is all rights
 //	POST   /clients/{id}/secret      {"secret": "…"}
 //	DELETE /clients/{id}
-//	DELETE /tokens                   Pod.RevokeTokens
+//	DELETE /tokens                   Pod.Domain.RevokeTokens
 //	GET    /applications             every ApplicationState
 //	POST   /applications             {"id": "…", "secret": "…", "inactive": false}; all but the id may be left out
 //	DELETE /applications/{id}
@@ -138,7 +138,7 @@
 //	POST   /certificates             the same body; into the domain's trusted partner certificates
 //	DELETE /certificates/{alias}
 //	GET    /user-tokens              every UserToken
-//	DELETE /user-tokens              Pod.RevokeUserTokens
+//	DELETE /user-tokens              Pod.Domain.RevokeUserTokens
 //	GET    /requests                 every Request, those to the domain too
 //	DELETE /logs                     Pod.ResetLogs
 //	POST   /report                   RunExpiryReport; returns the affected users

@@ -94,9 +94,9 @@ func TestTokensEnd(t *testing.T) {
 		"nearly expired":    {end: func(p *oraclesim.Pod) error { p.AdvanceClock(time.Hour - time.Second); return nil }, status: 200},
 		"expired":           {end: func(p *oraclesim.Pod) error { p.AdvanceClock(time.Hour); return nil }, status: 401},
 		"expired by switch": {switches: oraclesim.Switches{TokenLifetime: time.Minute}, end: func(p *oraclesim.Pod) error { p.AdvanceClock(time.Minute); return nil }, status: 401},
-		"revoked":           {end: func(p *oraclesim.Pod) error { p.RevokeTokens(); return nil }, status: 401},
-		"client removed":    {end: func(p *oraclesim.Pod) error { return p.RemoveClient(client) }, status: 401},
-		"secret replaced":   {end: func(p *oraclesim.Pod) error { return p.SetClientSecret(client, "x") }, status: 200},
+		"revoked":           {end: func(p *oraclesim.Pod) error { p.Domain.RevokeTokens(); return nil }, status: 401},
+		"client removed":    {end: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(client) }, status: 401},
+		"secret replaced":   {end: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(client, "x") }, status: 200},
 		"the domain was away": {end: func(p *oraclesim.Pod) error {
 			if err := p.SetDomainDown(true); err != nil {
 				return err
@@ -167,8 +167,8 @@ func TestDomainRights(t *testing.T) {
 		"PATCH /admin/v1/Apps/1":                     "manage_certificates",
 	}
 	for _, right := range oraclesim.Rights() {
-		must(t, sim.Pod().RemoveClient(client))
-		must(t, sim.Pod().AddClient(oraclesim.Client{ID: client, Secret: clientSecret, Rights: []oraclesim.Right{right}}))
+		must(t, sim.Pod().Domain.RemoveClient(client))
+		must(t, sim.Pod().Domain.AddClient(oraclesim.Client{ID: client, Secret: clientSecret, Rights: []oraclesim.Right{right}}))
 		for line, needed := range resources {
 			method, path, _ := strings.Cut(line, " ")
 			body := ""

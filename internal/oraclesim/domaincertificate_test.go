@@ -51,7 +51,7 @@ func found(t *testing.T, sim *oraclesim.Server, path, filter string) object {
 func TestRenewalOfACertificate(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
-	must(t, sim.Pod().AddApplication(oraclesim.Application{ID: app, Secret: appSecret}))
+	must(t, sim.Pod().Domain.AddApplication(oraclesim.Application{ID: app, Secret: appSecret}))
 	appPath := apps + "/" + found(t, sim, apps, `name eq "signer-app"`)["id"].(string)
 	patch := func(operation string) {
 		t.Helper()
@@ -90,7 +90,7 @@ func TestRenewalOfACertificate(t *testing.T) {
 	if works("one", first.with(object{"jti": "late"})) || !works("two", next.with(object{"jti": "later"})) {
 		t.Error("the second certificate alone must be taken")
 	}
-	if known := sim.Pod().Certificates(); len(known) != 1 || !known[0].Partner || !cmp.Equal(known[0].Applications, []string{app}) {
+	if known := sim.Pod().Domain.Certificates(); len(known) != 1 || !known[0].Partner || !cmp.Equal(known[0].Applications, []string{app}) {
 		t.Errorf("certificates = %+v", known)
 	}
 }
@@ -108,7 +108,7 @@ func TestTrustInTheDomain(t *testing.T) {
 			"meta":             object{"resourceType": kind, "location": sim.DomainURL() + path + "/" + id},
 			"certificateAlias": alias, "x509Base64Certificate": base64.StdEncoding.EncodeToString(der),
 			"certStartDate": "2024-01-02T12:00:00.000Z", "certEndDate": "2027-01-01T12:00:00.000Z",
-			"sha1Thumbprint": thumbprint(der), "sha256Thumbprint": sim.Pod().Certificates()[0].SHA256,
+			"sha1Thumbprint": thumbprint(der), "sha256Thumbprint": sim.Pod().Domain.Certificates()[0].SHA256,
 		}
 		if diff := cmp.Diff(want, shown); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", kind, diff)
@@ -175,7 +175,7 @@ func TestTrustInTheDomainRefusesBadInput(t *testing.T) {
 			}
 		})
 	}
-	if diff := cmp.Diff([]string{alias}, sim.Pod().Applications()[0].Certificates); diff != "" {
+	if diff := cmp.Diff([]string{alias}, sim.Pod().Domain.Applications()[0].Certificates); diff != "" {
 		t.Errorf("a refused change had an effect (-want +got):\n%s", diff)
 	}
 }

@@ -42,7 +42,7 @@ func TestDomainRules(t *testing.T) {
 			t.Parallel()
 			sim := startSCIM(t, oraclesim.Switches{})
 			before := policyOf(t, sim)
-			sim.Pod().SetDomainRules(test.rules)
+			sim.Pod().Domain.SetDomainRules(test.rules)
 			told := policyOf(t, sim)
 			if !reflect.DeepEqual(told[name], test.told) {
 				t.Errorf("told %v, want %v", told[name], test.told)
@@ -58,7 +58,7 @@ func TestDomainRules(t *testing.T) {
 				method, path, body := changer(t, sim, "UserPasswordChanger", `"password":"`+word+`"`)
 				got := inDomain(t, sim, method, path, body)
 				wantStatus(t, got, 400)
-				err := sim.Pod().JudgePassword(user, word)
+				err := sim.Pod().Domain.JudgePassword(user, word)
 				if err == nil || strings.Contains(got.body+err.Error(), word) {
 					t.Errorf("%s: %v, %s", word, err, got.body)
 				}
@@ -66,7 +66,7 @@ func TestDomainRules(t *testing.T) {
 			if loginStatus(t, sim, password) != 200 {
 				t.Error("a refused password was set")
 			}
-			must(t, sim.Pod().JudgePassword(user, test.good))
+			must(t, sim.Pod().Domain.JudgePassword(user, test.good))
 			change(t, sim, "UserPasswordChanger", `"password":"`+test.good+`"`)
 			if loginStatus(t, sim, test.good) != 200 {
 				t.Error("the good password was not set")
@@ -90,20 +90,20 @@ func TestJudgePassword(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{PasswordPolicy: oraclesim.PolicyVeryComplex, PasswordHistory: 1})
 	pod := sim.Pod()
-	if err := pod.JudgePassword("NOBODY", newPassword); !errors.Is(err, oraclesim.ErrUnknownUser) {
+	if err := pod.Domain.JudgePassword("NOBODY", newPassword); !errors.Is(err, oraclesim.ErrUnknownUser) {
 		t.Errorf("an unknown user: %v", err)
 	}
 	for word, good := range map[string]bool{"Abcdef1#": true, "Abcdefg1": false, password: false} {
-		if err := pod.JudgePassword("int_gl", word); (err == nil) != good {
+		if err := pod.Domain.JudgePassword("int_gl", word); (err == nil) != good {
 			t.Errorf("%s: %v", word, err)
 		}
 	}
-	pod.SetDomainRules(oraclesim.DomainRules{UserNameDisallowed: true, MinLength: 9})
-	if err := pod.JudgePassword(user, "Abcdef1#"); err == nil {
+	pod.Domain.SetDomainRules(oraclesim.DomainRules{UserNameDisallowed: true, MinLength: 9})
+	if err := pod.Domain.JudgePassword(user, "Abcdef1#"); err == nil {
 		t.Error("the domain's rules are not asked")
 	}
-	pod.SetDomainRules(oraclesim.DomainRules{})
-	must(t, pod.JudgePassword(user, "Abcdef1#"))
+	pod.Domain.SetDomainRules(oraclesim.DomainRules{})
+	must(t, pod.Domain.JudgePassword(user, "Abcdef1#"))
 	if n := len(pod.PasswordChanges(user)); n != 0 {
 		t.Errorf("%d changes", n)
 	}
@@ -113,9 +113,9 @@ func TestJudgePassword(t *testing.T) {
 func TestShortNamesMayBeInAPassword(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{Users: []oraclesim.User{{Name: "APX", Password: password}, {Name: "APXY", Password: password}}})
-	sim.Pod().SetDomainRules(oraclesim.DomainRules{UserNameDisallowed: true})
-	must(t, sim.Pod().JudgePassword("APX", "12apxy34"))
-	if sim.Pod().JudgePassword("APXY", "12apxy34") == nil {
+	sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{UserNameDisallowed: true})
+	must(t, sim.Pod().Domain.JudgePassword("APX", "12apxy34"))
+	if sim.Pod().Domain.JudgePassword("APXY", "12apxy34") == nil {
 		t.Error("a name of four letters may be in a password")
 	}
 }
@@ -149,9 +149,9 @@ func TestReadingsOfDomainRules(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pod := startSCIM(t, test.switches).Pod()
-			pod.SetDomainRules(test.rules)
-			must(t, pod.JudgePassword(user, test.good))
-			if pod.JudgePassword(user, test.refused) == nil {
+			pod.Domain.SetDomainRules(test.rules)
+			must(t, pod.Domain.JudgePassword(user, test.good))
+			if pod.Domain.JudgePassword(user, test.refused) == nil {
 				t.Errorf("%q is taken", test.refused)
 			}
 		})

@@ -176,7 +176,7 @@ func TestDomainRequestsAreLogged(t *testing.T) {
 	}
 	sim.Pod().AdvanceClock(time.Hour)
 	wantClients := []oraclesim.ClientState{{ID: client, Rights: oraclesim.Rights()}}
-	if diff := cmp.Diff(wantClients, sim.Pod().Clients()); diff != "" {
+	if diff := cmp.Diff(wantClients, sim.Pod().Domain.Clients()); diff != "" {
 		t.Errorf("clients (-want +got):\n%s", diff)
 	}
 }

@@ -44,19 +44,19 @@ func TestGrants(t *testing.T) {
 		"by both":                      {id: app, secret: appSecret, status: 400, code: "invalid_request", description: "The client must prove itself in one way, and not in two."},
 		"by another client":            {id: client, secret: clientSecret, form: withSecret, status: 400, code: "unauthorized_client", description: "The client may not name users."},
 		"for another application": {
-			change: func(p pod) error { return p.AddApplication(oraclesim.Application{ID: "b", Secret: "b"}) },
+			change: func(p pod) error { return p.Domain.AddApplication(oraclesim.Application{ID: "b", Secret: "b"}) },
 			id:     "b", secret: "b", form: withSecret, status: 400, code: "invalid_grant", description: "The assertion is issued by another client.",
 		},
 		"inactive": {
-			change: func(p pod) error { return p.SetApplicationActive(app, false) },
+			change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) },
 			status: 401, code: "invalid_client", description: "The application is not active.",
 		},
 		"inactive, by secret": {
-			change: func(p pod) error { return p.SetApplicationActive(app, false) },
+			change: func(p pod) error { return p.Domain.SetApplicationActive(app, false) },
 			id:     app, secret: appSecret, form: withSecret, status: 401, code: "invalid_client", description: "The application is not active.",
 		},
 		"removed": {
-			change: func(p pod) error { return p.RemoveApplication(app) },
+			change: func(p pod) error { return p.Domain.RemoveApplication(app) },
 			status: 401, code: "invalid_client", description: "The client assertion is issued by no application of this domain.",
 		},
 		"no scope":             {form: without("scope"), status: 400, code: "invalid_scope", description: "The scope must be " + scope + "."},

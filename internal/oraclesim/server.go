@@ -55,12 +55,12 @@ func Start(c Config) (*Server, error) {
 		}
 	}
 	for _, c := range c.Clients {
-		if err := pod.AddClient(c); err != nil {
+		if err := pod.Domain.AddClient(c); err != nil {
 			return nil, err
 		}
 	}
 	for _, a := range c.Applications {
-		if err := pod.AddApplication(a); err != nil {
+		if err := pod.Domain.AddApplication(a); err != nil {
 			return nil, err
 		}
 	}

@@ -63,10 +63,10 @@ func asPEM(der []byte) []byte { return pem.EncodeToMemory(&pem.Block{Type: "CERT
 func startTokens(t *testing.T, switches oraclesim.Switches) *oraclesim.Server {
 	t.Helper()
 	sim := startSCIM(t, switches)
-	must(t, sim.Pod().AddApplication(oraclesim.Application{ID: app, Secret: appSecret}))
+	must(t, sim.Pod().Domain.AddApplication(oraclesim.Application{ID: app, Secret: appSecret}))
 	certificate := certificateOf(t, signingKey(), 0)
-	must(t, sim.Pod().ImportCertificate(alias, certificate))
-	must(t, sim.Pod().AssignCertificate(app, alias, asPEM(certificate)))
+	must(t, sim.Pod().Domain.ImportCertificate(alias, certificate))
+	must(t, sim.Pod().Domain.AssignCertificate(app, alias, asPEM(certificate)))
 	return sim
 }
 

@@ -77,7 +77,7 @@ func TestRefusedAtOnce(t *testing.T) {
 		"unknown":  {nil, map[string]string{"USERNAME": "NOBODY", "TOKEN": "", "SPEND_ONE_REFUSED_LOGIN": "NOBODY"}, "catalogue"},
 		"no leave": {func(p *oraclesim.Pod) error { return p.Lock(user) }, map[string]string{"SPEND_ONE_REFUSED_LOGIN": ""}, "catalogue"},
 		"admin":    {func(p *oraclesim.Pod) error { return p.Lock(admin) }, nil, "scim-user"},
-		"client":   {func(p *oraclesim.Pod) error { return p.SetClientSecret(clientID, "other") }, nil, "domain-token"},
+		"client":   {func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }, nil, "domain-token"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -40,15 +40,15 @@ var signingKey = sync.OnceValues(func() (der []byte, private string) {
 func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 	t.Helper()
 	der, private := signingKey()
-	must(t, sim.Pod().AddApplication(oraclesim.Application{ID: signer}))
-	must(t, sim.Pod().ImportCertificate(signer, der))
-	must(t, sim.Pod().AssignCertificate(signer, signer, der))
+	must(t, sim.Pod().Domain.AddApplication(oraclesim.Application{ID: signer}))
+	must(t, sim.Pod().Domain.ImportCertificate(signer, der))
+	must(t, sim.Pod().Domain.AssignCertificate(signer, signer, der))
 	client := oracle.NewClient()
 	defer client.Close()
 	give := func(username string) string {
 		token, _, answer := client.UserToken(t.Context(), oracle.TokenRequest{
 			Endpoint: oracle.Endpoint{ServerURL: sim.DomainURL(), CACert: string(sim.CACertPEM()), AllowedHosts: []string{"localhost"}, Timeout: patience},
-			ClientID: signer, Scope: sim.Pod().FusionScope(), Audience: "https://identity.oraclecloud.com/",
+			ClientID: signer, Scope: sim.Pod().Domain.FusionScope(), Audience: "https://identity.oraclecloud.com/",
 			Key: oracle.SigningKey{Alias: signer, Private: secret.New(private)}, Username: username, Life: time.Hour,
 		})
 		if answer.Outcome != oracle.Rows {
@@ -57,7 +57,7 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 		return token.Token.Reveal()
 	}
 	ended = give(nobody)
-	sim.Pod().RevokeUserTokens()
+	sim.Pod().Domain.RevokeUserTokens()
 	good = give(user)
 	sim.Pod().ResetLogs()
 	return good, ended
@@ -89,7 +89,7 @@ func TestTokensAreSpentWhereGiven(t *testing.T) {
 func TestARefusedTokenSavesTheLogin(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
-	p.sim.Pod().RevokeUserTokens()
+	p.sim.Pod().Domain.RevokeUserTokens()
 	got := p.run(t)
 	if differ := strings.Join(got.marked("**no**"), " "); differ != "token-modules" {
 		t.Errorf("these differ: %q", differ)

@@ -78,7 +78,7 @@ func (s *scene) begin(t *testing.T) *trial {
 	for _, state := range pod.States() {
 		mounttest.Must(t, pod.RemoveUser(state.Name))
 	}
-	pod.RevokeTokens()
+	pod.Domain.RevokeTokens()
 	pod.ResetLogs()
 	tr := newTrial(t, s.stage, s.way)
 	tr.began = time.Now()

@@ -34,8 +34,8 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 		"a locked user":                {"fusion", pod(func(p *oraclesim.Pod) error { return p.Lock(mounttest.AdminUser) }), nil, usererror.LoginRefused, nil, false},
 		"a user without the privilege": {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(mounttest.AdminUser, false) }), nil, usererror.NoPrivilege, []string{"ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV"}, false},
 		"a client without the right": {"identity_domain", pod(func(p *oraclesim.Pod) error {
-			mounttest.Must(t, p.RemoveClient(mounttest.ClientID))
-			return p.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}})
+			mounttest.Must(t, p.Domain.RemoveClient(mounttest.ClientID))
+			return p.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}})
 		}), nil, usererror.NoPrivilege, []string{"User Administrator", "verify_connection=false"}, false},
 		"a pod that is down":    {"fusion", pod(func(p *oraclesim.Pod) error { return p.SetDown(true) }), nil, usererror.Unreachable, []string{"verify_connection=false"}, false},
 		"a domain that is down": {"identity_domain", pod(func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }), nil, usererror.Unreachable, []string{"verify_connection=false"}, false},

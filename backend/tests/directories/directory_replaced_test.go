@@ -23,7 +23,7 @@ func TestARefusedSecretDoesNotStopTheStoredOne(t *testing.T) {
 				m := mounttest.NewRotatingMount(t, mounttest.Way(kind), oraclesim.Switches{})
 				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Laid(m.Kinds()[kind], map[string]any{secret: slip}))
 				mounttest.Shows(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
-				m.Sim.Pod().RevokeTokens()
+				m.Sim.Pod().Domain.RevokeTokens()
 				m.Later(2 * time.Hour)
 				answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 				mounttest.Shows(t, "rotated", answer.Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
@@ -56,7 +56,7 @@ func TestAHeldDirectoryIsReleased(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewRotatingMount(t, mounttest.Way(kind), oraclesim.Switches{})
-			m.Sim.Pod().RevokeTokens()
+			m.Sim.Pod().Domain.RevokeTokens()
 			fault := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401, Count: 1}
 			if kind == "identity_domain" {
 				fault.Domain, fault.Path = true, "/oauth2"

@@ -53,7 +53,7 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 			if kind == "fusion" {
 				mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Wrong-Horse-9"))
 			} else {
-				mounttest.Must(t, m.Sim.Pod().SetClientSecret(mounttest.ClientID, "Wrong-Horse-9"))
+				mounttest.Must(t, m.Sim.Pod().Domain.SetClientSecret(mounttest.ClientID, "Wrong-Horse-9"))
 			}
 			if answer := m.Ok(logical.PatchOperation, path, wrong); answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
 				t.Errorf("sent once more it answered %v %v", answer.Data, answer.Warnings)

@@ -29,8 +29,8 @@ func TestTheStatesOfADirectory(t *testing.T) {
 			m.Checks()
 		}, map[string]any{"state": "held"}, "directories/d"},
 		"held, a domain": {"identity_domain", func(m *mounttest.Mount, p *oraclesim.Pod) {
-			mounttest.Must(m.T, p.SetClientSecret(mounttest.ClientID, "Another-Horse-7"))
-			p.RevokeTokens()
+			mounttest.Must(m.T, p.Domain.SetClientSecret(mounttest.ClientID, "Another-Horse-7"))
+			p.Domain.RevokeTokens()
 			m.Checks()
 		}, map[string]any{"state": "held"}, "directories/d"},
 		"rejected": {"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) {
@@ -43,8 +43,8 @@ func TestTheStatesOfADirectory(t *testing.T) {
 			m.Checks()
 		}, map[string]any{"state": "forbidden"}, "Use REST Service - Identity Integration"},
 		"forbidden, a domain": {"identity_domain", func(m *mounttest.Mount, p *oraclesim.Pod) {
-			mounttest.Must(m.T, p.RemoveClient(mounttest.ClientID))
-			mounttest.Must(m.T, p.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}}))
+			mounttest.Must(m.T, p.Domain.RemoveClient(mounttest.ClientID))
+			mounttest.Must(m.T, p.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}}))
 			m.Checks()
 		}, map[string]any{"state": "forbidden"}, "User Administrator"},
 		"unreachable": {"identity_domain", func(m *mounttest.Mount, p *oraclesim.Pod) {

@@ -27,8 +27,8 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 		},
 		"the client may not set it": {
 			mounttest.ThroughDomain, func(m *mounttest.Mount) error {
-				mounttest.Must(m.T, m.Sim.Pod().RemoveClient(mounttest.ClientID))
-				return m.Sim.Pod().AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}})
+				mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveClient(mounttest.ClientID))
+				return m.Sim.Pod().Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{oraclesim.RightReadUsers}})
 			},
 			"directory_refused", "User Administrator",
 		},

@@ -26,7 +26,7 @@ func unchanged(on oraclesim.Switches) switched {
 // ruled is a reading of the rules for new passwords: a rotation keeps to it.
 func ruled(on oraclesim.Switches, rules oraclesim.DomainRules) switched {
 	return switched{on: on, directory: "domain", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		p.SetDomainRules(rules)
+		p.Domain.SetDomainRules(rules)
 		for range 5 {
 			m.Rotates()
 		}

@@ -74,7 +74,7 @@ var tokenSwitches = map[string]switched{
 	"ClientCredentialsForFusion": {on: oraclesim.Switches{ClientCredentialsForFusion: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		m.Is("by the user's own token", map[string]any{"state": "ok"})
-		for _, token := range p.UserTokens() {
+		for _, token := range p.Domain.UserTokens() {
 			if token.User != mounttest.User {
 				m.T.Errorf("a token acts as %s", token.User)
 			}
@@ -112,7 +112,7 @@ var tokenSwitches = map[string]switched{
 	}},
 	"DomainErrorForm": {on: oraclesim.Switches{DomainErrorForm: oraclesim.ErrorFormBare}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		signed(m, nil)
-		mounttest.Must(m.T, p.SetApplicationActive(mounttest.Application, false))
+		mounttest.Must(m.T, p.Domain.SetApplicationActive(mounttest.Application, false))
 		refusedSigner(m, "gives no reason", "both places", "active", "client_id", "scope")
 	}},
 	"DomainTokensPerMinute": {on: oraclesim.Switches{DomainTokensPerMinute: 3, RetryAfter: "60"}, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
@@ -128,7 +128,7 @@ var tokenSwitches = map[string]switched{
 		signed(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		next := m.Read("signers/fin/certificate")
-		if p.ImportCertificate(next["alias"].(string), []byte(next["certificate"].(string))) == nil {
+		if p.Domain.ImportCertificate(next["alias"].(string), []byte(next["certificate"].(string))) == nil {
 			m.T.Error("a full domain accepted a certificate")
 		}
 		m.Restart()
@@ -146,7 +146,7 @@ var tokenSwitches = map[string]switched{
 	"PartnerCertificateEnough": {on: oraclesim.Switches{PartnerCertificateEnough: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		signed(m, nil)
 		alias := m.Read("signers/fin/certificate")["alias"].(string)
-		mounttest.Must(m.T, p.UnassignCertificate(mounttest.Application, alias))
+		mounttest.Must(m.T, p.Domain.UnassignCertificate(mounttest.Application, alias))
 		mounttest.Shows(m.T, "at one place", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 		refusedSigner(m, "the application", "both in the application")

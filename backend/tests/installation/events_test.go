@@ -19,8 +19,8 @@ func (w *world) events() []func() {
 	if w.directory == "domain" || w.renewal == "automatic" {
 		all = append(all, func() {
 			w.note("the directory's secret is replaced in Oracle")
-			w.must(w.pod.SetClientSecret("client", "Unknown-Horse-1"))
-			w.pod.RevokeTokens()
+			w.must(w.pod.Domain.SetClientSecret("client", "Unknown-Horse-1"))
+			w.pod.Domain.RevokeTokens()
 			if w.pass(2 * day); w.look("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
 				w.fail("guarantee 2: a directory with a wrong secret is ok")
 			}
@@ -143,8 +143,8 @@ func (w *world) retireUser() {
 }
 
 func (w *world) removeCertificates() {
-	for _, c := range w.pod.Certificates() {
-		_, _ = w.pod.UnassignCertificate("app", c.Alias), w.pod.RemoveCertificate(c.Alias) // it may be in one place only
+	for _, c := range w.pod.Domain.Certificates() {
+		_, _ = w.pod.Domain.UnassignCertificate("app", c.Alias), w.pod.Domain.RemoveCertificate(c.Alias) // it may be in one place only
 	}
 }
 
@@ -154,17 +154,17 @@ func (w *world) refresh() {
 		w.setByHand(s.Name)
 	}
 	w.removeCertificates()
-	w.pod.RevokeUserTokens()
+	w.pod.Domain.RevokeUserTokens()
 	w.wantTrueStatus(1)
 	w.wantRepair()
 }
 
 func (w *world) signerTrouble() {
 	w.note("the signer's application is deactivated")
-	w.must(w.pod.SetApplicationActive("app", false))
+	w.must(w.pod.Domain.SetApplicationActive("app", false))
 	w.pass(time.Hour)
 	w.wantTrueStatus(1)
-	w.must(w.pod.SetApplicationActive("app", true))
+	w.must(w.pod.Domain.SetApplicationActive("app", true))
 	w.configure(write, "signers/fin/check", nil)
 	w.pass(time.Minute)
 	w.wantAccess(5, "")

@@ -134,8 +134,8 @@ func (w *world) setByHand(user string) string {
 
 func (w *world) importCertificate() {
 	c := w.look("signers/fin/certificate")
-	_ = w.pod.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may be there
-	_ = w.pod.AssignCertificate("app", c.Alias, []byte(c.Certificate))
+	_ = w.pod.Domain.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may be there
+	_ = w.pod.Domain.AssignCertificate("app", c.Alias, []byte(c.Certificate))
 	w.run(write, "signers/fin/check", nil)
 }
 
@@ -185,7 +185,7 @@ func init() {
 			return w.run(patch, "directories/fusion", fields{"password": w.setByHand(adminUser)})
 		}
 		secret := fmt.Sprint("Secret-", w.rand.Uint32())
-		w.must(w.pod.SetClientSecret("client", secret))
+		w.must(w.pod.Domain.SetClientSecret("client", secret))
 		return w.run(patch, "directories/domain", fields{"client_secret": secret})
 	})
 	add(`signers/fin/certificate`, func(w *world, _ string, _ []string) bool {
@@ -193,7 +193,7 @@ func init() {
 		return true
 	})
 	add(`the application is active`, func(w *world, _ string, _ []string) bool {
-		return !w.pod.Applications()[0].Active && w.pod.SetApplicationActive("app", true) == nil
+		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
 	})
 	add(`signer's allowed_usernames`, func(w *world, _ string, _ []string) bool {
 		return w.run(patch, "signers/fin", fields{"allowed_usernames": "API_*"})

@@ -99,8 +99,8 @@ func allPairs() (chosen []setup) {
 // install sets Oracle and Vault up as the guides say. If Vault refuses a step or warns, its advice is followed.
 func (w *world) install() {
 	w.must(w.pod.AddUser(oraclesim.User{Name: adminUser, Password: firstPassword, IdentityAdmin: true}))
-	w.must(w.pod.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword}))
-	w.must(w.pod.AddApplication(oraclesim.Application{ID: "app"}))
+	w.must(w.pod.Domain.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword}))
+	w.must(w.pod.Domain.AddApplication(oraclesim.Application{ID: "app"}))
 	w.configure(write, "config", fields{"allowed_hosts": "localhost", "password_end_date": w.began.Add(330 * day).Format(time.DateOnly)})
 	w.configure(write, "policies/p", mounttest.Laid(fields{"check_period": "1d"}, schedules[w.schedule]))
 	if w.directory == "domain" || w.renewal == "automatic" {
@@ -121,7 +121,7 @@ func (w *world) install() {
 	}
 	if w.access != "password" {
 		w.configure(write, "signers/fin", fields{
-			"url": domainURL, "client_id": "app", "scope": w.pod.FusionScope(), "allowed_usernames": "API_AP,API_GL", "allowed_server_hosts": "localhost",
+			"url": domainURL, "client_id": "app", "scope": w.pod.Domain.FusionScope(), "allowed_usernames": "API_AP,API_GL", "allowed_server_hosts": "localhost",
 			"directory": map[string]string{"automatic": "domain"}[w.renewal], "certificate_ttl": pick(w, "180d", "365d"),
 		})
 		w.pass(time.Minute)

@@ -116,9 +116,9 @@ func (w *world) rights(rt *rapid.T) {
 	case "another password":
 		mounttest.MustPlay(rt, pod.SetPassword(mounttest.AdminUser, "Admin-Horse-88"))
 	case "another secret":
-		mounttest.MustPlay(rt, pod.SetClientSecret(mounttest.ClientID, "Client-Horse-66"))
+		mounttest.MustPlay(rt, pod.Domain.SetClientSecret(mounttest.ClientID, "Client-Horse-66"))
 	case "its tokens":
-		pod.RevokeTokens()
+		pod.Domain.RevokeTokens()
 	}
 }
 

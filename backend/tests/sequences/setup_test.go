@@ -67,8 +67,8 @@ func (w *world) addUsers(rt *rapid.T) {
 
 // clientMay gives the domain's client its rights.
 func (w *world) clientMay(rt *rapid.T, rights []oraclesim.Right) {
-	mounttest.MustPlay(rt, w.stage.Pod.RemoveClient(mounttest.ClientID))
-	mounttest.MustPlay(rt, w.stage.Pod.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
+	mounttest.MustPlay(rt, w.stage.Pod.Domain.RemoveClient(mounttest.ClientID))
+	mounttest.MustPlay(rt, w.stage.Pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
 }
 
 func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string, data map[string]any, by any) {

@@ -115,12 +115,12 @@ func TestWhatOutlivesItsRequestNotesNoIndexInIt(t *testing.T) {
 		patience  time.Duration
 	}{
 		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallOther, 0, time.Minute},
-		"a look-up":  {func(m *mounttest.Mount) { m.Sim.Pod().RevokeTokens() }, logical.UpdateOperation, "check/gl", mounttest.CallOther, 2, time.Minute},
+		"a look-up":  {func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation, "check/gl", mounttest.CallOther, 2, time.Minute},
 		"a request for a token": {func(m *mounttest.Mount) {
 			m.Signs(nil)
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 			m.Passes(16 * time.Minute) // the first token has ended
-			mounttest.Must(m.T, m.Sim.Pod().RemoveApplication(mounttest.Application))
+			mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
 		}, logical.ReadOperation, "token/gl", mounttest.CallToken, 0, time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {

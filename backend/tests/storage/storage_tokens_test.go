@@ -19,15 +19,15 @@ func trustsStored(m *mounttest.Mount) {
 		Keys []struct{ Alias, Phase, Certificate string }
 	}
 	mounttest.Must(m.T, json.Unmarshal([]byte(m.Stored()["signer/fin"]), &signer))
-	mounttest.Must(m.T, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	for _, k := range signer.Keys {
 		if k.Phase == "next" {
 			continue
 		}
 		der, err := base64.StdEncoding.DecodeString(k.Certificate)
 		mounttest.Must(m.T, err)
-		mounttest.Must(m.T, m.Sim.Pod().ImportCertificate(k.Alias, der))
-		mounttest.Must(m.T, m.Sim.Pod().AssignCertificate(mounttest.Application, k.Alias, der))
+		mounttest.Must(m.T, m.Sim.Pod().Domain.ImportCertificate(k.Alias, der))
+		mounttest.Must(m.T, m.Sim.Pod().Domain.AssignCertificate(mounttest.Application, k.Alias, der))
 	}
 }
 

@@ -18,7 +18,7 @@ func spare(m *mounttest.Mount, directory bool) {
 		m.Signs(nil)
 		return
 	}
-	mounttest.Must(m.T, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
 	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(map[string]any{"directory": "idm"}))
 	m.Passes(5 * time.Minute)

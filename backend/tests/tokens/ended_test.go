@@ -84,7 +84,7 @@ func TestNothingOpensAfterTheEnd(t *testing.T) {
 		signed(m, nil)
 		passwordsEnd(m)
 		m.Passes(2 * day)
-		mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, false))
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		m.Passes(10 * day)
 		status := m.Read("status/gl")
 		mounttest.Shows(t, "without tokens", status, map[string]any{"reason": "signer_trouble", "held": false})
@@ -92,7 +92,7 @@ func TestNothingOpensAfterTheEnd(t *testing.T) {
 			t.Errorf("it says %q", text)
 		}
 		m.Spent(1)
-		mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, true))
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		m.Passes(day)
 		mounttest.Shows(t, "with tokens again", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
 		m.Spent(2)

@@ -46,8 +46,8 @@ func events() map[string]func(*history) {
 		"nothing":                       func(*history) {},
 		"the domain goes down":          domain(true),
 		"the domain is up":              domain(false),
-		"the application is off":        func(h *history) { _ = pod(h).SetApplicationActive(mounttest.Application, false) },
-		"the application is on":         func(h *history) { _ = pod(h).SetApplicationActive(mounttest.Application, true) },
+		"the application is off":        func(h *history) { _ = pod(h).Domain.SetApplicationActive(mounttest.Application, false) },
+		"the application is on":         func(h *history) { _ = pod(h).Domain.SetApplicationActive(mounttest.Application, true) },
 		"the user is disabled":          func(h *history) { _ = pod(h).Disable(mounttest.User) },
 		"the user is enabled":           func(h *history) { _ = pod(h).Enable(mounttest.User) },
 		"the user is locked":            func(h *history) { _ = pod(h).Lock(mounttest.User); h.locks++ },
@@ -74,11 +74,11 @@ func events() map[string]func(*history) {
 // distrustAll is somebody who takes every certificate out of the domain.
 func distrustAll(h *history) {
 	pod := h.m.Stage.Pod
-	for _, c := range pod.Certificates() {
+	for _, c := range pod.Domain.Certificates() {
 		for _, id := range c.Applications {
-			_ = pod.UnassignCertificate(id, c.Alias)
+			_ = pod.Domain.UnassignCertificate(id, c.Alias)
 		}
-		_ = pod.RemoveCertificate(c.Alias)
+		_ = pod.Domain.RemoveCertificate(c.Alias)
 	}
 }
 
@@ -103,7 +103,7 @@ func (h *history) mends() {
 		all[what](h)
 	}
 	h.m.Storage.(*mounttest.Disk).Disarm()
-	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.FusionScope()})
+	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.passes(2 * day)
 	if text := fmt.Sprint(h.m.Read("status/gl")["message"]); strings.Contains(text, "action=release") {
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})

@@ -18,7 +18,7 @@ var shortLived = map[string]any{"certificate_ttl": "20d", "renew_before": "5d"}
 // console.
 func kept(m *mounttest.Mount) {
 	m.T.Helper()
-	mounttest.Must(m.T, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
 	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(mounttest.Laid(map[string]any{"directory": "idm"}, shortLived)))
 	m.Passes(5 * time.Minute)
@@ -30,7 +30,7 @@ func kept(m *mounttest.Mount) {
 // trusted are the certificates that the domain has.
 func trusted(m *mounttest.Mount) string {
 	var all []string
-	for _, c := range m.Sim.Pod().Certificates() {
+	for _, c := range m.Sim.Pod().Domain.Certificates() {
 		all = append(all, c.Alias)
 	}
 	return strings.Join(all, " ")
@@ -116,7 +116,7 @@ func TestADirectoryThatMayNot(t *testing.T) {
 		m.Passes(2 * time.Hour)
 		signer := m.Read("signers/fin")
 		mounttest.Shows(t, "without its application", signer, map[string]any{"state": "unproven"})
-		mounttest.Must(t, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+		mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 		m.Passes(2 * time.Hour)
 		mounttest.Shows(t, "with it", m.Read("signers/fin"), map[string]any{"state": "ok"})
 	})
@@ -144,8 +144,8 @@ func TestAnOldSnapshotAfterARenewal(t *testing.T) {
 				}
 				m.Passes(4 * time.Hour)
 				if !directory { // as the message asks
-					mounttest.Must(t, m.Sim.Pod().UnassignCertificate(mounttest.Application, first))
-					mounttest.Must(t, m.Sim.Pod().RemoveCertificate(first))
+					mounttest.Must(t, m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, first))
+					mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(first))
 				}
 				works(m, 1)
 				m.End()
@@ -226,7 +226,7 @@ func TestADiscardedCertificateLeavesTheDomain(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		kept(m)
-		mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, false)) // the emergency brake
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)) // the emergency brake
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.Passes(5 * time.Minute)
@@ -238,7 +238,7 @@ func TestADiscardedCertificateLeavesTheDomain(t *testing.T) {
 		if strings.Contains(trusted(m), leaked) {
 			t.Errorf("the domain still trusts %s", leaked)
 		}
-		mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, true))
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		m.Passes(4 * time.Hour)
 		works(m, 1)
 		if now := trusted(m); strings.Contains(now, " ") {

@@ -56,16 +56,16 @@ func newScene(t *testing.T, s *mounttest.Stage, before func(*mounttest.Mount)) *
 // distrust takes every certificate out of the domain, and makes the application anew.
 func (s *scene) distrust(t *testing.T) {
 	t.Helper()
-	for _, c := range s.stage.Pod.Certificates() {
+	for _, c := range s.stage.Pod.Domain.Certificates() {
 		for _, id := range c.Applications {
-			mounttest.Must(t, s.stage.Pod.UnassignCertificate(id, c.Alias))
+			mounttest.Must(t, s.stage.Pod.Domain.UnassignCertificate(id, c.Alias))
 		}
 		if c.Partner {
-			mounttest.Must(t, s.stage.Pod.RemoveCertificate(c.Alias))
+			mounttest.Must(t, s.stage.Pod.Domain.RemoveCertificate(c.Alias))
 		}
 	}
-	_ = s.stage.Pod.RemoveApplication(mounttest.Application) // or there is none
-	mounttest.Must(t, s.stage.Pod.AddApplication(oraclesim.Application{ID: mounttest.Application}))
+	_ = s.stage.Pod.Domain.RemoveApplication(mounttest.Application) // or there is none
+	mounttest.Must(t, s.stage.Pod.Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 }
 
 // play plays one trial on a disk of its own.
@@ -77,13 +77,13 @@ func (s *scene) play(t *testing.T, act func(*mounttest.Mount)) {
 	}
 	s.stage.Clock.Store(s.at.UnixNano())
 	s.stage.Pod.ClearFaults()
-	s.stage.Pod.RevokeTokens()
+	s.stage.Pod.Domain.RevokeTokens()
 	s.distrust(t)
 	for _, k := range s.trusted {
 		der, err := base64.StdEncoding.DecodeString(k.Certificate)
 		mounttest.Must(t, err)
-		mounttest.Must(t, s.stage.Pod.ImportCertificate(k.Alias, der))
-		mounttest.Must(t, s.stage.Pod.AssignCertificate(mounttest.Application, k.Alias, der))
+		mounttest.Must(t, s.stage.Pod.Domain.ImportCertificate(k.Alias, der))
+		mounttest.Must(t, s.stage.Pod.Domain.AssignCertificate(mounttest.Application, k.Alias, der))
 	}
 	s.stage.Pod.ResetLogs()
 	s.stage.Play(t, s.at, oraclesim.Switches{}, &mounttest.Disk{Storage: base}, act)
@@ -110,7 +110,7 @@ func keysOf(storage logical.Storage) []storedKey {
 
 // trusts says whether the domain knows a certificate at both places.
 func trusts(p *oraclesim.Pod, alias string) bool {
-	return slices.ContainsFunc(p.Certificates(), func(c oraclesim.CertificateState) bool {
+	return slices.ContainsFunc(p.Domain.Certificates(), func(c oraclesim.CertificateState) bool {
 		return c.Alias == alias && c.Partner && slices.Contains(c.Applications, mounttest.Application)
 	})
 }
@@ -126,7 +126,7 @@ func unrest(m *mounttest.Mount, directory bool) string {
 		return fmt.Sprintf("the signer is %v: %v", signer["state"], signer["message"])
 	}
 	if directory {
-		aliases, known := []string{}, m.Stage.Pod.Certificates()
+		aliases, known := []string{}, m.Stage.Pod.Domain.Certificates()
 		for _, c := range known {
 			aliases = append(aliases, c.Alias)
 		}

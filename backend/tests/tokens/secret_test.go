@@ -68,7 +68,7 @@ func TestNothingOfAKeyOrTokenShows(t *testing.T) {
 		reads()
 		m.Sim.Pod().ClearFaults()
 	}
-	mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, false))
+	mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 	m.Restart()
 	shown(logical.ReadOperation, "token/gl", nil)
 	shown(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})

@@ -52,7 +52,7 @@ func TestASignerBeforeItsApplication(t *testing.T) {
 	if n := m.Requests(func(r oraclesim.Request) bool { return r.Domain }); n != 0 {
 		t.Errorf("the domain was asked %d times", n)
 	}
-	mounttest.Must(t, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Trusts("fin")
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
 	says(m, "complete", "ok", "Gets tokens")
@@ -64,7 +64,7 @@ func TestTheFirstUserOfAPattern(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(nil))
-	mounttest.Must(t, m.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Trusts("fin")
 	checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
 	if said := strings.Join(checked.Warnings, " "); !strings.Contains(said, "needs a user") || m.Requests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
@@ -83,12 +83,12 @@ func TestWhatADomainRefuses(t *testing.T) {
 		spoil  func(m *mounttest.Mount, alias string) error
 		places []string
 	}{
-		"not a trusted partner certificate": {func(m *mounttest.Mount, alias string) error { return m.Sim.Pod().RemoveCertificate(alias) }, []string{"trusted partner certificates"}},
+		"not a trusted partner certificate": {func(m *mounttest.Mount, alias string) error { return m.Sim.Pod().Domain.RemoveCertificate(alias) }, []string{"trusted partner certificates"}},
 		"not in the application": {func(m *mounttest.Mount, alias string) error {
-			return m.Sim.Pod().UnassignCertificate(mounttest.Application, alias)
+			return m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, alias)
 		}, []string{"both in the application"}},
 		"the application is not active": {func(m *mounttest.Mount, _ string) error {
-			return m.Sim.Pod().SetApplicationActive(mounttest.Application, false)
+			return m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)
 		}, []string{"application is active"}},
 		"another application": {func(m *mounttest.Mount, _ string) error {
 			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": "other"})
@@ -111,7 +111,7 @@ func TestWhatADomainRefuses(t *testing.T) {
 
 			first := mounttest.NewGuardedMount(t, oraclesim.Switches{})
 			first.Write()
-			mounttest.Must(t, first.Sim.Pod().AddApplication(oraclesim.Application{ID: mounttest.Application}))
+			mounttest.Must(t, first.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 			first.Ok(logical.UpdateOperation, "signers/fin", first.Signer(nil))
 			first.Trusts("fin")
 			mounttest.Must(t, row.spoil(first, first.Read("signers/fin/certificate")["alias"].(string)))

@@ -46,10 +46,10 @@ func TestARepairedSignerServesAtOnce(t *testing.T) {
 		signed(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Passes(16 * time.Minute)
-		mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, false))
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		says(m, "while a next key waits", "refused")
 		m.Refused(502, logical.ReadOperation, "token/gl", nil)
-		mounttest.Must(t, m.Sim.Pod().SetApplicationActive(mounttest.Application, true))
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		says(m, "repaired", "ok")
 		m.Read("token/gl")
 	})
@@ -69,7 +69,7 @@ func TestUnplannedKeysAreLimited(t *testing.T) {
 			m.Sim.Pod().ClearFaults()
 			return alias() != before
 		}
-		distrust := func() { mounttest.Must(t, m.Sim.Pod().RemoveCertificate(alias())) }
+		distrust := func() { mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(alias())) }
 		if replaced(func() { failTokens(m, 401, 0, "") }) {
 			t.Error("a 401 without an OAuth error replaced the key")
 		}
@@ -99,7 +99,7 @@ func TestASignerKeepsAtMostThreeCertificates(t *testing.T) {
 		if problem := unrest(m, true); problem != "" {
 			t.Error(problem)
 		}
-		mounttest.Must(t, m.Sim.Pod().RemoveApplication(mounttest.Application))
+		mounttest.Must(t, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
 		m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 		m.Ok(logical.DeleteOperation, "signers/fin", nil)
 		if left := trusted(m); left != "" {

@@ -45,7 +45,7 @@ func (c *control) trustRoutes() []route {
 }
 
 func (c *control) listApplications(*http.Request) (any, error) {
-	return map[string]any{"applications": neverNull(c.pod.Applications())}, nil
+	return map[string]any{"applications": neverNull(c.pod.Domain.Applications())}, nil
 }
 
 func (c *control) addApplication(r *http.Request) (any, error) {
@@ -53,14 +53,14 @@ func (c *control) addApplication(r *http.Request) (any, error) {
 	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
-	if err := c.pod.AddApplication(domain.Application(body)); err != nil {
+	if err := c.pod.Domain.AddApplication(domain.Application(body)); err != nil {
 		return nil, err
 	}
 	return c.listApplications(r)
 }
 
 func (c *control) removeApplication(r *http.Request) (any, error) {
-	if err := c.pod.RemoveApplication(r.PathValue("id")); err != nil {
+	if err := c.pod.Domain.RemoveApplication(r.PathValue("id")); err != nil {
 		return nil, err
 	}
 	return c.listApplications(r)
@@ -71,7 +71,7 @@ func (c *control) setApplicationActive(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.pod.SetApplicationActive(r.PathValue("id"), on); err != nil {
+	if err := c.pod.Domain.SetApplicationActive(r.PathValue("id"), on); err != nil {
 		return nil, err
 	}
 	return c.listApplications(r)
@@ -82,21 +82,21 @@ func (c *control) assignCertificate(r *http.Request) (any, error) {
 	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
-	if err := c.pod.AssignCertificate(r.PathValue("id"), body.Alias, body.content()); err != nil {
+	if err := c.pod.Domain.AssignCertificate(r.PathValue("id"), body.Alias, body.content()); err != nil {
 		return nil, err
 	}
 	return c.listCertificates(r)
 }
 
 func (c *control) unassignCertificate(r *http.Request) (any, error) {
-	if err := c.pod.UnassignCertificate(r.PathValue("id"), r.PathValue("alias")); err != nil {
+	if err := c.pod.Domain.UnassignCertificate(r.PathValue("id"), r.PathValue("alias")); err != nil {
 		return nil, err
 	}
 	return c.listCertificates(r)
 }
 
 func (c *control) listCertificates(*http.Request) (any, error) {
-	return map[string]any{"certificates": neverNull(c.pod.Certificates())}, nil
+	return map[string]any{"certificates": neverNull(c.pod.Domain.Certificates())}, nil
 }
 
 func (c *control) importCertificate(r *http.Request) (any, error) {
@@ -104,14 +104,14 @@ func (c *control) importCertificate(r *http.Request) (any, error) {
 	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
-	if err := c.pod.ImportCertificate(body.Alias, body.content()); err != nil {
+	if err := c.pod.Domain.ImportCertificate(body.Alias, body.content()); err != nil {
 		return nil, err
 	}
 	return c.listCertificates(r)
 }
 
 func (c *control) removeCertificate(r *http.Request) (any, error) {
-	if err := c.pod.RemoveCertificate(r.PathValue("alias")); err != nil {
+	if err := c.pod.Domain.RemoveCertificate(r.PathValue("alias")); err != nil {
 		return nil, err
 	}
 	return c.listCertificates(r)
@@ -126,9 +126,9 @@ func (c *control) listBearerRequests(r *http.Request) (any, error) {
 }
 
 func (c *control) listUserTokens(*http.Request) (any, error) {
-	return map[string]any{"user_tokens": neverNull(c.pod.UserTokens())}, nil
+	return map[string]any{"user_tokens": neverNull(c.pod.Domain.UserTokens())}, nil
 }
 
 func (c *control) revokeUserTokens(*http.Request) (any, error) {
-	return map[string]int{"revoked": c.pod.RevokeUserTokens()}, nil
+	return map[string]int{"revoked": c.pod.Domain.RevokeUserTokens()}, nil
 }

@@ -143,7 +143,7 @@ func (c *control) showPod(*http.Request) (any, error) {
 	}
 	if c.pod.DomainURL() != "" {
 		answer["domain_url"], answer["domain_down"] = c.pod.DomainURL(), c.pod.IsDomainDown()
-		answer["fusion_scope"] = c.pod.FusionScope()
+		answer["fusion_scope"] = c.pod.Domain.FusionScope()
 	}
 	return answer, nil
 }

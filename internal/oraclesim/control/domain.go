@@ -26,7 +26,7 @@ func (c *control) domainRoutes() []route {
 }
 
 func (c *control) listClients(*http.Request) (any, error) {
-	return map[string]any{"clients": neverNull(c.pod.Clients())}, nil
+	return map[string]any{"clients": neverNull(c.pod.Domain.Clients())}, nil
 }
 
 func (c *control) addClient(r *http.Request) (any, error) {
@@ -34,7 +34,7 @@ func (c *control) addClient(r *http.Request) (any, error) {
 	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
-	if err := c.pod.AddClient(domain.Client(body)); err != nil {
+	if err := c.pod.Domain.AddClient(domain.Client(body)); err != nil {
 		return nil, err
 	}
 	return c.listClients(r)
@@ -47,19 +47,19 @@ func (c *control) setClientSecret(r *http.Request) (any, error) {
 	if err := decode(r, &body); err != nil {
 		return nil, err
 	}
-	if err := c.pod.SetClientSecret(r.PathValue("id"), body.Secret); err != nil {
+	if err := c.pod.Domain.SetClientSecret(r.PathValue("id"), body.Secret); err != nil {
 		return nil, err
 	}
 	return c.listClients(r)
 }
 
 func (c *control) removeClient(r *http.Request) (any, error) {
-	if err := c.pod.RemoveClient(r.PathValue("id")); err != nil {
+	if err := c.pod.Domain.RemoveClient(r.PathValue("id")); err != nil {
 		return nil, err
 	}
 	return c.listClients(r)
 }
 
 func (c *control) revokeTokens(*http.Request) (any, error) {
-	return map[string]int{"revoked": c.pod.RevokeTokens()}, nil
+	return map[string]int{"revoked": c.pod.Domain.RevokeTokens()}, nil
 }

@@ -60,7 +60,7 @@ func (h *handler) logEntry(r *http.Request) journal.Request {
 		Multipart: strings.HasPrefix(r.Header.Get("Content-Type"), "multipart/"),
 	}
 	if !h.domain {
-		entry.User = cmp.Or(user, h.pod.UserOf(r))
+		entry.User = cmp.Or(user, h.pod.Domain.UserOf(r))
 		return entry
 	}
 	if id, _, ok := domain.ClientLogin(r); ok {
@@ -69,7 +69,7 @@ func (h *handler) logEntry(r *http.Request) journal.Request {
 	if r.URL.Path == domain.OAuthPath {
 		entry.Query = ""
 	}
-	entry.Client = h.pod.ClientOf(r)
+	entry.Client = h.pod.Domain.ClientOf(r)
 	return entry
 }
 

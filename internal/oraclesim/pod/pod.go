@@ -19,10 +19,12 @@ import (
 // Pod is one Fusion pod with its identity domain. Most of its methods come from the embedded types. It is safe for concurrent use.
 type Pod struct {
 	*users.Users
-	*domain.Domain
 	*fusion.Catalogue
 	*fault.Injector
 	*journal.Log
+
+	// Domain is the identity domain, a separate service with its own clients, applications, certificates and tokens.
+	Domain *domain.Domain
 
 	identity listen.Identity
 	port     *listen.Port
