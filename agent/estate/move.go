@@ -32,14 +32,11 @@ type Reader struct {
 	Time   time.Time `json:"time"` // of the last read
 }
 
-// ReadFor is how long a password counts as read after a read: most jobs run once a week or more often.
-const ReadFor = 7 * account.Day
-
-// StillReads are those who read the password within ReadFor, the latest first.
+// StillReads are those who read the password within account.UsageWindow, the latest first.
 func (u Usage) StillReads(now time.Time) []Reader {
 	var still []Reader
 	for _, reader := range u.Readers {
-		if now.Sub(reader.Time) < ReadFor {
+		if now.Sub(reader.Time) < account.UsageWindow {
 			still = append(still, reader)
 		}
 	}
@@ -52,8 +49,10 @@ type Step string
 // The steps, in their order.
 const (
 	StepUnknown Step = ""        // an older engine, which has no tokens
+	StepEnable  Step = "enable"  // the integration is disabled in Vault
 	StepSigner  Step = "signer"  // none names this user: without one there is no token
 	StepToken   Step = "token"   // it has a signer, and the token does not work
+	StepVerify  Step = "verify"  // no check has tested the token yet, or the pod is unreachable
 	StepReaders Step = "readers" // the token works, and somebody still reads the password
 	StepWait    Step = "wait"    // nobody reads it, as far as is known, and that is not known for long enough
 	StepRemove  Step = "remove"  // nobody reads it any more: remove it
@@ -62,7 +61,7 @@ const (
 
 // Steps lists every step.
 func Steps() []Step {
-	return []Step{StepUnknown, StepSigner, StepToken, StepReaders, StepWait, StepRemove, StepDone}
+	return []Step{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
 }
 
 // NextStep is how far the move of an integration is.
@@ -70,15 +69,20 @@ func (s Status) NextStep(now time.Time) Step {
 	switch {
 	case s.Access == "":
 		return StepUnknown
-	case s.Access == account.AccessToken:
-		return StepDone
+	case s.Disabled:
+		return StepEnable
 	case s.Token == nil:
 		return StepSigner
-	case s.Token.LastSuccess == nil, s.Token.Severity == account.SeverityCritical, s.Token.Reason == account.ReasonSigner:
+	case s.Token.Reason == account.ReasonSigner, s.Token.State == account.StateDisabled,
+		s.Token.Severity == account.SeverityCritical && s.Token.State != account.StateUnreachable:
 		return StepToken
+	case s.Token.LastSuccess == nil, s.Token.State == account.StateUnreachable:
+		return StepVerify
+	case s.Access == account.AccessToken:
+		return StepDone
 	case len(s.Usage.StillReads(now)) > 0:
 		return StepReaders
-	case s.Usage.LastRead == nil && (s.Usage.Since == nil || now.Sub(*s.Usage.Since) < ReadFor):
+	case s.Usage.LastRead == nil && (s.Usage.Since == nil || now.Sub(*s.Usage.Since) < account.UsageWindow):
 		return StepWait
 	}
 	return StepRemove

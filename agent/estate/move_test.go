@@ -25,15 +25,17 @@ func TestTheNextStepOffAPassword(t *testing.T) {
 	}{
 		"an engine without tokens":      {estate.Status{}, estate.StepUnknown},
 		"no signer":                     {estate.Status{Access: account.AccessPassword, Usage: read(0)}, estate.StepSigner},
-		"a token that was never tried":  {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Signer: "fin"}, Usage: read(0)}, estate.StepToken},
+		"a token that was never tried":  {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Signer: "fin"}, Usage: read(0)}, estate.StepVerify},
 		"a token that is refused":       {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Severity: account.SeverityCritical, LastSuccess: ago(time.Hour)}}, estate.StepToken},
 		"a signer in trouble":           {estate.Status{Access: account.AccessBoth, Token: &estate.Token{Severity: account.SeverityWarning, Reason: account.ReasonSigner, LastSuccess: ago(time.Hour)}}, estate.StepToken},
 		"read a moment ago":             {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(time.Minute)}, estate.StepReaders},
-		"read within the week":          {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(estate.ReadFor - 1)}, estate.StepReaders},
-		"not read for a week":           {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(estate.ReadFor)}, estate.StepRemove},
-		"never read, counted for long":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(estate.ReadFor)}}, estate.StepRemove},
+		"read within 35 days":           {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow - 1)}, estate.StepReaders},
+		"not read for 35 days":          {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow)}, estate.StepRemove},
+		"never read, counted for long":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.UsageWindow)}}, estate.StepRemove},
 		"never read, counted for a day": {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.Day)}}, estate.StepWait},
 		"nobody counts":                 {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
+		"read by a monthly job":         {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
+		"disabled":                      {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},
 		"no password":                   {estate.Status{Access: account.AccessToken, Token: works}, estate.StepDone},
 	} {
 		got := row.status.NextStep(now)
@@ -52,7 +54,7 @@ func TestTheNextStepOffAPassword(t *testing.T) {
 func TestOnlyWhoReadsOfLateStillReads(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
-	late, old := estate.Reader{Name: "a", Time: now.Add(-estate.ReadFor + 1)}, estate.Reader{Name: "b", Time: now.Add(-estate.ReadFor)}
+	late, old := estate.Reader{Name: "a", Time: now.Add(-account.UsageWindow + 1)}, estate.Reader{Name: "b", Time: now.Add(-account.UsageWindow)}
 	if diff := cmp.Diff([]estate.Reader{late}, estate.Usage{Readers: []estate.Reader{late, old}}.StillReads(now)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}

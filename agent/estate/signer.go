@@ -3,7 +3,6 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -73,11 +72,16 @@ const (
 	SignerCertificateExpired  = account.SignerState(account.ReasonCertificateExpired)
 )
 
+// SignerDisabled is the standing of a signer that is disabled in Vault.
+const SignerDisabled account.SignerState = "disabled"
+
 // Standing is the state that people are told: how the domain answered last, or that a certificate ends which should have been
 // followed by another.
 func (s Signer) Standing(now time.Time) account.SignerState {
 	ends, due := s.CertificateEnds(), s.CertificateDue()
 	switch {
+	case s.Disabled:
+		return SignerDisabled
 	case ends != nil && !now.Before(*ends):
 		return SignerCertificateExpired
 	case s.State == account.SignerOK && due != nil && !now.Before(*due):
@@ -90,6 +94,8 @@ func (s Signer) Standing(now time.Time) account.SignerState {
 func (s Signer) Since(now time.Time) time.Time {
 	since := s.StateSince
 	switch s.Standing(now) { //nolint:exhaustive // the others are the engine's own states
+	case SignerDisabled:
+		since = nil
 	case SignerCertificateExpired:
 		since = s.CertificateEnds()
 	case SignerCertificateExpiring:
@@ -108,7 +114,7 @@ func SignerSeverity(standing account.SignerState) account.Severity {
 		return account.SeverityOK
 	case account.SignerRefused, SignerCertificateExpired:
 		return account.SeverityCritical
-	case account.SignerUnreachable, SignerCertificateExpiring:
+	case account.SignerUnreachable, SignerCertificateExpiring, SignerDisabled:
 		return account.SeverityWarning
 	case account.SignerUnproven: // somebody is setting it up
 	}
@@ -138,10 +144,12 @@ func (s Status) SignersFault() string {
 	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
 		return ""
 	}
-	if slices.Contains([]account.Reason{account.ReasonSigner, account.ReasonCertificateExpiring, account.ReasonCertificateExpired}, s.Token.Reason) {
+	switch s.Token.Reason {
+	case account.ReasonSigner, "signer_disabled", account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
 		return s.Token.Signer
+	default:
+		return ""
 	}
-	return ""
 }
 
 func readSigners(mount string, rows []json.RawMessage) ([]Signer, error) {

@@ -3,6 +3,7 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -62,14 +63,28 @@ type Status struct {
 	Said json.RawMessage `json:"-"`
 }
 
-// RotationOff reports whether scheduled rotation is turned off, as it is after an import.
-func (s Status) RotationOff() bool { return s.AutoRotate != nil && !*s.AutoRotate }
+// RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
+func (s Status) RotationOff() bool {
+	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken
+}
 
 // RolesChange is a change of a user's roles in Oracle.
 type RolesChange struct {
 	Time    time.Time `json:"time"`
 	Added   []string  `json:"added"`
 	Removed []string  `json:"removed"`
+}
+
+// String returns the change in the form "added A, B; removed C", or "" if no role changed.
+func (c RolesChange) String() string {
+	var parts []string
+	if len(c.Added) > 0 {
+		parts = append(parts, "added "+strings.Join(c.Added, ", "))
+	}
+	if len(c.Removed) > 0 {
+		parts = append(parts, "removed "+strings.Join(c.Removed, ", "))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // Module is what one finance module answered.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -20,6 +21,16 @@ type statusDocument struct {
 	Generated    string                       `json:"generated_time"`
 	Integrations []map[string]json.RawMessage `json:"integrations"`
 	Faults       []Fault                      `json:"faults,omitempty"`
+	Problems     []problemDocument            `json:"shared_problems,omitempty"` // problems of two or more integrations
+}
+
+type problemDocument struct {
+	Mount    string           `json:"mount"`
+	Pod      string           `json:"pod"`
+	State    account.State    `json:"state"`
+	Severity account.Severity `json:"severity"`
+	Reason   account.Reason   `json:"reason"`
+	Names    []string         `json:"names"`
 }
 
 // json writes every status as the engine said it, with its mount and name.
@@ -33,6 +44,16 @@ func (e Estate) json(w io.Writer) error {
 			return err
 		}
 		document.Integrations = append(document.Integrations, integration)
+	}
+	for _, p := range estate.GroupProblems(e.Statuses) {
+		if len(p) == 1 {
+			continue
+		}
+		problem := problemDocument{Mount: p[0].Mount, Pod: p[0].Pod(), State: p[0].State, Severity: p[0].Severity, Reason: p[0].Reason}
+		for _, s := range p {
+			problem.Names = append(problem.Names, s.Name)
+		}
+		document.Problems = append(document.Problems, problem)
 	}
 	return writeJSON(w, document)
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -33,16 +34,20 @@ const (
 // nagios writes one line, and then in long text what is not ok, what could not be asked, and what else there is to say.
 func (e Estate) nagios(w io.Writer, more []string) error {
 	var long []string
-	for _, s := range estate.ByUrgency(e.Statuses) {
-		if s.Severity != account.SeverityOK {
-			long = append(long, fmt.Sprintf("%s is %s (%s, %s): %s", e.label(s.Mount, s.Name), s.State, s.Severity, s.Reason, s.Message))
+	for _, p := range estate.GroupProblems(e.Statuses) {
+		verb := "is"
+		if len(p) > 1 {
+			verb = "are"
 		}
+		lines := e.explain(p)
+		lines[0] = fmt.Sprintf("%s %s %s (%s, %s): %s", e.subject(p), verb, p[0].State, p[0].Severity, p[0].Reason, lines[0])
+		long = append(long, lines...)
 	}
 	for _, fault := range e.Faults {
 		long = append(long, e.fault(fault))
 	}
 	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(harmless(e.headline()), headlineBytes), e.measured())
-	_, err := io.WriteString(w, first+longText(append(long, more...), outputBytes-len(first)))
+	_, err := io.WriteString(w, first+longText(slices.Concat(long, more, e.notes()), outputBytes-len(first)))
 	return err
 }
 
@@ -121,13 +126,10 @@ func (e Estate) headline() string {
 // named names the most urgent, as many as a line has room for.
 func (e Estate) named(n int) string {
 	var names []string
-	for _, s := range estate.ByUrgency(e.Statuses)[:min(n, namedAtMost)] {
+	for _, s := range estate.ByUrgency(e.Statuses)[:n] {
 		names = append(names, fmt.Sprintf("%s %s", e.label(s.Mount, s.Name), s.State))
 	}
-	if n > namedAtMost {
-		names = append(names, fmt.Sprintf("and %d more", n-namedAtMost))
-	}
-	return strings.Join(names, ", ")
+	return shortList(names, namedAtMost)
 }
 
 // fault says what could not be asked, and why.

@@ -1,9 +1,11 @@
 package output
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -16,6 +18,9 @@ func (e Estate) text(w io.Writer, style Style) error {
 	}
 	if err := e.table().write(w, style); err != nil {
 		return err
+	}
+	if text := details(e.Statuses[0], style); len(e.Statuses) == 1 && text != "" {
+		fmt.Fprintln(w, text)
 	}
 	return e.needsAHand(w, style)
 }
@@ -35,20 +40,43 @@ func (e Estate) empty(w io.Writer) error {
 
 func (e Estate) table() table {
 	t := table{
-		headings:    []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER"},
-		dispensable: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER"},
+		headings:    []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
+		dispensable: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
 	}
 	for _, s := range estate.ByUrgency(e.Statuses) {
 		t.rows = append(t.rows, row{
 			cells: []string{
 				e.label(s.Mount, s.Name), plain(string(s.State)), plain(string(s.Severity)),
 				expiry(s, e.Now), ago(s.LastSuccess, e.Now), ahead(s.NextCheck, e.Now),
-				plain(string(s.Access)), plain(s.Username),
+				plain(string(s.Access)), plain(s.Username), rotationCell(s, e.Now), textCell(s.Owner), textCell(s.Description),
 			},
 			colour: colourOf(s.Severity),
 		})
 	}
 	return t
+}
+
+// rotationCell returns "off" or the time until the next rotation.
+func rotationCell(s estate.Status, now time.Time) string {
+	if s.RotationOff() {
+		return "off"
+	}
+	return ahead(s.NextRotation, now)
+}
+
+// textCell shortens a user's text, so that one long value does not widen every row.
+func textCell(text string) string { return cmp.Or(clip(plain(text), 40), unknownCell) }
+
+// details returns the full owner and description, which the table may shorten or omit.
+func details(s estate.Status, style Style) string {
+	text := ""
+	if s.Owner != "" {
+		text += "\n" + wrap("Owner: "+plain(s.Owner), "", style.Width)
+	}
+	if s.Description != "" {
+		text += "\n" + wrap("Description: "+plain(s.Description), "", style.Width)
+	}
+	return text
 }
 
 func colourOf(severity account.Severity) colour {
@@ -67,12 +95,14 @@ func colourOf(severity account.Severity) colour {
 // needsAHand writes the message of whatever is not ok, and how many there are of each severity.
 func (e Estate) needsAHand(w io.Writer, style Style) error {
 	var text strings.Builder
-	for _, s := range estate.ByUrgency(e.Statuses) {
-		if s.Severity == account.SeverityOK {
-			continue
+	for _, p := range estate.GroupProblems(e.Statuses) {
+		fmt.Fprintf(&text, "\n%s\n", plain(fmt.Sprintf("%s: %s, %s (%s)", e.subject(p), p[0].State, p[0].Severity, p[0].Reason)))
+		for _, line := range e.explain(p) {
+			fmt.Fprintln(&text, wrap(plain(line), "  ", style.Width))
 		}
-		fmt.Fprintf(&text, "\n%s: %s, %s (%s)\n", e.label(s.Mount, s.Name), plain(string(s.State)), plain(string(s.Severity)), plain(string(s.Reason)))
-		fmt.Fprintln(&text, wrap(plain(s.Message), "  ", style.Width))
+	}
+	for _, note := range e.notes() {
+		fmt.Fprintf(&text, "\n%s\n", wrap(plain(note), "", style.Width))
 	}
 	fmt.Fprintf(&text, "\n%s.\n", e.summary())
 	_, err := io.WriteString(w, text.String())

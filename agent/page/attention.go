@@ -1,72 +1,68 @@
 package page
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // maxItems is how many troubles stand above the list; the rest are behind a link.
 const maxItems = 12
 
-// item is one trouble: an integration that needs a hand, or several of a pod that could not be asked.
+// item is the view of an estate.Problem. The embedded line is the most urgent of its integrations.
 type item struct {
 	line
-	Message string
-	Since   moment
-	// Others are the further integrations of the same trouble; OthersLink shows them all.
-	Others     []line
-	OthersMore int // of Others, how many are not named
-	OthersLink string
-	rank       int // of its severity
+	Message    string
+	Example    bool // the other integrations have different messages
+	Since      moment
+	Owners     []string
+	MoreOwners int
+	Others     []line // up to maxNamed further integrations
+	OthersMore int    // the number of integrations that are not named
+	OthersLink string // a link to the list of all affected integrations
 }
 
-// maxNamed is how many integrations of one trouble are named.
+// maxNamed limits the further integrations and the owners that an item names.
 const maxNamed = 8
 
-// attention gives what needs a hand, the gravest first, and how many integrations that are. A pod that is down is one
-// trouble and not two hundred, and stands before what is as grave and touches one integration only. What only a signer is to
-// blame for is the signer's, which stands there itself.
-func attention(all []row, signers []signerLine, q query, now time.Time) (items []item, integrations int) {
-	chosen := choose(all, query{Severity: severityHand, Size: max(1, len(all))}, now)
-	blamed := map[[2]string]bool{}
+// attention returns the problems to show and the number of integrations that need attention. It omits problems that are caused
+// only by a signer, because the signer has its own entry.
+func attention(all []row, signers []signerLine) (problems []estate.Problem, integrations int) {
+	failing := map[[2]string]bool{}
 	for _, signer := range signers {
-		blamed[[2]string{signer.Mount, signer.Name}] = signer.Trouble()
+		failing[[2]string{signer.Mount, signer.Name}] = signer.Trouble()
 	}
-	seen := map[string]int{}
-	for _, r := range chosen.rows {
-		if blamed[[2]string{r.mount.Path, r.SignersFault()}] {
+	var statuses []estate.Status
+	for _, r := range all {
+		if !needsHand(r) {
 			continue
 		}
-		pod := samePod(r)
-		if at, known := seen[pod]; known && pod != "" {
-			items[at].add(lineOf(r, now), r, q)
-			continue
+		integrations++
+		if !failing[[2]string{r.mount.Path, r.SignersFault()}] {
+			statuses = append(statuses, *r.Status)
 		}
-		seen[pod] = len(items)
-		items = append(items, item{line: lineOf(r, now), Message: r.Message, Since: momentOf(r.Since, now), rank: severityRank(r.Severity)})
 	}
-	slices.SortStableFunc(items, func(a, z item) int {
-		return cmp.Or(a.rank-z.rank, min(z.Count(), 2)-min(a.Count(), 2))
-	})
-	return items, chosen.total
+	return estate.GroupProblems(statuses), integrations
 }
 
-// add puts a further integration to a trouble.
-func (i *item) add(l line, r row, q query) {
-	if len(i.Others) < maxNamed {
-		i.Others = append(i.Others, l)
-	} else {
-		i.OthersMore++
+func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
+	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
+	first, owners := row{&p[0], mount}, p.Owners()
+	it := item{
+		line: lineOf(first, now), Message: first.Message, Example: !p.SameMessage(),
+		Since:  momentOf(slices.MinFunc(p, func(a, z estate.Status) int { return earlier(a.Since, z.Since) }).Since, now),
+		Owners: owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
+		OthersLink: query{
+			State: string(first.State), Severity: string(severityOf(first)), Text: first.Pod() + " " + string(first.Reason),
+			Mount: mount.Path, Size: q.Size, Refresh: q.Refresh,
+		}.link(),
 	}
-	text := hostOf(r.ServerURL)
-	if r.State != account.StateUnreachable {
-		text += " " + string(r.Reason)
+	for i := 1; i < len(p) && i <= maxNamed; i++ {
+		it.Others = append(it.Others, lineOf(row{&p[i], mount}, now))
 	}
-	i.OthersLink = query{State: string(r.State), Text: text, Mount: r.mount.Path, Size: q.Size, Refresh: q.Refresh}.link()
+	return it
 }
 
 // Count is how many integrations have the trouble.
@@ -74,15 +70,6 @@ func (i item) Count() int { return 1 + len(i.Others) + i.OthersMore }
 
 // LastOther is the place of the last of Others.
 func (i item) LastOther() int { return len(i.Others) - 1 }
-
-// samePod names the trouble that an integration shares with others of its pod; empty where the trouble is its own.
-func samePod(r row) string {
-	shared := r.State == account.StateUnreachable && r.Reason != account.ReasonLoginUnanswered || r.Reason == account.ReasonPasswordsEnded
-	if !shared {
-		return ""
-	}
-	return strings.Join([]string{r.mount.Path, r.ServerURL, string(r.Reason), string(r.Severity)}, "\n")
-}
 
 // hostOf is a server's address without what all of them have.
 func hostOf(serverURL string) string {

@@ -106,6 +106,9 @@ func rotationFacts(r row, now time.Time) panel {
 	if !t.Next.Known {
 		next.Text = "none is scheduled"
 	}
+	if r.RotationOff() {
+		next.Text, next.Note = "not rotating yet", "Set auto_rotate=true once applications read the password from this engine."
+	}
 	phase := fact{Term: "Phase", Text: phaseWords(r.Phase)}
 	if r.Phase != "" && r.Phase != account.PhaseIdle {
 		phase.Tone = t.Tone
@@ -115,7 +118,8 @@ func rotationFacts(r row, now time.Time) panel {
 	if words != "" {
 		failed.Text, failed.Note = words, code
 	}
-	return gathered("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed)
+	return gathered("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed,
+		fact{Term: "Directory", Text: r.Directory, Code: true})
 }
 
 // tokenFacts is how access by tokens is; nothing where the integration has no signer.

@@ -16,6 +16,8 @@ const nasty = "<script>alert('x')</script>\x1b[31m\x00\u202egnp.exe\u202c \u05e9
 func hostile(t testing.TB) fixed {
 	one := well("gl-prod").with(says{
 		"name": nasty, "message": nasty, "username": nasty, "server_url": nasty, "policy": nasty, "reason": nasty,
+		"owner": nasty, "description": nasty, "directory": nasty, "auto_rotate": false,
+		"roles_change":     says{"time": in(-time.Hour), "added": []string{nasty}, "removed": []string{nasty}},
 		"modules_selected": []string{nasty}, "modules": says{nasty: says{"result": nasty, "http_status": 200, "probe": nasty}},
 		"warnings": []string{nasty}, "last_rotation_error": nasty, "rotation_phase": nasty, "confidence": nasty, "severity": "warning",
 		"password_set_source": nasty, "checklist": says{nasty: nasty}, "directory_view": says{nasty: nasty, "roles": []string{nasty}},
@@ -30,7 +32,7 @@ func hostile(t testing.TB) fixed {
 	stranger := one.with(says{"name": nasty + "5", "access": "password", "token": nil})
 	two := one.with(says{"name": "two", "state": nasty})
 	three := one.with(says{"name": "three", "state": "unreachable"})
-	four := three.with(says{"name": nasty + "4"})
+	four := three.with(says{"name": nasty + "4", "message": nasty + "4"})
 	hostile := directory(nasty, says{
 		"state": nasty, "message": nasty, "type": nasty, "url": nasty, "last_rotation_error": nasty, "rotation_phase": nasty,
 	})
@@ -42,6 +44,7 @@ func hostile(t testing.TB) fixed {
 	events := story()
 	for i := range events {
 		events[i].Actor, events[i].Reason, events[i].Kind, events[i].ToState = nasty, nasty, nasty, nasty
+		events[i].Result, events[i].Account, events[i].RolesAdded = nasty, nasty, []string{nasty}
 	}
 	return fixed{snapshot: snapshotOf(m, mounted(t, "other", nil)), events: events, fault: nil}
 }

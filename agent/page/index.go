@@ -14,6 +14,7 @@ type indexView struct {
 	Subline     string // empty where Next says what is ahead
 	Next        *line  // whose password expires next
 	Tallies     []tally
+	Notes       []note
 	Unread      []mountLine // mounts that cannot be read
 	Troubles    []trouble
 	More        int // integrations in trouble behind MoreLink
@@ -78,11 +79,16 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	directories, signers := 0, 0
 	v.Directories, directories = directoriesOf(v.Mounts, now)
 	v.Signers, signers = signersOf(v.Mounts, now)
-	items, hand := attention(all, v.Signers, q, now)
-	shown := items[:min(len(items), maxItems)]
-	for _, behind := range items[len(shown):] {
-		v.More += behind.Count()
+	problems, hand := attention(all, v.Signers)
+	var shown []item
+	for i, p := range problems {
+		if i < maxItems {
+			shown = append(shown, itemOf(s, p, q, now))
+		} else {
+			v.More += len(p)
+		}
 	}
+	v.Notes = notesOf(all, q)
 	v.Troubles = troublesOf(v.Signers, v.Directories, shown)
 	v.MoreLink = query{Severity: severityHand, Size: q.Size, Refresh: q.Refresh}.link()
 	v.Tallies = talliesOf(all, q)

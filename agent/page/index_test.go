@@ -60,14 +60,14 @@ func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
 	for _, each := range v.Troubles {
 		got = append(got, fmt.Sprintf("%s×%d", each.Item.Name, each.Item.Count()))
 	}
-	if want := "gl×1 n000×200 other-pod×1 other-reason×1 unanswered-1×1 unanswered-2×1 other-mount×1"; strings.Join(got, " ") != want {
+	if want := "gl×1 n000×200 unanswered-1×2 other-pod×1 other-reason×1 other-mount×1"; strings.Join(got, " ") != want {
 		t.Errorf("the troubles are %s", got)
 	}
 	pod := v.Troubles[1].Item
 	if len(pod.Others) != maxNamed || pod.OthersMore != 200-1-maxNamed {
 		t.Errorf("%d are named, and %d more", len(pod.Others), pod.OthersMore)
 	}
-	if want := "?mount=m&q=one&state=unreachable#integrations"; pod.OthersLink != want {
+	if want := "?mount=m&q=one+timeout&severity=warning&state=unreachable#integrations"; pod.OthersLink != want {
 		t.Errorf("the others are at %s", pod.OthersLink)
 	}
 }
@@ -77,7 +77,7 @@ func TestWhatNeedsAHandStandsInItsOrder(t *testing.T) {
 		directory("fine", nil), directory("asleep", says{"state": "unreachable"}), directory("refused", says{"state": "rejected"}),
 		directory("failed", says{"last_rotation_error": "x: y"}), directory("new", says{"state": "unchecked"}),
 	},
-		well("fine"), well("later").with(says{"severity": "critical", "password_expiry_time": in(9 * day24)}),
+		well("fine"), well("later").with(says{"reason": "login_refused", "severity": "critical", "password_expiry_time": in(9 * day24)}),
 		well("sooner").with(says{"severity": "critical", "password_expiry_time": in(2 * day24)}), well("warned").with(says{"severity": "warning"}),
 		well("unproved").with(says{"severity": "unknown", "next_check_time": nil}), well("to-be-verified").with(says{"severity": "unknown"}),
 	)))
@@ -97,7 +97,7 @@ func TestWhatNeedsAHandStandsInItsOrder(t *testing.T) {
 func TestMoreTroubleThanFitsIsBehindALink(t *testing.T) {
 	var all []says
 	for i := range 40 {
-		all = append(all, locked(fmt.Sprintf("n%02d", i)))
+		all = append(all, locked(fmt.Sprintf("n%02d", i)).with(says{"server_url": fmt.Sprintf("https://pod%d", i)}))
 	}
 	v := seen(snapshotOf(mounted(t, "m", nil, all...)))
 	if len(v.Troubles) != maxItems || v.More != 40-maxItems || v.MoreLink != "?severity=hand#integrations" {

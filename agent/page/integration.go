@@ -17,17 +17,19 @@ type past struct {
 
 // integrationView is the page of one integration.
 type integrationView struct {
-	Frame    frame
-	Line     line
-	Mount    mountLine
-	Account  accountCard
-	Standby  *accountCard
-	Life     *chart
-	Checks   *chart
-	Step     *next // off its password; nil: the engine knows no tokens
-	Facts    []panel
-	Warnings []string
-	History  []occurrence
+	Frame      frame
+	Line       line
+	Mount      mountLine
+	Account    accountCard
+	Standby    *accountCard
+	Life       *chart
+	Checks     *chart
+	Step       *next // off its password; nil: the engine knows no tokens
+	Facts      []panel
+	Warnings   []string
+	Roles      fact // the last change of roles; zero if there is none
+	NoPassword bool
+	History    []occurrence
 	// HistoryFault is why there is no history to show; empty where there is, or where nothing has happened.
 	HistoryFault string
 	Now          moment
@@ -44,12 +46,16 @@ type occurrence struct {
 	Seq       int64
 	At        moment
 	Kind      string
+	Tone      tone
 	From, To  *mark
 	Reason    string
 	Version   int64
 	Actor     string
 	ByEngine  bool
 	SameState bool
+	Result    *mark // a rotation's result, or nil
+	Account   string
+	Roles     string
 }
 
 // integrationOf decides everything that an integration's page shows.
@@ -60,12 +66,15 @@ func integrationOf(r row, p past, now time.Time, f frame) integrationView {
 		Mount: mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
 		Life:  lifeOf(r, s, p.events, now), Checks: checksOf(r, now),
 		Facts:   []panel{credentialFacts(r, s, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
-		History: occurrences(p.events, now),
+		History: occurrences(p.events, now), NoPassword: r.Access == account.AccessToken,
 	}
 	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
 	if r.Access != "" {
 		step := nextOf(r, now, len(r.Usage.Readers))
 		v.Step = &step
+	}
+	if c := r.RolesChange; c != nil {
+		v.Roles = fact{Text: c.String(), At: momentAt(c.Time, now)}
 	}
 	if p.fault != nil {
 		v.HistoryFault = p.fault.Error()
@@ -82,9 +91,6 @@ const (
 	recentEvents = 20
 	fewMore      = 5
 )
-
-// NoPassword says that applications get in by token only.
-func (v integrationView) NoPassword() bool { return v.Step != nil && v.Step.Step == estate.StepDone }
 
 // Recent is what of the history stands open.
 func (v integrationView) Recent() []occurrence {
@@ -129,6 +135,16 @@ func occurrences(events []estate.Event, now time.Time) []occurrence {
 		o := occurrence{
 			Seq: e.Seq, At: momentOf(&e.Time, now), Kind: kindWords(e.Kind), To: &to, Reason: string(e.Reason), Version: e.CredentialVersion,
 			Actor: e.Actor, ByEngine: e.Actor == account.ActorEngine, SameState: e.FromState == e.ToState,
+			Account: e.Account, Roles: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(), Tone: to.Tone,
+		}
+		if e.Result != "" {
+			o.Result = &mark{Word: e.Result, Tone: toneOK}
+			if e.Result != "rotated" {
+				o.Result.Tone = toneWarning
+			}
+			if toneRank(o.Result.Tone) < toneRank(o.Tone) { // a failed rotation can leave the state ok
+				o.Tone = o.Result.Tone
+			}
 		}
 		if e.FromState != "" && !o.SameState {
 			from := markOf(e.FromState, severityOfTone(e.FromState))

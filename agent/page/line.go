@@ -9,19 +9,21 @@ import (
 
 // line is one integration as the list shows it.
 type line struct {
-	Mark           mark
-	Name, Link     string
-	Mount          string
-	Username, Host string
-	Modules        []chip
-	Expiry         expiry
-	LastCheck      moment
-	NextCheck      moment
-	Overdue        bool // the next check should have been
-	Guard          guard
-	Rotation       turn
-	Stale          string // how old what is shown is, where its mount cannot be read
-	Step           next   // off its password; only where the list shows that
+	Mark               mark
+	Name, Link         string
+	Mount              string
+	Username, Host     string
+	Owner, Description string
+	RolesChanged       bool
+	Modules            []chip
+	Expiry             expiry
+	LastCheck          moment
+	NextCheck          moment
+	Overdue            bool // the next check should have been
+	Guard              guard
+	Rotation           turn
+	Stale              string // how old what is shown is, where its mount cannot be read
+	Step               next   // off its password; only where the list shows that
 }
 
 // chip is a module of an integration.
@@ -44,6 +46,7 @@ func lineOf(r row, now time.Time) line {
 	return line{
 		Mark: markOf(r.State, severityOf(r)), Name: r.Name, Link: pathOf(r.mount.Path, r.Name), Mount: r.mount.Path,
 		Username: r.Username, Host: hostOf(r.ServerURL), Modules: chipsOf(r),
+		Owner: r.Owner, Description: r.Description, RolesChanged: r.RolesChange != nil,
 		Expiry: expiryOf(r, now), LastCheck: momentOf(r.LastCheck, now), NextCheck: momentOf(r.NextCheck, now),
 		Overdue: r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
 		Guard:   guardOf(r, now), Rotation: turnOf(r, now), Stale: staleness(r, now),
@@ -81,8 +84,18 @@ func turnOf(r row, now time.Time) turn {
 		}
 	case r.RotationError != "":
 		t.Word, t.Tone = "last rotation failed", toneWarning
+	case r.RotationOff():
+		t.Word, t.Tone = "not rotating yet", tonePaused
 	case t.Next.Known:
 		t.Word = "scheduled"
 	}
 	return t
+}
+
+// clip shortens a user's text for the index. The integration's page shows the full text.
+func clip(text string) string {
+	if short := firstRunes(text, 60); short != text {
+		return short + "…"
+	}
+	return text
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -19,7 +20,8 @@ type move struct {
 	Parts    []part
 	Steps    []stepLine
 	Readers  []readerLine
-	More     int // further readers
+	Folded   []readerLine // further readers, collapsed at first
+	More     int          // further readers
 	Everyone string
 }
 
@@ -46,57 +48,60 @@ type stepLine struct {
 
 // readerLine is one who reads passwords, and how many.
 type readerLine struct {
-	Name  string
-	Count string
+	Name   string
+	Entity string // set only if another reader has the same name
+	Count  string
+	Link   string
 }
+
+// readerID identifies a reader. Different entities can have the same display name.
+type readerID struct{ name, entity string }
 
 const (
 	// soonEnd is from when on the end of passwords is coloured; the alert rules have the same figure.
 	soonEnd = 60 * account.Day
-	// maxReaders is how many of those who read passwords are named above the list.
-	maxReaders = 8
+	// The index lists up to maxReaders readers, and collapses all but the first openReaders.
+	openReaders, maxReaders = 8, 200
 )
 
 // moveOf counts the way off passwords; nil where no engine knows tokens.
 func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
-	steps, readers := map[estate.Step]int{}, map[string]int{}
-	known, withToken, read := 0, 0, 0
+	steps, readers := map[estate.Step]int{}, map[readerID]int{}
+	known, passwords, read := 0, 0, 0
 	for _, r := range all {
 		if r.Access == "" {
 			continue
 		}
 		known++
 		steps[r.NextStep(now)]++
-		if r.Access != account.AccessPassword {
-			withToken++
-		}
 		if r.Access == account.AccessToken {
 			continue
 		}
-		names := map[string]bool{}
-		for _, each := range r.Usage.StillReads(now) {
-			names[each.Name] = true
+		passwords++
+		recent := r.Usage.StillReads(now)
+		for _, each := range recent {
+			readers[readerID{each.Name, each.Entity}]++
 		}
-		for name := range names {
-			readers[name]++
-		}
-		read += min(len(names), 1)
+		read += min(len(recent), 1)
 	}
 	if known == 0 {
 		return nil
 	}
 	done := steps[estate.StepDone]
+	withToken := done + steps[estate.StepReaders] + steps[estate.StepWait] + steps[estate.StepRemove]
 	m := move{
 		Figures: []figure{
-			{Count: grouped(withToken), Of: grouped(known), Word: "integrations have a token"},
-			{Count: grouped(read), Of: grouped(known - done), Word: "passwords are still read"},
-			{Count: grouped(done), Of: grouped(known), Word: "integrations have no password any more"},
+			{Count: grouped(withToken), Of: grouped(known), Word: "integrations have a working token"},
+			{Count: grouped(read), Of: grouped(passwords), Word: "passwords are still read"},
+			{Count: grouped(known - passwords), Of: grouped(known), Word: "integrations have no password any more"},
 		},
 		Parts:    partsOf(known, done, withToken-done),
 		Everyone: query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
 	}
 	m.Steps = stepLines(steps, q)
-	m.Readers, m.More = readerLines(readers)
+	lines := readerLines(readers, q)
+	shown := min(len(lines), openReaders)
+	m.Readers, m.Folded, m.More = lines[:shown], lines[shown:], len(readers)-len(lines)
 	m.ends(mounts, read > 0, done == known, now)
 	return &m
 }
@@ -121,12 +126,14 @@ func partsOf(all, done, both int) []part {
 // stepLines gives the steps that some integration has before it, in their order.
 func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	words := map[estate.Step]string{
+		estate.StepEnable:  "These integrations are disabled in Vault.",
+		estate.StepVerify:  "No check has tested the token yet, or the pod is unreachable.",
 		estate.StepSigner:  "These integrations need a signer, which gets tokens from the identity domain.",
 		estate.StepToken:   "There is a signer, but it gets no token, or the pod rejects the token.",
 		estate.StepReaders: "The token works, but clients still read the password.",
-		estate.StepWait:    "The token works, but reads of the password have been counted for less than a week.",
-		estate.StepRemove:  "The token works, and nobody has read the password for a week.",
-		estate.StepDone:    "Applications use tokens only.",
+		estate.StepWait:    "The token works, but reads of the password have been counted for less than 35 days.",
+		estate.StepRemove:  "The token works, and nobody has read the password for 35 days.",
+		estate.StepDone:    "The token works, and Vault stores no password.",
 	}
 	var lines []stepLine
 	for _, step := range estate.Steps() {
@@ -140,15 +147,27 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	return lines
 }
 
-// readerLines names those who read most passwords first.
-func readerLines(counts map[string]int) (lines []readerLine, more int) {
-	names := slices.SortedFunc(maps.Keys(counts), func(a, z string) int {
-		return cmp.Or(counts[z]-counts[a], cmp.Compare(a, z))
+// readerLines returns up to maxReaders readers, ordered by the number of passwords that they read.
+func readerLines(counts map[readerID]int, q query) []readerLine {
+	ids := slices.SortedFunc(maps.Keys(counts), func(a, z readerID) int {
+		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity))
 	})
-	for _, name := range names[:min(len(names), maxReaders)] {
-		lines = append(lines, readerLine{Name: name, Count: count(counts[name], "password", "passwords")})
+	sameName := map[string]int{}
+	for _, id := range ids {
+		sameName[id.name]++
 	}
-	return lines, len(names) - len(lines)
+	var lines []readerLine
+	for _, id := range ids[:min(len(ids), maxReaders)] {
+		l := readerLine{
+			Name: cmp.Or(id.name, "unnamed"), Count: count(counts[id], "password", "passwords"),
+			Link: query{Step: stepOpen, Text: strings.TrimSpace(id.name + " " + id.entity), Size: q.Size, Refresh: q.Refresh}.link(),
+		}
+		if sameName[id.name] > 1 {
+			l.Entity = id.entity
+		}
+		lines = append(lines, l)
+	}
+	return lines
 }
 
 // ends says how long passwords still work. Of several mounts the earliest day counts.
@@ -160,17 +179,17 @@ func (m *move) ends(mounts []mountLine, read, done bool, now time.Time) {
 		}
 	}
 	if end.IsZero() {
-		m.End, m.NoEnd, m.EndTone = "The date on which Oracle ends password logins is not set.", true, toneQuiet
+		m.End, m.NoEnd, m.EndTone = "No deadline for password logins is set.", true, toneQuiet
 		return
 	}
 	date, days := end.UTC().Format("2 January 2006"), account.DaysUntil(end, now)
 	switch {
 	case !now.Before(end):
-		m.End, m.EndTone = "Oracle ended password logins on "+date+".", toneCritical
+		m.End, m.EndTone = "The reported deadline for password logins passed on "+date+".", toneCritical
 	case days < 1:
-		m.End, m.EndTone = "Oracle ends password logins within a day, on "+date+".", toneCritical
+		m.End, m.EndTone = "The reported deadline for password logins is within a day, on "+date+".", toneCritical
 	default:
-		m.End = count(days, "day", "days") + " until Oracle ends password logins, on " + date + "."
+		m.End = count(days, "day", "days") + " until the reported deadline for password logins, on " + date + "."
 		if m.EndTone = toneQuiet; end.Sub(now) < soonEnd {
 			m.EndTone = toneWarning
 		}

@@ -46,7 +46,7 @@ func moving(t testing.TB) fixed {
 		well("b-token").with(signed("both")).with(says{"reason": "token_trouble", "severity": "warning", "token": says{"signer": "fin", "severity": "critical", "reason": "token_denied", "message": "The identity domain gives no token."}}),
 		well("c-readers").with(signed("both")).with(readBy("approle", "ldap-jo", "oidc-ann", "cron")),
 		well("d-wait").with(signed("both")).with(says{"usage": says{"since": in(-day24)}}),
-		well("e-remove").with(signed("both")).with(says{"usage": says{"since": in(-9 * day24), "password_last_read_time": in(-8 * day24)}}),
+		well("e-remove").with(signed("both")).with(says{"usage": says{"since": in(-9 * day24), "password_last_read_time": in(-36 * day24)}}),
 		well("f-done").with(signed("token")).with(says{"password_expiry_time": nil}),
 	))}
 }
@@ -63,8 +63,8 @@ func TestEachIntegrationHasItsNextStep(t *testing.T) {
 		"a-stranger": {"Needs a signer", "no signer can get tokens for its user", `allowed_usernames='O'\''Hara' allowed_server_hosts=fa-us2.fa.ocs.oraclecloud.com`},
 		"b-token":    {"Token does not work", "The identity domain gives no token.", "vault read oracle-financials/status/b-token"},
 		"c-readers":  {"Password still read", "vault read oracle-financials/token/c-readers"},
-		"d-wait":     {"Wait a week", `vault patch oracle-financials/integrations/d-wait password=null`},
-		"e-remove":   {"Remove the password", `vault patch oracle-financials/integrations/e-remove password=null`},
+		"d-wait":     {"Wait 35 days", `vault write -f oracle-financials/retire/d-wait`},
+		"e-remove":   {"Remove the password", `vault write -f oracle-financials/retire/e-remove`},
 	} {
 		for _, part := range parts {
 			if !strings.Contains(got[name], part) {
@@ -98,13 +98,13 @@ func TestWhoReadsAPasswordIsNamed(t *testing.T) {
 
 func TestHowFarTheMoveIs(t *testing.T) {
 	m := seen(moving(t).snapshot).Move
-	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "5 2 6 1" {
-		t.Errorf("with a token, still read, of those with a password, done: %v", got)
+	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "4 2 6 1" {
+		t.Errorf("with a working token, still read, of those with a password, done: %v", got)
 	}
-	if want := "127 days until Oracle ends password logins, on 31 March 2027."; m.End != want || m.EndTone != toneQuiet {
+	if want := "127 days until the reported deadline for password logins, on 31 March 2027."; m.End != want || m.EndTone != toneQuiet {
 		t.Errorf("it says %q, %s", m.End, m.EndTone)
 	}
-	if m.Readers[0] != (readerLine{"approle", "2 passwords"}) || len(m.Readers) != 5 {
+	if m.Readers[0].Name != "approle" || m.Readers[0].Count != "2 passwords" || len(m.Readers) != 5 {
 		t.Errorf("they are read by %v", m.Readers)
 	}
 	width := 0.0
@@ -127,13 +127,13 @@ func TestTheEndOfPasswordsIsSaidBeforeAndAfterIt(t *testing.T) {
 		want string
 		tone tone
 	}{
-		"far":                    {in(90*day24 + time.Hour), read, "90 days until Oracle ends password logins, on 21 February 2027.", toneQuiet},
-		"near":                   {in(59 * day24), read, "59 days until Oracle ends password logins, on 21 January 2027.", toneWarning},
-		"tomorrow":               {in(time.Hour), read, "Oracle ends password logins within a day, on 23 November 2026.", toneCritical},
-		"past":                   {in(-3 * day24), read, "Oracle ended password logins on 20 November 2026.", toneCritical},
-		"past, and nobody reads": {in(-3 * day24), unread, "Oracle ended password logins on 20 November 2026.", toneWarning},
-		"past, and all is done":  {in(-3 * day24), well("a").with(signed("token")), "Oracle ended password logins on 20 November 2026.", toneOK},
-		"no day":                 {nil, read, "The date on which Oracle ends password logins is not set.", toneQuiet},
+		"far":                    {in(90*day24 + time.Hour), read, "90 days until the reported deadline for password logins, on 21 February 2027.", toneQuiet},
+		"near":                   {in(59 * day24), read, "59 days until the reported deadline for password logins, on 21 January 2027.", toneWarning},
+		"tomorrow":               {in(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.", toneCritical},
+		"past":                   {in(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
+		"past, and nobody reads": {in(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneWarning},
+		"past, and all is done":  {in(-3 * day24), well("a").with(signed("token")), "The reported deadline for password logins passed on 20 November 2026.", toneOK},
+		"no day":                 {nil, read, "No deadline for password logins is set.", toneQuiet},
 	} {
 		m := seen(snapshotOf(reported(t, "m", says{"password_end_time": row.end}, row.one))).Move
 		if m.End != row.want || m.EndTone != row.tone || m.NoEnd != (row.end == nil) {
@@ -176,7 +176,7 @@ func TestASignerInTroubleStandsForItsIntegrations(t *testing.T) {
 func TestThatPasswordsEndedIsOneTroubleOfAPod(t *testing.T) {
 	ended := says{"access": "both", "state": "rejected", "severity": "warning", "reason": "password_logins_ended", "message": "Oracle refused the password."}
 	v := seen(snapshotOf(mounted(t, "m", nil, well("a").with(ended), well("b").with(ended))))
-	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&state=rejected#integrations" {
+	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&severity=warning&state=rejected#integrations" {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
 }

@@ -88,8 +88,27 @@ func (q query) takes(r row, words []string, now time.Time) bool {
 	case len(words) == 0:
 		return true
 	}
-	text := strings.ToLower(strings.Join([]string{r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason)}, "\n"))
-	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) })
+	fields := []string{r.Name, r.Username, r.ServerURL, r.mount.Path, r.Policy, string(r.State), string(r.Reason), r.Owner, r.Description, r.Directory}
+	if r.Token != nil {
+		fields = append(fields, r.Token.Signer)
+	}
+	if q.Step != "" { // only this view shows readers
+		for _, reader := range r.Usage.StillReads(now) {
+			fields = append(fields, reader.Name, reader.Entity)
+		}
+	}
+	text := strings.ToLower(strings.Join(fields, "\n"))
+	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) })
+}
+
+// Search keywords select integrations by a property that is not text.
+const (
+	keywordRotationOff = "rotation:off"
+	keywordRoles       = "roles:changed"
+)
+
+func (r row) hasKeyword(word string) bool {
+	return word == keywordRotationOff && r.RotationOff() || word == keywordRoles && r.RolesChange != nil
 }
 
 // takesStep says whether a query asks for how far an integration is on its way off its password.

@@ -47,6 +47,9 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
 				says.EndsTone = says.Mark.Tone
 			}
+			if s.Disabled {
+				says.Message = "The signer is disabled in Vault and gets no tokens. To enable it, patch signers/" + s.Name + " with disabled=false."
+			}
 			if says.Trouble() {
 				inTrouble++
 			}

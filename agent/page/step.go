@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,22 +43,30 @@ func nextOf(r row, now time.Time, readers int) next {
 		}
 		n.More = len(still) - len(n.Readers)
 	}
-	here, name := r.mount.Path, r.Name
-	remove := fmt.Sprintf("vault patch %s/integrations/%s password=null", typed(here), typed(name))
+	path := func(kind string) string { return typed(r.mount.Path) + "/" + kind + "/" + typed(r.Name) }
+	retire, command := "remove it, and reset it in Fusion so that old copies stop working:", "vault write -f "+path("retire")
+	if r.Directory != "" {
+		retire, command = "remove it. The directory sets a password that nobody knows, so old copies stop working:", "vault write "+path("retire")+" invalidate=true"
+	}
 	switch n.Step {
+	case estate.StepEnable:
+		n.Text, n.Command = "The integration is disabled in Vault. When it is safe again, enable it:", "vault patch "+path("integrations")+" disabled=false"
 	case estate.StepSigner:
 		n.Text, n.Command = signerStep(r)
 	case estate.StepToken:
-		n.Text, n.Command = "Its token does not work yet. "+r.Token.Message, fmt.Sprintf("vault read %s/status/%s", typed(here), typed(name))
+		n.Text, n.Command = r.Token.Message, "vault read "+path("status")
+	case estate.StepVerify:
+		n.Text, n.Command = r.Token.Message, "vault write -f "+path("check")
 	case estate.StepReaders:
-		n.Text = "The token works, but clients still read the password. Change them to read the token instead:"
-		n.Command = fmt.Sprintf("vault read %s/token/%s", typed(here), typed(name))
+		n.Text, n.Command = "The token works, but clients still read the password. Change them to read the token instead:", "vault read "+path("token")
 	case estate.StepWait:
-		n.Text, n.Command = "The token works, and no read of the password is known, but reads have been counted for less than a week. After a week without a read, remove the password:", remove
+		n.Text = "The token works, and no read of the password is known, but a monthly job may still need it. After 35 days without a read, " + retire
+		n.Command = command
 	case estate.StepRemove:
-		n.Text, n.Command = "The token works, and the password has not been read for a week. Check that no monthly job needs it, then remove it:", remove
+		n.Text = "The token works, and the password has not been read for 35 days. Unless a quarterly or yearly job needs it, " + retire
+		n.Command = command
 	case estate.StepDone:
-		n.Text = "The integration has no password any more. Applications use tokens."
+		n.Text = "The token works, and Vault stores no password. Oracle accepts an earlier password until it is invalidated or reset, or expires."
 	case estate.StepUnknown:
 		n.Text = "The engine of this mount is too old to support tokens."
 	}
@@ -68,7 +77,7 @@ func nextOf(r row, now time.Time, readers int) next {
 func signerStep(r row) (text, command string) {
 	here := typed(r.mount.Path)
 	for _, signer := range r.mount.Signers {
-		if !signer.Permits(*r.Status) {
+		if signer.Disabled || !signer.Permits(*r.Status) {
 			continue
 		}
 		if signer.State == account.SignerUnproven {
@@ -80,6 +89,9 @@ func signerStep(r row) (text, command string) {
 		}
 		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
 			fmt.Sprintf("vault patch %s/integrations/%s signer=%s", here, typed(r.Name), typed(signer.Name))
+	}
+	if slices.ContainsFunc(r.mount.Signers, func(s estate.Signer) bool { return s.Permits(*r.Status) }) {
+		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", ""
 	}
 	text = "It has no token yet, and no signer can get tokens for its user. An administrator can add the user and the host to a signer, or create one"
 	if !literal(r.Username) || !literal(hostName(r.ServerURL)) {
@@ -123,10 +135,14 @@ func stepWord(s estate.Step) string {
 		return "Needs a signer"
 	case estate.StepToken:
 		return "Token does not work"
+	case estate.StepVerify:
+		return "Token not verified"
+	case estate.StepEnable:
+		return "Disabled"
 	case estate.StepReaders:
 		return "Password still read"
 	case estate.StepWait:
-		return "Wait a week"
+		return "Wait 35 days"
 	case estate.StepRemove:
 		return "Remove the password"
 	case estate.StepDone:
@@ -143,7 +159,7 @@ func stepTone(s estate.Step) tone {
 		return toneWarning
 	case estate.StepDone:
 		return toneOK
-	case estate.StepSigner, estate.StepReaders, estate.StepWait, estate.StepRemove, estate.StepUnknown:
+	case estate.StepEnable, estate.StepSigner, estate.StepVerify, estate.StepReaders, estate.StepWait, estate.StepRemove, estate.StepUnknown:
 	}
 	return toneQuiet
 }

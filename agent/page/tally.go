@@ -49,3 +49,23 @@ func talliesOf(all []row, q query) []tally {
 	}
 	return tallies
 }
+
+// note counts the integrations with a property that does not affect their severity.
+type note struct{ Count, Text, Link string }
+
+// notesOf counts the integrations that do not rotate yet and those whose roles changed.
+func notesOf(all []row, q query) []note {
+	var notes []note
+	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {
+		n := 0
+		for _, r := range all {
+			if r.hasKeyword(kind.keyword) {
+				n++
+			}
+		}
+		if n > 0 {
+			notes = append(notes, note{grouped(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.link()})
+		}
+	}
+	return notes
+}

@@ -121,6 +121,10 @@ func verdictWords(r row) string {
 // reasonWords returns the verdict for a reason that the words of its state do not fit, and otherwise "".
 func reasonWords(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
+	case "disabled_in_vault":
+		return "The integration is disabled in Vault."
+	case "signer_disabled":
+		return "Its signer is disabled in Vault."
 	case account.ReasonUnsettled:
 		return "A password change got no answer, and it is not known yet which password is current."
 	case account.ReasonAllModulesForbidden:
@@ -150,7 +154,9 @@ func effectWords(r row) string {
 	switch r.Reason { //nolint:exhaustive // of the others the state says it
 	case account.ReasonPasswordsEnded:
 		return "Applications that read its password cannot log in. Applications that read its token can."
-	case account.ReasonSigner:
+	case "disabled_in_vault":
+		return "Vault gives applications no password and no token. Oracle still accepts those that were read before."
+	case account.ReasonSigner, "signer_disabled":
 		return "Applications that use it lose access when their current token expires."
 	case account.ReasonAllModulesForbidden:
 		return "Applications that use it get no data."
@@ -226,6 +232,8 @@ func kindWords(k account.EventKind) string {
 		return "Hold released"
 	case account.EventReconcile:
 		return "Reconciled"
+	case "roles":
+		return "Roles changed"
 	case account.EventPause:
 		return "Pause"
 	}

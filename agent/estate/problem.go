@@ -1,0 +1,61 @@
+package estate
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// Problem lists the integrations of one mount and pod that have the same state, severity and reason. It is never empty.
+type Problem []Status
+
+// GroupProblems groups the statuses whose severity is not ok. Problems are ordered by severity, and within a severity those that
+// affect several integrations come first. Otherwise problems and their members are ordered as by ByUrgency.
+func GroupProblems(statuses []Status) []Problem {
+	type key struct {
+		mount, pod string
+		state      account.State
+		severity   account.Severity
+		reason     account.Reason
+	}
+	var problems []Problem
+	index := map[key]int{}
+	for _, s := range ByUrgency(statuses) {
+		if s.Severity == account.SeverityOK {
+			break
+		}
+		k := key{s.Mount, s.Pod(), s.State, s.Severity, s.Reason}
+		if i, found := index[k]; found && k.pod != "" {
+			problems[i] = append(problems[i], s)
+			continue
+		}
+		index[k] = len(problems)
+		problems = append(problems, Problem{s})
+	}
+	slices.SortStableFunc(problems, func(a, z Problem) int {
+		return cmp.Or(rank(a[0].Severity)-rank(z[0].Severity), min(len(z), 2)-min(len(a), 2))
+	})
+	return problems
+}
+
+// Owners returns the distinct owners of the affected integrations, sorted.
+func (p Problem) Owners() []string {
+	var owners []string
+	for _, s := range p {
+		if s.Owner != "" {
+			owners = append(owners, s.Owner)
+		}
+	}
+	slices.Sort(owners)
+	return slices.Compact(owners)
+}
+
+// SameMessage reports whether all affected integrations have the same message. Many messages contain a user name or a time.
+func (p Problem) SameMessage() bool {
+	return !slices.ContainsFunc(p, func(s Status) bool { return s.Message != p[0].Message })
+}
+
+// Pod returns the host and port of ServerURL, which the engine has normalized.
+func (s Status) Pod() string { return strings.TrimPrefix(s.ServerURL, "https://") }

@@ -1,0 +1,80 @@
+package output
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// maxListed limits the names and owners listed in a sentence. The table and the JSON output contain them all.
+const maxListed = 8
+
+// shortList joins the first limit items and counts the rest.
+func shortList(items []string, limit int) string {
+	if len(items) <= limit {
+		return strings.Join(items, ", ")
+	}
+	return fmt.Sprintf("%s, and %d more", strings.Join(items[:limit], ", "), len(items)-limit)
+}
+
+// names returns a short list of the integrations' labels.
+func (e Estate) names(statuses []estate.Status) string {
+	var labels []string
+	for _, s := range statuses {
+		labels = append(labels, e.label(s.Mount, s.Name))
+	}
+	return shortList(labels, maxListed)
+}
+
+// subject returns the label of the only affected integration, or else their number and pod.
+func (e Estate) subject(p estate.Problem) string {
+	if len(p) == 1 {
+		return e.names(p)
+	}
+	return fmt.Sprintf("%d integrations on %s", len(p), p[0].Pod())
+}
+
+// explain returns the sentences that describe a problem: the affected integrations, the engine's message and the owners.
+func (e Estate) explain(p estate.Problem) []string {
+	var lines []string
+	if len(p) > 1 {
+		lines = append(lines, "Affected: "+e.names(p)+".")
+	}
+	if p.SameMessage() {
+		lines = append(lines, p[0].Message)
+	} else {
+		lines = append(lines, "For "+e.names(p[:1])+" (status NAME shows the others): "+p[0].Message)
+	}
+	if owners := p.Owners(); len(owners) > 0 {
+		lines = append(lines, "Owned by: "+shortList(owners, maxListed))
+	}
+	return lines
+}
+
+// notes returns sentences about facts that do not affect the severity: rotation that is turned off, and changed roles.
+func (e Estate) notes() []string {
+	var off, changed []estate.Status
+	for _, s := range e.Statuses {
+		if s.RotationOff() {
+			off = append(off, s)
+		}
+		if s.RolesChange != nil {
+			changed = append(changed, s)
+		}
+	}
+	var notes []string
+	if len(off) > 0 {
+		notes = append(notes, fmt.Sprintf("Scheduled rotation is off for %s: %s. Set auto_rotate=true once applications read the password from this engine.",
+			count(len(off), "integration"), e.names(off)))
+	}
+	if len(changed) > maxListed {
+		return append(notes, fmt.Sprintf("The roles of %d integrations changed in Oracle (status NAME shows how): %s.", len(changed), e.names(changed)))
+	}
+	for _, s := range changed {
+		notes = append(notes, fmt.Sprintf("The roles of %s changed in Oracle on %s: %s.",
+			e.label(s.Mount, s.Name), s.RolesChange.Time.UTC().Format(time.DateOnly), s.RolesChange))
+	}
+	return notes
+}

@@ -1,0 +1,70 @@
+package output_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/output"
+)
+
+func TestEqualProblemsOfAPodAreExplainedOnce(t *testing.T) {
+	t.Parallel()
+	var e output.Estate
+	add := func(name, url, reason string) {
+		fields := fmt.Sprintf(`"server_url":%q,"reason":%q,"owner":"Treasury"`, url, reason)
+		e.Statuses = append(e.Statuses, status(t, "m", name, account.SeverityCritical, account.StateRejected, fields))
+	}
+	for i := range 60 {
+		add(fmt.Sprintf("u%02d", i), "https://test.example", "login_refused")
+	}
+	add("other-pod", "https://prod.example", "login_refused")
+	add("other-reason", "https://test.example", "no_such_user")
+	for format, limit := range map[output.Format]int{output.Text: 4000, output.Nagios: 1000} {
+		text := written(t, e, format, output.Style{})
+		if n := strings.Count(text, "What to do"); n != 3 || len(text) > limit {
+			t.Errorf("%s has %d messages in %d bytes:\n%s", format, n, len(text), text)
+		}
+		for _, want := range []string{"60 integrations on test.example", "52 more", "about other-pod", "about other-reason", "Treasury"} {
+			if !strings.Contains(text, want) {
+				t.Errorf("%s lacks %q:\n%s", format, want, text)
+			}
+		}
+	}
+	var got struct {
+		Integrations []struct{ Owner string }
+		Problems     []struct{ Names []string } `json:"shared_problems"`
+	}
+	if err := json.Unmarshal([]byte(written(t, e, output.JSON, output.Style{})), &got); err != nil {
+		t.Fatal(err)
+	}
+	if len(got.Integrations) != 62 || got.Integrations[0].Owner != "Treasury" || len(got.Problems) != 1 || len(got.Problems[0].Names) != 60 {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
+	t.Parallel()
+	description := strings.Repeat("ledger ", 20) + "feed"
+	e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK,
+		`"username":"GL","auto_rotate":false,"owner":"Zoë","description":"`+description+`","roles_change":{"added":["Auditor"]}`)}}
+	if text := written(t, e, output.Text, output.Style{}); !strings.HasPrefix(text, "NAME  STATE  SEVERITY  USER  ROTATION  OWNER  DESCRIPTION\n") {
+		t.Errorf("unexpected columns:\n%s", text)
+	}
+	narrow := output.Line(written(t, e, output.Text, output.Style{Width: 30}))
+	for _, want := range []string{"auto_rotate=true", "Zoë", description, "added Auditor"} {
+		if !strings.Contains(narrow, want) {
+			t.Errorf("%q lacks %q", narrow, want)
+		}
+	}
+	if text := written(t, e, output.Nagios, output.Style{}); !strings.Contains(text, "auto_rotate") || e.ExitCode() != output.ExitOK {
+		t.Errorf("exit code %d with %q", e.ExitCode(), text)
+	}
+	e.Statuses[0].Access = account.AccessToken
+	if text := written(t, e, output.Text, output.Style{}); strings.Contains(text, "auto_rotate") {
+		t.Errorf("advises rotation without a password:\n%s", text)
+	}
+}

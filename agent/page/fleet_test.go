@@ -1,0 +1,124 @@
+package page
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"golang.org/x/net/html"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+func wantText(t *testing.T, n *html.Node, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text(n), part) {
+			t.Errorf("%q lacks %q", text(n), part)
+		}
+	}
+}
+
+// follow opens the last link in n, and returns the line that counts the matches.
+func (f fixed) follow(t *testing.T, n *html.Node) *html.Node {
+	t.Helper()
+	links := elements(n, "a")
+	target, _, _ := strings.Cut(attr(links[len(links)-1], "href"), "#")
+	return classed(f.page(t, "/"+target), "range")[0]
+}
+
+func TestEveryReasonIsGroupedByPod(t *testing.T) {
+	for _, reason := range account.Reasons() {
+		state, severity := reason.ShownAs()
+		if severity != account.SeverityCritical && severity != account.SeverityWarning {
+			continue
+		}
+		all := []says{well("fine")}
+		for i := range 12 {
+			all = append(all, says{
+				"name": fmt.Sprint("u", i), "state": state, "severity": severity, "reason": reason, "message": fmt.Sprint("Repair u", i),
+				"owner": "Treasury", "server_url": "https://test.example",
+			})
+		}
+		f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, all...))}
+		problems := classed(f.page(t, "/"), "trouble")
+		if len(problems) != 1 {
+			t.Fatalf("%s: got %d problems, want 1", reason, len(problems))
+		}
+		wantText(t, problems[0], "12 integrations on test.example", "For u0", "Treasury")
+		wantText(t, f.follow(t, problems[0]), "of 12 that match")
+	}
+}
+
+func TestImportedUserCanBeFound(t *testing.T) {
+	f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("other"), well("gl").with(says{
+		"owner": "Zoë <R&D>", "description": "Nightly journals", "auto_rotate": false, "next_rotation_time": nil,
+		"roles_change": says{"time": in(-time.Hour), "added": []string{"Auditor"}},
+	})))}
+	for _, search := range []string{"ZO%C3%8B", "journals+nightly", keywordRotationOff, keywordRoles} {
+		wantText(t, classed(f.page(t, "/?q="+search), "list")[0], "of 1 that match", "Zoë <R&D>", "Nightly journals", "not rotating yet")
+	}
+	wantText(t, f.follow(t, classed(f.page(t, "/"), "aside")[0]), "of 1 that match")
+	wantText(t, f.page(t, "/integrations/m/gl"), "Zoë <R&D>", "Nightly journals", "auto_rotate=true", "added Auditor")
+}
+
+func TestDoneNeedsAWorkingToken(t *testing.T) {
+	for reason, want := range map[account.Reason]estate.Step{
+		account.ReasonLoggedIn: estate.StepDone, account.ReasonCertificateExpiring: estate.StepDone,
+		account.ReasonSigner: estate.StepToken, account.ReasonTokenDenied: estate.StepToken, account.ReasonTokenRefused: estate.StepToken,
+		account.ReasonNotSigned: estate.StepToken, account.ReasonCertificateExpired: estate.StepToken,
+		account.ReasonTimeout: estate.StepVerify, account.ReasonHostNotAllowed: estate.StepVerify,
+	} {
+		state, severity := reason.ShownAs()
+		f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("gl").with(says{
+			"access": "token", "token": says{"state": state, "severity": severity, "reason": reason, "last_success_time": in(-time.Hour)},
+		})))}
+		wantText(t, classed(f.page(t, "/"), "steps")[0], stepWord(want))
+		wantText(t, f.page(t, "/integrations/m/gl"), stepWord(want), "The integration has no password.")
+	}
+}
+
+func TestReadersWithOneNameStayApart(t *testing.T) {
+	var all []says
+	for i := range 10 {
+		reader := says{"display_name": "approle", "entity_id": fmt.Sprint("entity-", i), "time": in(-31 * day24)}
+		all = append(all, well(fmt.Sprint("u", i)).with(signed("both")).with(says{"usage": says{"password_readers": []says{reader}}}))
+	}
+	f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, all...))}
+	move := classed(f.page(t, "/"), "move")[0]
+	wantText(t, move, "entity-0", "entity-9")
+	wantText(t, f.follow(t, move), "of 1 that match")
+}
+
+func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
+	stopped := says{"state": "disabled", "severity": "critical", "reason": "signer_disabled"}
+	f := fixed{snapshot: snapshotOf(reported(t, "m", says{"signers": []says{signer("fin").with(says{"disabled": true})}},
+		well("ap").with(stopped).with(says{"access": "token", "token": stopped.with(says{"signer": "fin"})}),
+		well("gl").with(stopped).with(says{"access": "password", "disabled": true, "reason": "disabled_in_vault"}),
+		well("new").with(says{"access": "password"}),
+	))}
+	problems := classed(f.page(t, "/"), "trouble")
+	if len(problems) != 2 {
+		t.Fatalf("got %d problems, want the signer and gl", len(problems))
+	}
+	wantText(t, problems[0], "Disabled (critical) Signer fin")
+	wantText(t, f.page(t, "/integrations/m/ap"), "signer is disabled in Vault")
+	wantText(t, f.page(t, "/integrations/m/gl"), "disabled in Vault", "vault patch m/integrations/gl disabled=false")
+	wantText(t, f.page(t, "/integrations/m/new"), "is disabled")
+}
+
+func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
+	events, err := estate.ReadHistory("m", "gl", []byte(`{"events":[
+		{"seq":2,"kind":"rotation","from_state":"ok","to_state":"ok","result":"failed","account":"GL_B"},
+		{"seq":1,"kind":"roles","from_state":"ok","to_state":"ok","roles_added":["A","B"],"roles_removed":["C"]}]}`))
+	if err != nil {
+		t.Fatal(err)
+	}
+	page := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("gl"))), events: events}.page(t, "/integrations/m/gl")
+	wantText(t, classed(page, "timeline")[0], "failed", "account GL_B", "added A, B; removed C")
+	if got := attr(classed(page, "knot")[0], "class"); got != "knot warning" {
+		t.Errorf("the icon of a failed rotation has the class %q", got)
+	}
+}
