@@ -93,6 +93,7 @@ func rootCommand(s *settings) *cobra.Command {
 	s.define(root)
 	root.AddCommand(
 		runCommand(s), statusCommand(s), checkCommand(s), sweepCommand(s), planCommand(s), rotateCommand(s), proxyCommand(s),
+		importCommand(s), exportCommand(s),
 		validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand(),
 	)
 	return root

@@ -21,6 +21,7 @@ var mayImport = map[string][]string{
 		"agent", "agent/config", "agent/login", "agent/engine", "agent/estate",
 		"agent/metrics", "agent/notify", "agent/once", "agent/output", "agent/page",
 		"agent/proxy", "agent/receiver", "agent/web", "agent/fleet",
+		"agent/importer", "agent/export",
 	},
 
 	"agent":                       {"agent/config", "agent/engine", "agent/estate", "account"},
@@ -28,6 +29,8 @@ var mayImport = map[string][]string{
 	"agent/engine":                {"agent/login", "agent/estate", "internal/secret"},
 	"agent/fleet":                 {"agent/engine", "agent/estate", "agent/once", "agent/output", "account"},
 	"agent/login":                 {"agent/config", "internal/secret"},
+	"agent/importer":              {"agent/engine", "agent/estate", "agent/fleet", "agent/login", "account", "oracle", "internal/secret"},
+	"agent/export":                {"agent/engine", "agent/estate", "account", "internal/clock"},
 	"agent/config":                {"account", "internal/secret"},
 	"agent/metrics":               {"agent/estate", "account"},
 	"agent/page":                  {"agent/estate", "account"},

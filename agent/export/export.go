@@ -1,0 +1,219 @@
+// Package export writes the audit record and an inventory of integrations for a period, as CSV and JSON.
+//
+// Events are written page by page, so memory grows only with the number of integrations.
+package export
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strconv"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// Schema identifies the JSON form of an export. Fields may be added, but existing ones do not change.
+const Schema = "oracle-financials.export/v1"
+
+// Engine is the part of *engine.Engine that an export uses.
+type Engine interface {
+	Read(ctx context.Context, mount, path string, query url.Values, out any) error
+	List(ctx context.Context, mount, path string) ([]string, error)
+}
+
+// Event is an entry of the audit record. New fields go last, because they are columns.
+type Event struct {
+	Time         time.Time      `json:"time"`
+	Mount        string         `json:"mount"`
+	Kind         string         `json:"kind"`
+	EntryType    string         `json:"entry_type"`
+	Name         string         `json:"name"`
+	Actor        string         `json:"actor"`
+	Result       string         `json:"result,omitempty"`
+	Reason       string         `json:"reason,omitempty"`
+	Account      string         `json:"account,omitempty"`
+	ServerURL    string         `json:"server_url,omitempty"`
+	Version      json.Number    `json:"credential_version,omitempty"`
+	Fields       []string       `json:"fields,omitempty"`
+	RolesAdded   []string       `json:"roles_added,omitempty"`
+	RolesRemoved []string       `json:"roles_removed,omitempty"`
+	Before       *PasswordState `json:"before,omitempty"`
+}
+
+func (e Event) changes(fields ...string) bool {
+	return slices.ContainsFunc(e.Fields, func(field string) bool { return slices.Contains(fields, field) })
+}
+
+// Summary describes the export of one mount.
+type Summary struct {
+	Mount         string    `json:"mount"`
+	From          time.Time `json:"from"`
+	To            time.Time `json:"to"`
+	Generated     time.Time `json:"generated_time"`
+	CompleteSince time.Time `json:"record_complete_since"`
+	Complete      bool      `json:"record_covers_period"`
+	Events        int       `json:"events"`
+	Compliant     int       `json:"compliant"`
+	NotCompliant  int       `json:"not_compliant"`
+	Unknown       int       `json:"unknown"`
+}
+
+// An Export is a request for the record and the inventory of some mounts.
+type Export struct {
+	Engine   Engine
+	Mounts   []estate.Mount
+	Period   Period                             // a zero From is the start of the record, and a zero To is now
+	Progress func(done, total int, name string) // called with the days read so far
+}
+
+// Write writes the export to the writers that open returns for the names in Files.
+func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
+	document := bufio.NewWriter(open(jsonFile))
+	fmt.Fprintf(document, `{"schema": %q`, Schema)
+	events := newTable[Event](bufio.NewWriter(open(eventsFile)), document, "events")
+	var summaries []Summary
+	var users []User
+	for _, mount := range x.Mounts {
+		summary, rows, err := x.writeMount(ctx, mount, events)
+		if err != nil {
+			return nil, fmt.Errorf("export %s: %w", mount.Path, err)
+		}
+		summaries, users = append(summaries, summary), append(users, rows...)
+	}
+	err := cmp.Or(
+		events.close(),
+		newTable[User](bufio.NewWriter(open(inventoryFile)), document, "inventory").close(users...),
+		newTable[Summary](bufio.NewWriter(open(summaryFile)), document, "summary").close(summaries...),
+	)
+	fmt.Fprintln(document, "}")
+	return summaries, cmp.Or(err, document.Flush())
+}
+
+func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *table[Event]) (Summary, []User, error) {
+	record := pager{engine: x.Engine, mount: mount.Path, limit: maxPage}
+	page, err := record.read(ctx, "")
+	if err != nil {
+		return Summary{}, nil, err
+	}
+	schedules, err := x.readSchedules(ctx, mount.Path)
+	if err != nil {
+		return Summary{}, nil, err
+	}
+	now := mount.Generated.Add(time.Second) // the engine's times are rounded down to seconds
+	period := Period{cmp.Or(x.Period.From, page.CompleteSince), clock.Earlier(cmp.Or(x.Period.To, now), now)}
+	if !period.From.Before(period.To) {
+		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to", clock.Stamp(period.From), clock.Stamp(period.To))
+	}
+	s := Summary{
+		Mount: mount.Path, From: period.From, To: period.To, Generated: mount.Generated,
+		CompleteSince: page.CompleteSince, Complete: !period.From.Before(page.CompleteSince),
+	}
+	day := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
+	inventory := newInventory(period, s.CompleteSince, schedules)
+	for {
+		for _, e := range page.Events {
+			if e.Time.Before(now) { // a later event would contradict the statuses
+				inventory.add(e)
+			}
+			if e.Mount = mount.Path; period.contains(e.Time) {
+				s.Events++
+				if err := events.write(e); err != nil {
+					return Summary{}, nil, err
+				}
+			}
+		}
+		if len(page.Events) > 0 {
+			x.Progress(day(page.Events[0].Time), day(now), "days of "+mount.Path)
+		}
+		if page.Next == "" {
+			break
+		}
+		if page, err = record.read(ctx, page.Next); err != nil {
+			return Summary{}, nil, err
+		}
+	}
+	users, err := inventory.finish(mount)
+	counts := map[Verdict]int{}
+	for _, u := range users {
+		counts[u.Compliance]++
+	}
+	s.Compliant, s.NotCompliant, s.Unknown = counts[Compliant], counts[NotCompliant], counts[Unknown]
+	return s, users, err
+}
+
+func (x Export) readSchedules(ctx context.Context, mount string) (map[string]schedule, error) {
+	names, err := x.Engine.List(ctx, mount, "policies")
+	if err != nil {
+		return nil, err
+	}
+	schedules := map[string]schedule{}
+	for _, name := range names {
+		var s schedule
+		if err := x.Engine.Read(ctx, mount, "policies/"+name, nil, &s); err != nil {
+			return nil, err
+		}
+		schedules[name] = s
+	}
+	return schedules, nil
+}
+
+// Bounds of the number of events in a page.
+const (
+	maxPage = 1000
+	minPage = 10
+)
+
+type page struct {
+	Events        []Event   `json:"events"`
+	Next          string    `json:"next"`
+	CompleteSince time.Time `json:"complete_since"`
+}
+
+// A pager reads the audit record of a mount.
+type pager struct {
+	engine Engine
+	mount  string
+	limit  int
+}
+
+// read returns the page after a cursor. It retries with smaller pages, because Vault withholds a response that is too large for an
+// audit device such as syslog.
+func (p *pager) read(ctx context.Context, after string) (page, error) {
+	for ; ; p.limit /= 10 {
+		var next page
+		err := p.engine.Read(ctx, p.mount, "audit", url.Values{"after": {after}, "limit": {strconv.Itoa(p.limit)}}, &next)
+		if err == nil && next.CompleteSince.IsZero() {
+			err = errors.New("the audit record has not started yet: try again in a minute")
+		}
+		if p.limit == minPage || !engine.IsKind(err, engine.Broken) {
+			return next, err
+		}
+	}
+}
+
+// ParsePeriod parses the bounds of a period, each of which may be empty. A plain date is a whole day in UTC, so the day of to is included.
+func ParsePeriod(from, to string) (Period, error) {
+	start, fromErr := parseBound("--from", from, 0)
+	end, toErr := parseBound("--to", to, 1)
+	return Period{start, end}, cmp.Or(fromErr, toErr)
+}
+
+func parseBound(flag, text string, addDays int) (time.Time, error) {
+	if day, err := time.Parse(time.DateOnly, text); err == nil {
+		return day.AddDate(0, 0, addDays), nil
+	}
+	at, err := time.Parse(time.RFC3339, text)
+	if err != nil && text != "" {
+		return at, fmt.Errorf("%s is not a date: write it as 2026-12-31 or 2026-12-31T23:00:00+01:00", flag)
+	}
+	return at.UTC(), nil
+}

@@ -1,0 +1,96 @@
+package export
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"reflect"
+	"strings"
+	"time"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// A table writes structs both as the rows of a CSV file and as the elements of a JSON array. The JSON tags name the columns, so the
+// two formats cannot differ. The writers keep the first error for Flush.
+type table[Row any] struct {
+	csv, json *bufio.Writer
+	rows      int
+}
+
+// newTable writes the header, and opens the array as a further member of a JSON object.
+func newTable[Row any](csv, json *bufio.Writer, member string) *table[Row] {
+	var header []string
+	for field := range reflect.TypeFor[Row]().Fields() {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); field.Type.Kind() != reflect.Pointer {
+			header = append(header, name)
+		}
+	}
+	fmt.Fprintf(csv, "\uFEFF%s\r\n", strings.Join(header, ",")) // Excel reads UTF-8 only after a byte-order mark
+	fmt.Fprintf(json, ",\n%q: [", member)
+	return &table[Row]{csv: csv, json: json}
+}
+
+func (t *table[Row]) write(row Row) error {
+	data, err := json.Marshal(row)
+	if err != nil {
+		return err
+	}
+	if t.rows++; t.rows > 1 {
+		fmt.Fprint(t.json, ",")
+	}
+	fmt.Fprintf(t.json, "\n%s", data)
+	value := reflect.ValueOf(row)
+	cells := make([]string, 0, value.NumField())
+	for i := range value.NumField() {
+		if field := value.Field(i); field.Kind() != reflect.Pointer { // a nested object appears only in JSON
+			cells = append(cells, quote(cellText(field)))
+		}
+	}
+	_, err = fmt.Fprintf(t.csv, "%s\r\n", strings.Join(cells, ","))
+	return err
+}
+
+// close writes the last rows and ends the table.
+func (t *table[Row]) close(rows ...Row) error {
+	for _, row := range rows {
+		if err := t.write(row); err != nil {
+			return err
+		}
+	}
+	fmt.Fprint(t.json, "\n]")
+	return t.csv.Flush()
+}
+
+func cellText(field reflect.Value) string {
+	switch value := field.Interface().(type) {
+	case time.Time:
+		if value.IsZero() {
+			return ""
+		}
+		return value.UTC().Format(time.RFC3339)
+	case []string:
+		return strings.Join(value, "; ")
+	default:
+		return fmt.Sprint(value)
+	}
+}
+
+// quote returns text as a CSV cell, with an apostrophe before anything that a spreadsheet would run as a formula. That includes
+// text after a semicolon, tab or line break, because a spreadsheet that expects another separator starts a cell there.
+func quote(text string) string {
+	var cell strings.Builder
+	atStart := true
+	for _, r := range text {
+		if atStart && strings.ContainsAny(norm.NFKC.String(string(r)), "=+-@") {
+			cell.WriteByte('\'')
+		}
+		cell.WriteRune(r)
+		atStart = strings.ContainsRune(";\t\r\n", r) || atStart && (r == ' ' || r == '"' || !unicode.IsPrint(r))
+	}
+	if !strings.ContainsAny(text, "\",;\t\r\n") {
+		return cell.String()
+	}
+	return `"` + strings.ReplaceAll(cell.String(), `"`, `""`) + `"`
+}

@@ -1,0 +1,148 @@
+// Package importer reads integration users from CSV files and from Vault's KV engine, and decides which of them to create.
+//
+// Any cell may hold a password, because columns can be shifted or mislabelled. So messages give the position of a value and never
+// the value. An import only creates integrations, so repeating it cannot undo a rotation, a retirement or any other change.
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+)
+
+// Limits of one import.
+const (
+	MaxBytes = 8 << 20
+	MaxUsers = 10_000
+)
+
+// The fields that the package treats specially.
+const (
+	fieldName            = "name"
+	fieldURL             = "server_url"
+	fieldUsername        = "username"
+	fieldPassword        = "password"
+	fieldStandbyUsername = "standby_username"
+	fieldStandbyPassword = "standby_password"
+	fieldSigner          = "signer"
+)
+
+// A field is a value that an import can set.
+type field struct {
+	name    string
+	aliases string // other labels, folded and separated by spaces
+	parse   func(string) (string, error)
+}
+
+func (o Options) fields() []field {
+	return []field{
+		{fieldName, "integration integrationname", parseName},
+		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parseURL},
+		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
+		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},
+		{"password_set_time", "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},
+		{"owner", "", parseLine},
+		{"description", "", parseLine},
+		{"modules", "module", parseModules},
+		{"policy", "", parseName},
+		{"directory", "", parseName},
+		{fieldSigner, "", parseName},
+		{fieldStandbyUsername, "standbyuser", parseUsername},
+		{fieldStandbyPassword, "", checkPassword},
+		{"timeout", "oraclefinancialstimeout", parseTimeout},
+		{"retry_attempts", "oraclefinancialsretryattempts", func(text string) (string, error) { return parseNumber(text, 0, 10) }},
+		{"proxy_url", "", parseLine},
+		{"ca_cert", "", parseCACert},
+	}
+}
+
+func isSecret(field string) bool { return field == fieldPassword || field == fieldStandbyPassword }
+
+// fold returns the letters and digits of a label in lower case, so that "Server URL" equals "server_url".
+func fold(label string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+			return unicode.ToLower(r)
+		}
+		return -1
+	}, norm.NFKC.String(label))
+}
+
+// match returns the indexes of the labels that name each field. A label from Options.Map takes precedence over the field's name, and
+// that over an alias. More than one index means that the labels are ambiguous.
+func (o Options) match(labels []string) map[string][]int {
+	indexes := map[string][]int{}
+	for i, label := range labels {
+		if label = fold(label); label != "" {
+			indexes[label] = append(indexes[label], i)
+		}
+	}
+	found := map[string][]int{}
+	for name, label := range o.Map {
+		found[name] = indexes[fold(label)]
+	}
+	for _, label := range o.Map {
+		delete(indexes, fold(label))
+	}
+	for _, f := range o.fields() {
+		if _, mapped := o.Map[f.name]; mapped {
+			continue
+		}
+		if found[f.name] = indexes[fold(f.name)]; len(found[f.name]) == 0 {
+			for alias := range strings.FieldsSeq(f.aliases) {
+				found[f.name] = append(found[f.name], indexes[alias]...)
+			}
+		}
+	}
+	maps.DeleteFunc(found, func(_ string, indexes []int) bool { return len(indexes) == 0 })
+	return found
+}
+
+// validate returns an error if an option names an unknown field or has an invalid value.
+func (o Options) validate() error {
+	var names []string
+	for _, f := range o.fields() {
+		names = append(names, f.name)
+		value, set := o.Set[f.name]
+		if !set {
+			continue
+		}
+		if isSecret(f.name) || f.name == fieldName || f.name == fieldUsername || f.name == fieldStandbyUsername {
+			return fmt.Errorf("--set cannot give %s, which differs for each user: name its column or key with --map", f.name)
+		}
+		if _, err := f.parse(strings.TrimSpace(value)); err != nil {
+			return fmt.Errorf("--set %s %w", f.name, err)
+		}
+	}
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(o.Set)), maps.Keys(o.Map)) {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("--set or --map has an unknown field before the equals sign: use one of %s", strings.Join(names, ", "))
+		}
+	}
+	if !slices.Contains([]string{"", "dmy", "mdy", "ymd"}, o.DateOrder) {
+		return errors.New("--date-order must be dmy, mdy or ymd")
+	}
+	if !engine.ValidName(o.expandName("a", "a", "a")) {
+		return errors.New(`--name must consist of {name}, {username}, {pod}, letters, digits, "_", "-" and "."`)
+	}
+	return nil
+}
+
+// unmatched returns the indexes of the labels that name no field.
+func unmatched(labels []string, matches map[string][]int) []int {
+	used := slices.Concat(slices.Collect(maps.Values(matches))...)
+	var rest []int
+	for i, label := range labels {
+		if hasText(label) && !slices.Contains(used, i) {
+			rest = append(rest, i)
+		}
+	}
+	return rest
+}

@@ -1,0 +1,217 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/hashicorp/vault/api"
+
+	"vault-plugin-secrets-oracle-financials/agent/login"
+)
+
+// Vault is the part of *api.Logical that reads a KV engine.
+type Vault interface {
+	ReadWithContext(ctx context.Context, path string) (*api.Secret, error)
+	ListWithContext(ctx context.Context, path string) (*api.Secret, error)
+}
+
+// A kvReader collects the users of one KV mount. Its methods take paths below the mount.
+type kvReader struct {
+	vault     Vault
+	options   Options
+	mount     string
+	versioned bool
+	source    Source
+	entries   int // folders and secrets listed so far
+	ignored   map[string]bool
+}
+
+// ReadKV reads one secret, or all secrets below a folder, from a KV engine of version 1 or 2. root is a path as "vault kv" takes it.
+// progress is called after each secret.
+func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress func(done, total int, name string)) (Source, error) {
+	if err := o.validate(); err != nil {
+		return Source{}, err
+	}
+	r := kvReader{vault: vault, options: o, ignored: map[string]bool{}}
+	folder, err := r.findMount(ctx, strings.Trim(root, "/"))
+	if err != nil {
+		return Source{}, err
+	}
+	secrets, err := r.list(ctx, folder)
+	if err != nil {
+		return Source{}, err
+	}
+	// root may itself be a secret, and then needs no permission to list.
+	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
+		if len(secrets) == 0 && r.entries == 0 {
+			r.source.Users = nil
+		}
+		r.add(folder, path.Base(folder), data)
+	} else if err != nil && len(secrets)+len(r.source.Users) == 0 && folder != "" {
+		return Source{}, kvError("read the path of --kv", err)
+	}
+	for i, secret := range secrets {
+		if data, err := r.read(ctx, secret); err == nil {
+			r.add(secret, strings.TrimPrefix(secret, folder), data)
+		} else if err := r.fail(secret, "read the secret", err); err != nil {
+			return Source{}, err
+		}
+		progress(i+1, len(secrets), secret)
+	}
+	if len(r.source.Users) == 0 {
+		return Source{}, errors.New(`no secret at or below --kv has a user: give the path as "vault kv list" takes it, without data/, ` +
+			"and name other keys with --map username=KEY --map password=KEY")
+	}
+	if len(r.ignored) > 0 {
+		r.source.noteIgnored(slices.Sorted(maps.Keys(r.ignored)))
+	}
+	markDuplicates(r.source.Users)
+	return r.source, nil
+}
+
+// findMount looks up the mount as Vault's CLI does, which needs no permission of its own, and returns the rest of root.
+func (r *kvReader) findMount(ctx context.Context, root string) (string, error) {
+	found, err := r.vault.ReadWithContext(ctx, "sys/internal/ui/mounts/"+root)
+	if err != nil {
+		return "", kvError("find the mount of --kv", err)
+	}
+	if found == nil || found.Data["type"] != "kv" && found.Data["type"] != "generic" {
+		return "", errors.New(`--kv is not a path in a KV engine: "vault secrets list" shows the mounts`)
+	}
+	options, _ := found.Data["options"].(map[string]any)
+	r.versioned = options["version"] == "2"
+	r.mount, _ = found.Data["path"].(string)
+	folder, ok := strings.CutPrefix(root+"/", r.mount)
+	if !ok {
+		return "", errors.New("--kv must begin with the mount: give a namespace with --namespace")
+	}
+	return strings.Trim(folder, "/"), nil
+}
+
+func (r *kvReader) apiPath(prefix, name string) string {
+	if !r.versioned {
+		prefix = ""
+	}
+	return path.Join(r.mount, prefix, name)
+}
+
+// list returns the secrets in a folder and its subfolders.
+func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
+	listed, err := r.vault.ListWithContext(ctx, r.apiPath("metadata", folder))
+	if err != nil {
+		return nil, r.fail(folder, "list the folder", err)
+	}
+	if listed == nil {
+		return nil, nil
+	}
+	keys, _ := listed.Data["keys"].([]any)
+	if r.entries += len(keys); r.entries > MaxUsers {
+		return nil, errTooMany
+	}
+	var secrets []string
+	for _, key := range keys {
+		name, _ := key.(string)
+		found := []string{path.Join(folder, name)}
+		if strings.HasSuffix(name, "/") {
+			if found, err = r.list(ctx, found[0]); err != nil {
+				return nil, err
+			}
+		}
+		secrets = append(secrets, found...)
+	}
+	return secrets, nil
+}
+
+// read returns the latest version of a secret, or nil if that is deleted. An older version would have an outdated password.
+func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error) {
+	secret, err := r.vault.ReadWithContext(ctx, r.apiPath("data", name))
+	if err != nil || secret == nil {
+		return nil, err
+	}
+	if !r.versioned {
+		return secret.Data, nil
+	}
+	data, _ := secret.Data["data"].(map[string]any)
+	return data, nil
+}
+
+// fail records a request that Vault refused as a failed user. If Vault could not be asked, it returns an error instead.
+func (r *kvReader) fail(name, action string, err error) error {
+	if login.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
+		return kvError(action, err)
+	}
+	r.source.Users = append(r.source.Users, User{Where: r.mount + name, Err: kvError(action, err)})
+	return nil
+}
+
+// kvError describes a failed request without the body of the response, which may be a secret.
+func kvError(action string, err error) error {
+	if unavailable := login.Unavailable(err); unavailable != nil {
+		return fmt.Errorf("%s: %w", action, unavailable)
+	}
+	var response *api.ResponseError
+	switch {
+	case !errors.As(err, &response):
+		return fmt.Errorf("%s: the request ended without a usable answer: run the command again", action)
+	case response.StatusCode == http.StatusForbidden:
+		return fmt.Errorf("%s: Vault denied it: check the path, and that your login may list and read it", action)
+	}
+	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
+}
+
+// add converts a secret to a user.
+func (r *kvReader) add(name, defaultName string, data map[string]any) {
+	where, keys := r.mount+name, slices.Sorted(maps.Keys(data))
+	matches := r.options.match(keys)
+	switch {
+	case data == nil:
+		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")
+		return
+	case matches[fieldUsername] == nil && matches[fieldPassword] == nil:
+		r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
+		return
+	}
+	for _, i := range unmatched(keys, matches) {
+		r.ignored["key "+keys[i]] = true
+	}
+	var err error
+	cells := map[string]cell{}
+	for _, field := range slices.Sorted(maps.Keys(matches)) {
+		key := keys[matches[field][0]]
+		text, ok := kvText(field, data[key])
+		if !ok {
+			err = fmt.Errorf("key %s: %s must be text: store it as a string", key, field)
+		}
+		if len(matches[field]) > 1 {
+			err = fmt.Errorf("keys %s and %s could both be %s: choose with --map %[3]s=KEY", key, keys[matches[field][1]], field)
+		}
+		cells[field] = cell{text, "key " + key}
+	}
+	user := r.options.newUser(where, defaultName, cells)
+	user.Err = cmp.Or(err, user.Err)
+	r.source.Users = append(r.source.Users, user)
+}
+
+// kvText returns a JSON value as text. A number keeps the digits with which it was stored.
+func kvText(field string, value any) (text string, ok bool) {
+	switch value := value.(type) {
+	case string:
+		return value, true
+	case json.Number:
+		return value.String(), true
+	case []any:
+		for _, item := range value {
+			text += fmt.Sprint(item) + ","
+		}
+		return text, field == "modules"
+	}
+	return "", value == nil
+}

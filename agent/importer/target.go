@@ -1,0 +1,167 @@
+package importer
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/url"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// Engine is the part of *engine.Engine that an import uses.
+type Engine interface {
+	Read(ctx context.Context, mount, path string, query url.Values, out any) error
+	Write(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
+}
+
+// A target is the mount that receives the users, as it was at the start of the import.
+type target struct {
+	engine   Engine
+	mount    string
+	names    map[string]bool
+	accounts map[account.ID]string // the integration of each account
+	entries  map[string]entry      // by path
+}
+
+// An entry holds the restrictions of the mount's config, a directory or a signer. Policies have none.
+type entry struct {
+	Hosts        []string             `json:"allowed_hosts"`
+	Kind         oracle.DirectoryKind `json:"type"`
+	URL          string               `json:"url"`
+	User         string               `json:"username"`
+	Usernames    []string             `json:"allowed_usernames"`
+	ServerHosts  []string             `json:"allowed_server_hosts"`
+	Integrations []string             `json:"allowed_integrations"`
+
+	err error // from reading the entry
+}
+
+// Import creates an integration for each user that the mount lacks. run executes the tasks and returns their results in order.
+func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, run func(context.Context, []fleet.Task) []fleet.Result) fleet.Report {
+	t := newTarget(e, mount)
+	tasks := make([]fleet.Task, len(source.Users))
+	for i, u := range source.Users {
+		result := t.plan(ctx, u)
+		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: func(ctx context.Context, dryRun bool) fleet.Result {
+			if dryRun || result.Outcome != fleet.Planned {
+				return result
+			}
+			return t.create(ctx, u)
+		}}
+	}
+	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
+	for i, u := range source.Users {
+		result := &report.Results[i]
+		result.Message = u.Where + ": " + result.Message
+		switch {
+		case result.Outcome == fleet.Done:
+			result.Name = u.name()
+		case result.Outcome == fleet.Unchanged:
+			result.Name = t.accounts[u.id()]
+		case result.Outcome == fleet.Planned:
+			result.Name = cmp.Or(u.label(), u.Where)
+		}
+	}
+	if slices.ContainsFunc(report.Results, func(r fleet.Result) bool { return r.Outcome == fleet.Done || r.Outcome == fleet.Planned }) {
+		report.Notes = append(report.Notes, "Imported users do not rotate. Once their applications read from this engine, "+
+			"switch rotation on: oracle-financials-agent set NAME... auto_rotate=true")
+	}
+	return report
+}
+
+func newTarget(e Engine, mount estate.Mount) *target {
+	t := &target{engine: e, mount: mount.Path, names: map[string]bool{}, accounts: map[account.ID]string{}, entries: map[string]entry{}}
+	for _, status := range mount.Statuses {
+		t.names[status.Name] = true
+		t.accounts[account.IDOf(status.Username, status.ServerURL)] = status.Name
+		// A rotation exchanges the accounts of a pair, so an imported user may be the standby by now.
+		var pair struct{ Standby *struct{ Username string } }
+		if json.Unmarshal(status.Said, &pair) == nil && pair.Standby != nil {
+			t.accounts[account.IDOf(pair.Standby.Username, status.ServerURL)] = status.Name
+		}
+	}
+	return t
+}
+
+// plan returns the result of a dry run for one user.
+func (t *target) plan(ctx context.Context, u User) fleet.Result {
+	switch {
+	case u.Err != nil:
+		return fleet.Failure(u.Err)
+	case t.accounts[u.id()] != "":
+		return fleet.Resultf(fleet.Unchanged, "is already stored, and stays as it is")
+	case t.names[u.name()]:
+		return fleet.Failure(u.errorf(fieldName, "belongs to an integration with another user or pod: choose another, for example with --name"))
+	}
+	if err := t.checkPermitted(ctx, u); err != nil {
+		return fleet.Failure(err)
+	}
+	return fleet.Resultf(fleet.Planned, "would be verified at %s and stored", oracle.Host(u.serverURL()))
+}
+
+// checkPermitted returns an error if the mount would refuse the user's pod, policy, directory or signer. Unlike the engine's errors,
+// it quotes no value. An entry that cannot be read is left for the engine to check.
+func (t *target) checkPermitted(ctx context.Context, u User) error {
+	if config := t.entry(ctx, "config"); config.err == nil && !oracle.HostAllowed(config.Hosts, u.serverURL()) {
+		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: correct it, or ask an administrator to add it")
+	}
+	for _, ref := range []struct{ field, folder string }{{"policy", "policies"}, {"directory", "directories"}, {fieldSigner, "signers"}} {
+		if u.get(ref.field) == "" {
+			continue
+		}
+		e := t.entry(ctx, ref.folder+"/"+u.get(ref.field))
+		if engine.IsKind(e.err, engine.NotFound) {
+			return u.errorf(ref.field, `does not exist: "vault list %s/%s" shows the names`, t.mount, ref.folder)
+		}
+		if e.err != nil || ref.field == "policy" {
+			continue
+		}
+		for field := range u.accounts {
+			if err := e.serves(u.name(), u.get(field), u.serverURL()); err != nil {
+				return u.errorf(ref.field, "cannot be used: %w", err)
+			}
+		}
+	}
+	return nil
+}
+
+func (e entry) serves(name, username, serverURL string) error {
+	if e.Kind == "" {
+		signer := account.Signer{AllowedUsernames: e.Usernames, AllowedServerHosts: e.ServerHosts, AllowedIntegrations: e.Integrations}
+		return signer.Serves(name, username, serverURL)
+	}
+	return account.Directory{
+		Kind: e.Kind, URL: e.URL, User: e.User, AllowedUsernames: e.Usernames, AllowedServerHosts: e.ServerHosts, AllowedIntegrations: e.Integrations,
+	}.Serves(name, username, serverURL)
+}
+
+// entry reads a path of the mount once.
+func (t *target) entry(ctx context.Context, path string) entry {
+	e, found := t.entries[path]
+	if !found {
+		err := t.engine.Read(ctx, t.mount, path, nil, &e)
+		e.err = err
+		t.entries[path] = e
+	}
+	return e
+}
+
+func (t *target) create(ctx context.Context, u User) fleet.Result {
+	var written struct{ State account.State }
+	warnings, err := t.engine.Write(ctx, t.mount, "integrations/"+u.name(), u.request(), &written)
+	if err != nil {
+		result := fleet.Failure(err)
+		result.Message = u.redact(result.Message)
+		return result
+	}
+	if u.get(fieldPassword) == "" {
+		warnings = append(warnings, "the source has no password, so applications can use only tokens")
+	}
+	return fleet.Result{Outcome: fleet.Done, Message: "verified and stored, state " + string(written.State), Warnings: warnings}
+}

@@ -1,0 +1,118 @@
+package importer
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/encoding/unicode/utf32"
+)
+
+// ReadText reads at most MaxBytes, and returns them as UTF-8 with "\n" as the line end. guessed reports that the text was not
+// Unicode and was read as Windows-1252.
+func ReadText(r io.Reader) (text string, guessed bool, err error) {
+	data, err := io.ReadAll(io.LimitReader(r, MaxBytes+1))
+	if err != nil {
+		return "", false, fmt.Errorf("read the file: %w", err)
+	}
+	starts := func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) }
+	head := data[:min(len(data), 1024)]
+	var zeros [2]int // at even and odd offsets: every ASCII character has one in UTF-16
+	for i, b := range head {
+		if b == 0 {
+			zeros[i%2]++
+		}
+	}
+	var from encoding.Encoding
+	switch {
+	case starts("PK\x03\x04"), starts("\xd0\xcf\x11\xe0"):
+		return "", false, errors.New(`the file is a workbook (.xlsx, .xls, .ods) or an archive: save the sheet as "CSV UTF-8", and import that file`)
+	case len(data) > MaxBytes:
+		return "", false, fmt.Errorf("the file is larger than %d MiB: split it", MaxBytes>>20)
+	case starts("\xff\xfe\x00\x00"), starts("\x00\x00\xfe\xff"):
+		from = utf32.UTF32(utf32.LittleEndian, utf32.UseBOM)
+	case starts("\xff\xfe"), starts("\xfe\xff"), zeros[1]-zeros[0] > len(head)/8:
+		from = unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
+	case zeros[0]-zeros[1] > len(head)/8:
+		from = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+	case starts("\xef\xbb\xbf"), utf8.Valid(data):
+		from = unicode.UTF8BOM
+	default:
+		from, guessed = charmap.Windows1252, true
+	}
+	if data, err = from.NewDecoder().Bytes(data); err != nil {
+		return "", false, fmt.Errorf("decode the file: %w", err)
+	}
+	text = strings.TrimSuffix(string(data), "\x1a") // Windows' copy command appends this end-of-file mark
+	return strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n").Replace(text), guessed, nil
+}
+
+// maxColumns is the width of an Excel sheet.
+const maxColumns = 16384
+
+// A scanner splits text into rows. Unlike encoding/csv, it accepts a quote inside an unquoted password, and continues at the next
+// line after a quote that is never closed.
+type scanner struct {
+	text      string // not yet read
+	separator string
+	padded    bool // a space follows each separator
+	width     int  // number of columns in the header, or zero before it is known
+	row       int  // number of the last row, from 1
+}
+
+// next returns the cells of the next row, and the index of the first with unbalanced quotes or -1.
+func (s *scanner) next() (cells []string, broken int) {
+	s.row++
+	broken = -1
+	for more := true; more; {
+		cell, quoted := s.quoted()
+		if !quoted {
+			end := strings.IndexAny(s.text, s.separator+"\n")
+			if end < 0 {
+				end = len(s.text)
+			}
+			cell, s.text = s.text[:end], s.text[end:]
+			if broken < 0 && strings.HasPrefix(cell, `"`) {
+				broken = len(cells)
+			}
+		}
+		if len(cells) <= maxColumns {
+			cells = append(cells, cell)
+		}
+		if s.text, more = strings.CutPrefix(s.text, s.separator); more && s.padded {
+			s.text = strings.TrimPrefix(s.text, " ")
+		}
+	}
+	s.text = strings.TrimPrefix(s.text, "\n")
+	return cells, broken
+}
+
+// quoted reads the next cell if it is enclosed in quotes.
+func (s *scanner) quoted() (cell string, ok bool) {
+	body, ok := strings.CutPrefix(strings.TrimLeft(s.text, " "), `"`)
+	if !ok {
+		return "", false
+	}
+	rest := body
+	for doubled := true; doubled; rest, doubled = strings.CutPrefix(rest, `"`) {
+		if _, rest, ok = strings.Cut(rest, `"`); !ok {
+			return "", false
+		}
+	}
+	cell, rest = body[:len(body)-len(rest)-1], strings.TrimLeft(rest, " ")
+	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {
+		return "", false
+	}
+	// Two stray quotes must not turn the rows between them, passwords included, into one description.
+	if s.width > 1 && strings.Contains(cell, "\n") && strings.Count(cell, s.separator) >= s.width-1 {
+		return "", false
+	}
+	s.text = rest
+	return strings.ReplaceAll(cell, `""`, `"`), true
+}

@@ -1,0 +1,218 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// Options describe how to read a source.
+type Options struct {
+	Set       map[string]string // values for fields that a user lacks
+	Map       map[string]string // the column or key of a field; an empty one ignores the field
+	Name      string            // template for names, or empty for {name}
+	DateOrder string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
+	Now       time.Time
+}
+
+// A Source is the content of a file or a KV folder.
+type Source struct {
+	Users []User
+	Notes []string // the parts that were skipped or guessed
+}
+
+func (s *Source) noteIgnored(names []string) {
+	s.Notes = append(s.Notes, fmt.Sprintf("ignored %s: to import one, add --map FIELD=LABEL", strings.Join(names, ", ")))
+}
+
+// A User is one row of a file, or one secret.
+type User struct {
+	Where string // "row 7", or the secret's path
+	Err   error  // why the user cannot be imported
+
+	values map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
+	places map[string]string       // the column or key of each field that the source has
+	// namedByUser is set if the integration's name contains the user name.
+	namedByUser bool
+}
+
+// A cell is a value with the name of its column or key.
+type cell struct{ text, where string }
+
+// trim removes the spaces and invisible characters around text.
+func trim(text string) string {
+	return strings.TrimFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
+}
+
+func hasText(text string) bool { return trim(text) != "" }
+
+func (u User) get(field string) string { return u.values[field].Reveal() }
+
+// name returns the name of the integration. Use label for output.
+func (u User) name() string { return u.get(fieldName) }
+
+func (u User) serverURL() string { return u.get(fieldURL) }
+
+func (u User) id() account.ID { return account.IDOf(u.get(fieldUsername), u.serverURL()) }
+
+// errorf returns an error about a field that starts with its position.
+func (u User) errorf(field, format string, args ...any) error {
+	if place := u.places[field]; place != "" {
+		field = place + ": " + field
+	}
+	return fmt.Errorf("%s %w", field, fmt.Errorf(format, args...))
+}
+
+// newUser parses the cells of one user. defaultName is used if they have no name.
+func (o Options) newUser(where, defaultName string, cells map[string]cell) User {
+	u := User{Where: where, values: map[string]secret.Value{}, places: map[string]string{}}
+	for _, f := range o.fields() {
+		c, found := cells[f.name]
+		if !isSecret(f.name) {
+			c.text = trim(c.text)
+		}
+		if common := trim(o.Set[f.name]); c.text == "" && common != "" {
+			c.text = common
+		} else if found {
+			u.places[f.name] = c.where
+		}
+		if c.text == "" {
+			continue
+		}
+		if value, err := f.parse(c.text); err != nil {
+			u.Err = cmp.Or(u.Err, u.errorf(f.name, "%w", err))
+		} else if value != "" {
+			u.values[f.name] = secret.New(value)
+		}
+	}
+	u.Err = cmp.Or(u.Err, u.checkFields())
+	name, username := cmp.Or(u.name(), slug(defaultName)), strings.ToLower(slug(u.get(fieldUsername)))
+	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
+	u.namedByUser = name == "" || strings.Contains(o.Name, "{username}")
+	u.values[fieldName] = secret.New(o.expandName(cmp.Or(name, username), username, slug(pod)))
+	if u.Err == nil && !engine.ValidName(u.name()) {
+		u.Err = u.errorf(fieldName, "is missing and cannot be made from the user name: add it")
+	}
+	return u
+}
+
+func (o Options) expandName(name, username, pod string) string {
+	return strings.NewReplacer("{name}", name, "{username}", username, "{pod}", pod).Replace(cmp.Or(o.Name, "{name}"))
+}
+
+var notInName = regexp.MustCompile(`[^\w.-]+`)
+
+func slug(text string) string { return strings.Trim(notInName.ReplaceAllString(text, "-"), "-.") }
+
+// minPassword is the length that Oracle's weakest password policy requires.
+const minPassword = 8
+
+// checkFields returns an error if a required field is empty, or a field that status shows contains a password.
+func (u User) checkFields() error {
+	required := []string{fieldUsername, fieldURL}
+	if u.get(fieldSigner) == "" || u.places[fieldPassword] != "" {
+		required = append(required, fieldPassword)
+	}
+	if u.get(fieldStandbyUsername)+u.get(fieldStandbyPassword) != "" {
+		required = append(required, fieldStandbyUsername, fieldStandbyPassword, "directory")
+	}
+	for _, field := range required {
+		if u.get(field) == "" {
+			return u.errorf(field, "is missing: fill it in, or see --map and --set")
+		}
+	}
+	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
+		for _, field := range []string{fieldName, fieldUsername, "owner", "description"} {
+			if len(password) >= minPassword && strings.Contains(u.get(field), password) {
+				return u.errorf(field, "contains the password, which status would then show: remove it there")
+			}
+		}
+	}
+	return nil
+}
+
+// accounts yields the field and ID of each of the user's accounts.
+func (u User) accounts(yield func(string, account.ID) bool) {
+	for _, field := range []string{fieldUsername, fieldStandbyUsername} {
+		if u.get(field) != "" && !yield(field, account.IDOf(u.get(field), u.serverURL())) {
+			return
+		}
+	}
+}
+
+// markDuplicates sets Err for each repeated account or name. If the passwords of an account differ, its first row fails too, because
+// trying the wrong one would count towards a lockout.
+func markDuplicates(users []User) {
+	byAccount, byName := map[account.ID]*User{}, map[string]*User{}
+	for i := range users {
+		u := &users[i]
+		if u.Err != nil {
+			continue
+		}
+		for field, id := range u.accounts {
+			first := byAccount[id]
+			if first == nil {
+				byAccount[id] = u
+				continue
+			}
+			u.Err = u.errorf(field, "is a duplicate of %s on the same pod: keep one of them", first.Where)
+			if first.get(fieldPassword) != u.get(fieldPassword) {
+				first.Err = first.errorf(fieldUsername, "has a duplicate with another password in %s: keep the right one", u.Where)
+			}
+		}
+		if first := byName[u.name()]; first == nil {
+			byName[u.name()] = u
+		} else if u.Err == nil {
+			u.Err = u.errorf(fieldName, "is a duplicate of %s: rename one, or add --name '{pod}-{name}'", first.Where)
+		}
+	}
+}
+
+// request returns the body of the write that creates the integration. It fails if the integration exists.
+func (u User) request() engine.Fields {
+	body := engine.Fields{"cas": 0, "auto_rotate": false}
+	for field, value := range u.values {
+		if field != fieldName {
+			body[field] = value
+		}
+	}
+	return body
+}
+
+// label returns the name to show before Oracle has accepted the user, or "" if the name might be a password in the wrong column.
+func (u User) label() string {
+	origin := u.name()
+	if u.namedByUser {
+		origin = u.get(fieldUsername)
+	}
+	has := func(class func(rune) bool) bool { return strings.ContainsFunc(origin, class) }
+	if has(unicode.IsDigit) && has(unicode.IsLower) && (u.namedByUser || has(unicode.IsUpper)) {
+		return ""
+	}
+	return u.name()
+}
+
+// redact replaces the user's names and passwords in a message of Vault's by the names of their fields.
+func (u User) redact(message string) string {
+	fields := []string{fieldPassword, fieldStandbyPassword, fieldUsername, fieldStandbyUsername, fieldName}
+	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) }) // one may contain another
+	var pairs []string
+	for _, field := range fields {
+		// Replacing a short value would garble ordinary words, and the gaps would reveal it.
+		if value := u.get(field); len(value) >= minPassword {
+			mark := strings.ToUpper(field)
+			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)
+		}
+	}
+	return strings.NewReplacer(pairs...).Replace(message)
+}

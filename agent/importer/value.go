@@ -1,0 +1,187 @@
+package importer
+
+import (
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"math"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// The errors of this file continue a sentence that starts with the field's name. None contains the value.
+
+func parseName(text string) (string, error) {
+	if !engine.ValidName(text) {
+		return "", errors.New(`must consist of letters, digits, "_", "-" and "."`)
+	}
+	return text, nil
+}
+
+// parseURL accepts a pod's address, its host name, or the address of any of its pages.
+func parseURL(text string) (string, error) {
+	if !strings.Contains(text, "://") {
+		text = "https://" + text
+	}
+	if u, err := url.Parse(text); err == nil && u.User == nil {
+		if address, err := oracle.ParseServerURL(u.Scheme + "://" + u.Host); err == nil {
+			return address, nil
+		}
+	}
+	return "", errors.New("must be the pod's address, such as https://abcd.fa.us2.oraclecloud.com")
+}
+
+func isInvisible(r rune) bool { return r == utf8.RuneError || !unicode.IsPrint(r) }
+
+func parseUsername(text string) (string, error) {
+	if strings.Contains(text, ":") || strings.ContainsFunc(text, isInvisible) {
+		return "", errors.New("must not contain a colon or an invisible character")
+	}
+	return text, nil
+}
+
+// checkPassword returns text unchanged. It reports the slips that the engine would refuse, so that a dry run shows them too.
+func checkPassword(text string) (string, error) {
+	switch {
+	case strings.ContainsFunc(text, isInvisible):
+		return "", errors.New("contains a line break or another invisible character: remove it")
+	case strings.TrimSpace(text) != text:
+		return "", errors.New("begins or ends with a space, and a password is never trimmed: remove the space")
+	}
+	return text, nil
+}
+
+// parseLine joins the lines of a cell.
+func parseLine(text string) (string, error) {
+	text = norm.NFC.String(strings.Join(strings.Fields(text), " "))
+	if strings.ContainsFunc(text, unicode.IsControl) {
+		return "", errors.New("contains a control character: remove it")
+	}
+	return text, nil
+}
+
+func parseModules(text string) (string, error) {
+	var codes []string
+	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",;|/+\n", r) }) {
+		names := strings.Fields(part)
+		if whole, err := oracle.ParseModule(strings.Join(names, " ")); err == nil { // such as General Ledger
+			names = []string{string(whole)}
+		}
+		for _, name := range names {
+			module, err := oracle.ParseModule(name)
+			if err != nil {
+				return "", errors.New("must be a list of GL, AP, AR, FA, CM and PA")
+			}
+			codes = append(codes, string(module))
+		}
+	}
+	return strings.Join(codes, ","), nil
+}
+
+func parseTimeout(text string) (string, error) {
+	if d, err := time.ParseDuration(text); err == nil {
+		text = fmt.Sprint(d.Seconds())
+	}
+	return parseNumber(text, 1, 60)
+}
+
+// parseNumber accepts a whole number in a spreadsheet's formats, such as 30, 30,00 and 3.0E+01.
+func parseNumber(text string, lowest, highest float64) (string, error) {
+	n, err := strconv.ParseFloat(strings.Replace(norm.NFKC.String(text), ",", ".", 1), 64)
+	if err != nil || n != math.Trunc(n) || n < lowest || n > highest {
+		return "", fmt.Errorf("must be a whole number from %v to %v", lowest, highest)
+	}
+	return strconv.Itoa(int(n)), nil
+}
+
+func parseCACert(text string) (string, error) {
+	if block, _ := pem.Decode([]byte(text)); block == nil {
+		return "", errors.New("must be PEM certificates: name their file with --set ca_cert=@FILE")
+	}
+	return text, nil
+}
+
+var (
+	timeOfDay   = regexp.MustCompile(`(?:T|,? )(\d{1,2}:\d\d.*)$`)
+	numericDate = regexp.MustCompile(`^(\d{1,2})([./-]) ?(\d{1,2})[./-] ?(\d\d|\d{4})$`)
+	serialDate  = regexp.MustCompile(`^([34567]\d{4})(?:[.,]\d+)?$`)
+
+	errDate = errors.New("is not a date: write it as 2026-11-03 or 2026-11-03 14:00")
+)
+
+// parseDate converts a date with an optional time to RFC 3339. Without an offset the time is UTC.
+func (o Options) parseDate(text string) (string, error) {
+	text, clock := strings.ToUpper(strings.Join(strings.Fields(norm.NFKC.String(text)), " ")), "0:00"
+	if m := timeOfDay.FindStringSubmatch(text); m != nil {
+		text, clock = strings.TrimSuffix(text, m[0]), strings.ReplaceAll(m[1], " ", "")
+	}
+	day, err := o.parseDay(text)
+	if err != nil {
+		return "", err
+	}
+	var layouts []string
+	for _, layout := range []string{"15:04", "15:04:05", "3:04PM", "3:04:05PM"} {
+		for _, zone := range []string{"", "Z07:00", "Z0700", "Z07", "UTC", "GMT"} {
+			layouts = append(layouts, time.DateOnly+" "+layout+zone)
+		}
+	}
+	at, err := parseAny(day.Format(time.DateOnly)+" "+clock, layouts...)
+	switch {
+	case err != nil || at.Year() < 1980: // spreadsheets show an empty date as 1899 or 1900, and programs as 1970
+		return "", errDate
+	case at.After(o.Now.Add(14 * time.Hour)): // no time zone is further ahead of UTC
+		return "", errors.New("is in the future: give the date on which the password was set, not its expiry")
+	case at.After(o.Now):
+		at = o.Now
+	}
+	return at.UTC().Format(time.RFC3339), nil
+}
+
+func (o Options) parseDay(text string) (time.Time, error) {
+	if m := serialDate.FindStringSubmatch(text); m != nil {
+		days, err := strconv.Atoi(m[1])
+		return time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC), err // day 0 of Excel and LibreOffice
+	}
+	m := numericDate.FindStringSubmatch(text)
+	if m == nil {
+		words := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" ,./-", r) })
+		return parseAny(strings.Join(words, " "), "2006 1 2", "20060102", "2 Jan 2006", "2 Jan 06", "2 January 2006",
+			"Jan 2 2006", "January 2 2006", "Monday January 2 2006", "Monday 2 January 2006")
+	}
+	var found time.Time
+	for order, layouts := range map[string][]string{"dmy": {"2 1 2006", "2 1 06"}, "mdy": {"1 2 2006", "1 2 06"}, "ymd": {"06 1 2"}} {
+		unusual := order == "ymd" && m[2] != "-" || order == "mdy" && m[2] == "." // no spreadsheet writes these
+		if order != o.DateOrder && (o.DateOrder != "" || unusual) {
+			continue
+		}
+		if day, err := parseAny(m[1]+" "+m[3]+" "+m[4], layouts...); err == nil {
+			if !found.IsZero() && !found.Equal(day) {
+				return found, errors.New("is ambiguous, because day and month could be swapped: add --date-order dmy or --date-order mdy")
+			}
+			found = day
+		}
+	}
+	if found.IsZero() {
+		return found, errDate
+	}
+	return found, nil
+}
+
+func parseAny(text string, layouts ...string) (time.Time, error) {
+	for _, layout := range layouts {
+		if at, err := time.Parse(layout, text); err == nil {
+			return at, nil
+		}
+	}
+	return time.Time{}, errDate
+}

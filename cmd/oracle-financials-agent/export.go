@@ -1,0 +1,78 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"vault-plugin-secrets-oracle-financials/agent/export"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+)
+
+func exportCommand(s *settings) *cobra.Command {
+	var from, to string
+	cmd := &cobra.Command{
+		Use:   "export FOLDER",
+		Short: "Export the audit record and an inventory for a period, as CSV and JSON",
+		Long: `Writes four files to FOLDER, and replaces those of an earlier export:
+  events.csv     rotations, key renewals, changes, changed roles and deletions in the period
+  inventory.csv  each integration of the period, and whether it complied with its policy
+  summary.csv    the period, the totals, and the time since which the record is complete
+  export.json    all three
+
+The export covers every configured mount, and contains no secret. It needs the Vault policy
+deploy/policies/auditor.hcl or operator.hcl. The time limit is one hour, or --timeout.
+
+The exit code is 0 if the files were written, whatever the verdicts, and 3 if not. An export
+that fails or is interrupted leaves no partial file.`,
+		Example: `  oracle-financials-agent export audit-2026 --from 2026-01-01 --to 2026-12-31
+  oracle-financials-agent export --dry-run --from 2026-10-01`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) > 1 || len(args) == 0 && !s.dryRun {
+				return errors.New("export needs one folder for its files: see oracle-financials-agent export --help")
+			}
+			period, err := export.ParsePeriod(from, to)
+			if err != nil {
+				return err
+			}
+			return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
+				snapshot, err := c.readMounts(ctx)
+				if err != nil {
+					return fleet.Report{}, err
+				}
+				bar := c.progress(1)
+				defer bar.End()
+				x := export.Export{Engine: c.engine, Mounts: snapshot.Mounts, Period: period, Progress: bar.Set}
+				if s.dryRun {
+					summaries, err := x.Write(ctx, func(string) io.Writer { return io.Discard })
+					return exportReport(fleet.Planned, summaries), err
+				}
+				summaries, err := x.WriteFolder(ctx, args[0])
+				return exportReport(fleet.Done, summaries, fmt.Sprintf("Wrote %s to %s.", strings.Join(export.Files(), ", "), args[0])), err
+			})
+		},
+	}
+	cmd.Flags().StringVar(&from, "from", "", "first `DATE` of the period in UTC, or an RFC 3339 time (default: since the record is complete)")
+	cmd.Flags().StringVar(&to, "to", "", "last `DATE` of the period in UTC, or the RFC 3339 time before which it ends (default: now)")
+	s.dryRunFlag(cmd)
+	return cmd
+}
+
+func exportReport(outcome fleet.Outcome, summaries []export.Summary, notes ...string) fleet.Report {
+	report := fleet.Report{Notes: notes}
+	for _, s := range summaries {
+		result := fleet.Resultf(outcome, "events: %d; users: %d compliant, %d not compliant, %d unknown; the record is complete since %s",
+			s.Events, s.Compliant, s.NotCompliant, s.Unknown, s.CompleteSince.Format(time.RFC3339))
+		result.Mount, result.Name = s.Mount, "audit"
+		if !s.Complete {
+			result.Warnings = []string{"the period begins before the record is complete, so earlier events and deleted users may be missing"}
+		}
+		report.Results = append(report.Results, result)
+	}
+	return report
+}

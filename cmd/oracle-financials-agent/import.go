@@ -1,0 +1,155 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/agent/importer"
+)
+
+const importHelp = `Creates an integration for each row of a CSV file, or for each secret in a KV folder (version 1
+or 2, with subfolders). FILE can be - for standard input. The limits are 8 MiB and 10,000 users.
+
+Each user is verified by a login, and a bad row does not stop the others. A user that is already
+stored stays as it is. Imported users do not rotate until you set auto_rotate=true.
+
+Columns and keys are matched to these fields in any letter case:
+  required  server_url, username, password
+  optional  name, password_set_time, owner, description, modules, policy, directory, signer,
+            standby_username, standby_password, timeout, retry_attempts, proxy_url, ca_cert
+
+Without a name, the integration is named after the secret's path, or else after the user.
+
+`
+
+func importCommand(s *settings) *cobra.Command {
+	var (
+		options     importer.Options
+		kv          string
+		set, mapped []string
+	)
+	cmd := &cobra.Command{
+		Use:   "import FILE | --kv PATH",
+		Short: "Import users from a CSV file or from Vault's KV engine",
+		Long:  importHelp + bulkHelp,
+		Example: `  oracle-financials-agent import users.csv --dry-run
+  oracle-financials-agent import users.csv --map username=Account --set owner=Finance
+  oracle-financials-agent import --kv secret/oracle/test --name 'test-{name}' \
+      --set server_url=https://abcd-test.fa.us2.oraclecloud.com`,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if len(args) > 1 || (len(args) == 1) == (kv != "") {
+				return errors.New("import needs either one file or --kv PATH: see oracle-financials-agent import --help")
+			}
+			options.Now = time.Now()
+			if options.Map, err = importPairs("--map", mapped); err != nil {
+				return err
+			}
+			if options.Set, err = importDefaults(set); err != nil {
+				return err
+			}
+			var source importer.Source
+			if kv == "" {
+				if source, err = s.readCSV(cmd.Context(), args[0], options); err != nil {
+					return err
+				}
+			}
+			return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
+				if len(c.config.Mounts) != 1 {
+					return fleet.Report{}, errors.New("import writes to one mount: choose it with --mount")
+				}
+				snapshot, err := c.readMounts(ctx)
+				if err == nil && kv != "" {
+					source, err = c.readKV(ctx, kv, options)
+				}
+				if err != nil {
+					return fleet.Report{}, err
+				}
+				return importer.Import(ctx, c.engine, snapshot.Mounts[0], source, c.runTasks), nil
+			})
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&kv, "kv", "", "import the secret or folder at `PATH`, as \"vault kv\" takes it")
+	flags.StringArrayVar(&set, "set", nil, "`FIELD=VALUE` for users that lack the field, or ca_cert=@FILE; can be repeated")
+	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads a field from another column or key, and FIELD= ignores it; can be repeated")
+	flags.StringVar(&options.Name, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
+	flags.StringVar(&options.DateOrder, "date-order", "", "`ORDER` of dates such as 03/11/2026: dmy, mdy or ymd (default: refuse ambiguous dates)")
+	s.dryRunFlag(cmd)
+	return cmd
+}
+
+// importPairs parses the FIELD=VALUE arguments of a flag.
+func importPairs(flag string, args []string) (map[string]string, error) {
+	pairs := map[string]string{}
+	for _, arg := range args {
+		field, value, ok := strings.Cut(arg, "=")
+		if _, repeated := pairs[field]; !ok || repeated {
+			return nil, fmt.Errorf("%s takes a field, an equals sign and a value, and each field once: see oracle-financials-agent import --help", flag)
+		}
+		pairs[field] = value
+	}
+	return pairs, nil
+}
+
+// importDefaults parses the arguments of --set. Only ca_cert can name a file, because an owner may well start with @.
+func importDefaults(args []string) (map[string]string, error) {
+	values, err := importPairs("--set", args)
+	path, isFile := strings.CutPrefix(values["ca_cert"], "@")
+	if !isFile {
+		return values, err
+	}
+	file, err := os.Open(path) //nolint:gosec // G304: the user names the file
+	if err != nil {
+		return nil, openError("the file of ca_cert", err)
+	}
+	defer func() { _ = file.Close() }()
+	values["ca_cert"], _, err = importer.ReadText(file)
+	return values, err
+}
+
+// openError omits the path, which could be a secret in the wrong argument.
+func openError(what string, err error) error {
+	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
+		err = pathErr.Err
+	}
+	return fmt.Errorf("open %s: %w: check its path", what, err)
+}
+
+// readCSV reads the file at path, or standard input for "-".
+func (s *settings) readCSV(ctx context.Context, path string, options importer.Options) (_ importer.Source, err error) {
+	file := s.proc.in
+	if path != "-" {
+		if file, err = os.Open(path); err != nil { //nolint:gosec // G304: the user names the file
+			return importer.Source{}, openError("the CSV file", err)
+		}
+		defer func() { _ = file.Close() }()
+	}
+	// A read of standard input cannot be cancelled, so the pipe lets an interrupt end the wait.
+	r, w := io.Pipe()
+	defer func() { _ = r.Close() }()
+	defer context.AfterFunc(ctx, func() { w.CloseWithError(context.Cause(ctx)) })()
+	go func() {
+		_, err := io.Copy(w, file)
+		w.CloseWithError(err)
+	}()
+	return importer.ReadCSV(r, options)
+}
+
+func (c *connection) readKV(ctx context.Context, path string, options importer.Options) (importer.Source, error) {
+	client, err := c.engine.Client()
+	if err != nil {
+		return importer.Source{}, err
+	}
+	bar := c.progress(1)
+	defer bar.End()
+	return importer.ReadKV(ctx, client.Logical(), path, options, bar.Set)
+}
