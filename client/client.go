@@ -12,20 +12,20 @@ import (
 )
 
 const (
-	// unscheduled is how long a credential is good that no schedule rotates: people may rotate it at any time.
-	unscheduled = 5 * time.Minute
-	// defaultRotationWait is longer than the engine takes from Oracle's change to what creds/ serves, unless it meets
-	// trouble.
+	// defaultTTL is how long a password without a ttl is cached. An operator may replace it at any time.
+	defaultTTL = 5 * time.Minute
+	// defaultRotationWait exceeds the usual delay between a password change in Oracle and its appearance at creds/.
 	defaultRotationWait = 10 * time.Second
-	// passwordsInFlight leaves two of Oracle's five to the engine.
+	// passwordsInFlight is the default MaxInFlight for a password. Oracle locks an account after five failed logins, and two of
+	// those are reserved for the engine.
 	passwordsInFlight = 3
-	// tokensInFlight is higher, because the renewal of a token refuses nobody.
+	// tokensInFlight is the default MaxInFlight for a token. It is higher because renewal does not invalidate the old token.
 	tokensInFlight = 32
-	// readLimit bounds one reading of Vault.
-	readLimit = 30 * time.Second
-	// againSoon is the time between two readings while a credential is awaited, and againLater otherwise.
-	againSoon  = 500 * time.Millisecond
-	againLater = 5 * time.Second
+	// readTimeout limits one read of Vault.
+	readTimeout = 30 * time.Second
+	// fastPoll is the interval between reads while requests wait for a credential. slowPoll applies otherwise.
+	fastPoll = 500 * time.Millisecond
+	slowPoll = 5 * time.Second
 	// watchedPassword and watchedToken are how long a read is valid with Options.Watch. The engine announces a rotation for
 	// twice watchedPassword.
 	watchedPassword = time.Second
@@ -92,46 +92,47 @@ type Options struct {
 type Client struct {
 	options Options
 
-	queue chan struct{} // held by the first of the requests that wait for MaxInFlight, so that they go in order
+	queue chan struct{} // a lock that keeps requests in order while they wait for MaxInFlight
 
 	mu        sync.Mutex
-	held      *holding // nil: nothing was read yet
+	held      *heldCredential // nil before the first successful read
 	reading   bool
-	readErr   error         // of the last reading
-	readWait  time.Time     // until then, requests with a stale credential wait for the running read
-	next      time.Time     // no reading before it
-	withdrawn time.Time     // since when Vault denies access; zero if it does not
-	changed   chan struct{} // closed, and made anew, when anything here changes
+	readErr   error         // error of the last read
+	readWait  time.Time     // when requests with a stale credential stop waiting for the running read
+	next      time.Time     // earliest time of the next read
+	withdrawn time.Time     // when Vault began to deny access, or zero
+	changed   chan struct{} // closed and replaced whenever the state changes
 	refused   refusals
 	paths     pathHolds
 	lastGood  string // the path of the last successful request
 }
 
-// holding is a credential and what became of it. The tokens of a user follow each other in one holding until one is refused.
-type holding struct {
+// A heldCredential is a cached credential with the results of using it. A renewed token reuses the heldCredential of its
+// predecessor, unless that token was refused.
+type heldCredential struct {
 	Credential
-	readAt          time.Time // when Vault last said so
+	readAt          time.Time // when Vault last returned the credential
 	stateSince      time.Time // when Vault first reported the current password state
-	end             time.Time // when it is no longer sent; zero: unknown
-	accepted        bool      // by Oracle
+	end             time.Time // when to stop sending a token; zero for a password
+	accepted        bool      // Oracle has accepted the credential
 	forgiven        bool      // Forgive overrides the current password state
-	inFlight        int       // requests under way with it that have no answer yet
-	unansweredSince time.Time // since when inFlight is above zero
-	refusedAt       time.Time // zero: it was not
-	noOther         bool      // Vault was asked for another one since it was refused, and has none
-	fresh           bool      // a token that was got because the one before it was refused
+	inFlight        int       // number of requests that wait for a response
+	unansweredSince time.Time // when inFlight last rose from zero
+	refusedAt       time.Time // when Oracle refused the credential, or zero
+	noReplacement   bool      // a read after the refusal returned no replacement
+	fresh           bool      // the token replaced a refused one
 	strikes         int       // failed logins since the last accepted one
 	suspects        []string  // paths that answered 401 since refusedAt
 	probe           probeState
 }
 
 // withheld reports whether Vault advises against sending the password.
-func (h *holding) withheld() bool { return h != nil && !h.state.sendable() && !h.forgiven }
+func (h *heldCredential) withheld() bool { return h != nil && !h.state.sendable() && !h.forgiven }
 
-func (h *holding) refused() bool { return h != nil && !h.refusedAt.IsZero() }
+func (h *heldCredential) refused() bool { return h != nil && !h.refusedAt.IsZero() }
 
-// take takes over what was read: the same credential, or the next token.
-func (h *holding) take(got Credential, began, now time.Time) {
+// update stores the result of a read that returned the same credential or a renewed token.
+func (h *heldCredential) update(got Credential, began, now time.Time) {
 	if got.state != h.state {
 		h.stateSince, h.forgiven = now, false
 	}
@@ -177,14 +178,14 @@ func (c *Client) Credential(ctx context.Context) (Credential, error) {
 }
 
 // current waits for a credential that may be sent to path. The path is empty if it is not known.
-func (c *Client) current(ctx context.Context, path string) (*holding, error) {
+func (c *Client) current(ctx context.Context, path string) (*heldCredential, error) {
 	for {
-		held, wait, err := c.look(ctx, path, time.Now())
+		held, wait, err := c.tryCurrent(ctx, path, time.Now())
 		if err != nil || wait == nil {
 			return held, err
 		}
 		if err := wait(ctx); err != nil {
-			return nil, fmt.Errorf("wait for the credential at %s: %w", c.place(), err)
+			return nil, fmt.Errorf("wait for the credential at %s: %w", c.source(), err)
 		}
 	}
 }
@@ -198,22 +199,22 @@ func (c *Client) Forgive() {
 	if c.held != nil {
 		c.held.refusedAt, c.held.accepted, c.held.forgiven = time.Time{}, false, c.held.state != stateRotating
 	}
-	c.announce()
+	c.broadcast()
 }
 
-// Format implements fmt.Formatter, so that no verb reaches what a Client holds, or the Vault client's token.
-func (c *Client) Format(f fmt.State, _ rune) { _, _ = fmt.Fprintf(f, "client of %s", c.place()) }
+// Format implements fmt.Formatter, so that no verb prints the credential or the Vault token.
+func (c *Client) Format(f fmt.State, _ rune) { _, _ = fmt.Fprintf(f, "client of %s", c.source()) }
 
-// place is where the credential comes from.
-func (c *Client) place() string {
+// source returns the credential's Vault paths, for messages.
+func (c *Client) source() string {
 	if c.options.Fallback == "" {
 		return c.options.Path
 	}
 	return c.options.Path + " or " + c.options.Fallback
 }
 
-// announce wakes who waits for a change. The lock is held.
-func (c *Client) announce() {
+// broadcast wakes all goroutines that wait for a state change. The lock is held.
+func (c *Client) broadcast() {
 	close(c.changed)
 	c.changed = make(chan struct{})
 }

@@ -38,7 +38,7 @@ type Credential struct {
 	// it. For a token it is two thirds of its remaining lifetime.
 	TTL time.Duration
 
-	life  time.Duration // of a token, when it is new
+	life  time.Duration // full lifetime of a token
 	state passwordState
 }
 
@@ -56,7 +56,7 @@ func (s passwordState) sendable() bool {
 	return s != stateRotating && s != stateReplaced && s != stateRefused
 }
 
-// same says whether a credential would be the same login again: nothing changed since, or only the version.
+// same reports whether c and other are the same login, even if their versions differ.
 func (c Credential) same(other Credential) bool {
 	if c.byToken() || other.byToken() {
 		return c.Token.Equal(other.Token) && c.Username == other.Username && c.ServerURL == other.ServerURL
@@ -65,13 +65,14 @@ func (c Credential) same(other Credential) bool {
 		c.Username == other.Username && c.Password.Equal(other.Password)
 }
 
-// olderThan says whether this was read from a Vault that lags behind. Both signs are asked for: an integration that was
-// deleted and made again begins at version 1, and clocks of servers differ. Tokens have no order: each is good until its end.
+// olderThan reports whether c is an earlier password than other, as a lagging Vault node may return. Both version and time must be
+// lower, because a recreated integration restarts at version 1 and server clocks differ. Tokens are not ordered: each is valid
+// until it expires.
 func (c Credential) olderThan(other Credential) bool {
 	return !c.byToken() && c.Version < other.Version && c.LastVaultRotation.Before(other.LastVaultRotation)
 }
 
-// serves says whether an address is of the server that this credential is for.
+// serves reports whether address is on the credential's server.
 func (c Credential) serves(address *url.URL) bool {
 	server, err := url.Parse(c.ServerURL)
 	return err == nil && strings.EqualFold(address.Scheme, server.Scheme) && strings.EqualFold(address.Hostname(), server.Hostname()) &&
@@ -80,15 +81,15 @@ func (c Credential) serves(address *url.URL) bool {
 
 func port(address *url.URL) string {
 	if address.Port() == "" {
-		return "443" // only https is spoken here
+		return "443" // the scheme is always https
 	}
 	return address.Port()
 }
 
-// parse reads Vault's answer. Its errors name fields and never a value: any of them may be a secret in a wrong place.
+// parse converts Vault's response to a Credential. Its errors never quote a value, which could be a misplaced secret.
 func parse(answer *api.Secret) (Credential, error) {
 	if answer == nil || answer.Data == nil {
-		return Credential{}, errNothing
+		return Credential{}, errNotFound
 	}
 	f := fields{data: answer.Data}
 	c := Credential{
@@ -100,8 +101,8 @@ func parse(answer *api.Secret) (Credential, error) {
 	} else {
 		f.passwordInto(&c)
 	}
-	if f.fault != nil {
-		return Credential{}, f.fault
+	if f.err != nil {
+		return Credential{}, f.err
 	}
 	server, err := url.Parse(c.ServerURL)
 	switch {
@@ -113,10 +114,10 @@ func parse(answer *api.Secret) (Credential, error) {
 	return c, nil
 }
 
-// fields reads typed values out of an answer, and keeps the first fault.
+// fields reads typed values from a response and records the first error.
 type fields struct {
-	data  map[string]any
-	fault error
+	data map[string]any
+	err  error
 }
 
 func (f *fields) tokenInto(c *Credential) {
@@ -136,8 +137,8 @@ func (f *fields) passwordInto(c *Credential) {
 }
 
 func (f *fields) wrong(name, want string) {
-	if f.fault == nil {
-		f.fault = fmt.Errorf("its %s is not %s: the path must be that of token/ or creds/", name, want)
+	if f.err == nil {
+		f.err = fmt.Errorf("its %s is not %s: the path must be that of token/ or creds/", name, want)
 	}
 }
 
@@ -149,7 +150,7 @@ func (f *fields) text(name string) string {
 	return value
 }
 
-// number takes what Vault's client makes of a JSON number, and what a fake would write.
+// number returns a non-negative integer field. Vault's client decodes it as json.Number, and test fakes use int.
 func (f *fields) number(name string) int64 {
 	switch value := f.data[name].(type) {
 	case json.Number:

@@ -5,22 +5,21 @@ import (
 	"fmt"
 )
 
-// redacted is what every print form of a Password shows.
+// redacted is printed in place of a Password.
 const redacted = "[redacted]"
 
-// Password is a text that cannot be printed: no verb of fmt, no encoder and no logger shows it. Its zero value is the
-// empty password.
+// A Password is a string that package fmt, encoders and loggers cannot print. The zero value is the empty password.
 //
-// The characters sit behind a pointer: printing a struct with %+v reaches unexported fields without asking for their
-// methods, and then shows an address.
+// The string is stored behind a pointer, because fmt prints unexported struct fields without calling their methods. In that case it
+// prints only an address.
 type Password struct {
 	text *string
 }
 
-// NewPassword wraps text; tests and fakes need it.
+// NewPassword returns a Password that holds text. It is useful in tests.
 func NewPassword(text string) Password { return Password{text: &text} }
 
-// Reveal gives the characters, for the one request that needs them.
+// Reveal returns the password in clear text.
 func (p Password) Reveal() string {
 	if p.text == nil {
 		return ""
@@ -28,7 +27,7 @@ func (p Password) Reveal() string {
 	return *p.text
 }
 
-// Equal compares two passwords in a time that does not depend on where they differ.
+// Equal reports whether two passwords are equal, using a constant-time comparison.
 func (p Password) Equal(other Password) bool {
 	return subtle.ConstantTimeCompare([]byte(p.Reveal()), []byte(other.Reveal())) == 1
 }
@@ -39,8 +38,8 @@ func (Password) String() string { return redacted }
 // GoString implements fmt.GoStringer, for %#v.
 func (Password) GoString() string { return redacted }
 
-// Format implements fmt.Formatter, so that no verb (%x, %d, %q) reaches the pointer.
+// Format implements fmt.Formatter, so that every verb prints the placeholder.
 func (Password) Format(f fmt.State, _ rune) { _, _ = f.Write([]byte(redacted)) }
 
-// MarshalText implements encoding.TextMarshaler, which slog, hclog and encoding/json ask for.
+// MarshalText implements encoding.TextMarshaler, which slog, hclog and encoding/json use.
 func (Password) MarshalText() ([]byte, error) { return []byte(redacted), nil }

@@ -45,7 +45,7 @@ func (c *Client) HeldPaths() map[string]time.Time {
 	return held
 }
 
-// pathHolds has the last hold of each path that has not succeeded since.
+// pathHolds maps a path to its latest hold. A successful request removes the entry.
 type pathHolds map[string]pathHold
 
 type pathHold struct {

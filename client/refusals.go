@@ -5,24 +5,24 @@ import (
 	"time"
 )
 
-// remembered is how many refused credentials are known again.
-const remembered = 32
+// maxRefusals is the number of refused credentials that a Client remembers.
+const maxRefusals = 32
 
-// refusals are the credentials that Oracle refused last, the oldest first.
+// refusals lists recently refused credentials, oldest first.
 type refusals []refusal
 
 type refusal struct {
 	Credential
-	hold time.Time // until then no other token of this user is sent either; zero: a fresh one may be, at once
+	hold time.Time // end of the hold on all tokens of this user, or zero
 }
 
 func (r refusals) with(refused Credential, hold time.Time) refusals {
 	r = append(r, refusal{refused, hold})
-	return r[max(0, len(r)-remembered):]
+	return r[max(0, len(r)-maxRefusals):]
 }
 
-// include says whether this credential was refused.
-func (r refusals) include(got Credential) bool {
+// contains reports whether got was refused.
+func (r refusals) contains(got Credential) bool {
 	for _, old := range r {
 		if got.same(old.Credential) {
 			return true
@@ -31,7 +31,7 @@ func (r refusals) include(got Credential) bool {
 	return false
 }
 
-// hold is until when no token of this user is sent; zero or past: one may be.
+// hold returns the end of the latest hold on the tokens of got's user, or zero if there is none.
 func (r refusals) hold(got Credential) time.Time {
 	var last time.Time
 	for _, old := range r {

@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	// onTheWay is how long before its end a token is no longer sent, because Oracle looks at it when it arrives.
-	onTheWay = 5 * time.Second
-	// longestMinTTL is the most that token/ can be asked for. Hardly a token has as much left, so it brings a new one.
+	// expiryMargin is how long before its expiry a token stops being sent, so that it is still valid on arrival.
+	expiryMargin = 5 * time.Second
+	// longestMinTTL is the largest min_ttl that token/ accepts. It almost always yields a new token.
 	longestMinTTL = time.Hour
-	// tokenHold is how long no token of a user is sent after a fresh one was refused.
+	// tokenHold is how long a user's tokens are withheld after Oracle also refused the replacement token.
 	tokenHold = time.Hour
 )
 
@@ -27,7 +27,7 @@ func (c Credential) BasicAuth() (username, password string, err error) {
 	return c.Username, c.Password.Reveal(), nil
 }
 
-// authorize puts the credential into a request, in place of any other.
+// authorize sets the request's Authorization header.
 func (c Credential) authorize(request *http.Request) {
 	if c.byToken() {
 		request.Header.Set("Authorization", "Bearer "+c.Token.Reveal())
@@ -38,16 +38,16 @@ func (c Credential) authorize(request *http.Request) {
 
 func (c Credential) byToken() bool { return c.Token.Reveal() != "" }
 
-// renews says whether this is another token for the same user of the same server.
+// renews reports whether c and other are tokens for the same user and server.
 func (c Credential) renews(other Credential) bool {
 	return c.byToken() && other.byToken() && c.Username == other.Username && c.ServerURL == other.ServerURL
 }
 
-// end is when a token that was asked for at this time is no longer sent; zero: a password has no end that is known. It
-// follows from ttl, which is two thirds of what is left, and not from Expires: clocks of servers differ.
+// end returns when to stop sending a token requested at the given time, or zero for a password. Server clocks differ, so it ignores
+// Expires and uses TTL, which is two thirds of the remaining lifetime.
 func (c Credential) end(asked time.Time) time.Time {
 	if !c.byToken() {
 		return time.Time{}
 	}
-	return asked.Add(c.TTL + c.TTL/2 - onTheWay)
+	return asked.Add(c.TTL + c.TTL/2 - expiryMargin)
 }

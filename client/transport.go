@@ -15,8 +15,8 @@ import (
 // drainLimit is how much of a refusal's body is read so that its connection can be used again.
 const drainLimit = 64 << 10
 
-// errSurpassed is why a request was not sent with a credential: it was refused, or replaced, meanwhile.
-var errSurpassed = errors.New("the credential is no longer the current one")
+// errSuperseded means that the credential was refused or replaced while a request waited to be sent.
+var errSuperseded = errors.New("the credential is no longer the current one")
 
 // RoundTrip implements http.RoundTripper. It replaces the request's Authorization header by the current credential. After a
 // 401 it repeats the request once with another credential. It returns the 401 if Vault serves no other credential within
@@ -39,37 +39,37 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	again := request.Clone(request.Context())
 	if request.GetBody != nil {
 		if again.Body, err = request.GetBody(); err != nil {
-			c.ended(fresh, "", 0, false)
+			c.releaseSlot(fresh, "", 0, false)
 			return nil, fmt.Errorf("send the body again: %w", err)
 		}
 	}
 	return c.send(again, fresh, credential)
 }
 
-// successor waits for another credential than the one that was refused, and for a turn with it. Where that one is refused to
-// somebody else meanwhile, it waits for the next: this request has one more try, and has not had it.
-func (c *Client) successor(request *http.Request, used *holding) (*holding, Credential, bool) {
+// successor waits for a replacement of the refused credential and acquires a slot for it. If Oracle refuses the replacement for
+// another request first, successor keeps waiting, because this request has not used its retry.
+func (c *Client) successor(request *http.Request, used *heldCredential) (*heldCredential, Credential, bool) {
 	for {
 		fresh, err := c.current(request.Context(), pathOf(request.URL))
 		if err != nil || fresh == used {
 			return nil, Credential{}, false
 		}
-		credential, err := c.turn(request.Context(), request.URL, fresh)
-		if !errors.Is(err, errSurpassed) {
+		credential, err := c.acquireSlot(request.Context(), request.URL, fresh)
+		if !errors.Is(err, errSuperseded) {
 			return fresh, credential, err == nil
 		}
 	}
 }
 
-// firstTry sends a request with the credential that is current when its turn comes.
-func (c *Client) firstTry(request *http.Request) (*http.Response, *holding, error) {
+// firstTry waits for a slot and sends the request with the current credential.
+func (c *Client) firstTry(request *http.Request) (*http.Response, *heldCredential, error) {
 	for {
 		held, err := c.current(request.Context(), pathOf(request.URL))
 		if err != nil {
 			return nil, nil, err
 		}
-		credential, err := c.turn(request.Context(), request.URL, held)
-		if errors.Is(err, errSurpassed) {
+		credential, err := c.acquireSlot(request.Context(), request.URL, held)
+		if errors.Is(err, errSuperseded) {
 			continue
 		}
 		if err != nil {
@@ -80,9 +80,9 @@ func (c *Client) firstTry(request *http.Request) (*http.Response, *holding, erro
 	}
 }
 
-// send sends a request whose turn it is, once, and notes what Oracle thinks of the credential.
-func (c *Client) send(request *http.Request, held *holding, credential Credential) (*http.Response, error) {
-	limit, cancel := c.bound(request.Context(), credential.Timeout)
+// send sends a request that has acquired a slot, and records whether Oracle accepted the credential.
+func (c *Client) send(request *http.Request, held *heldCredential, credential Credential) (*http.Response, error) {
+	limit, cancel := c.withTimeout(request.Context(), credential.Timeout)
 	sent := request.Clone(limit)
 	if sent.URL.Host == "" {
 		sent.URL.Scheme, sent.URL.Host = "https", strings.TrimPrefix(credential.ServerURL, "https://")
@@ -91,7 +91,7 @@ func (c *Client) send(request *http.Request, held *holding, credential Credentia
 	preventReplay(sent)
 	response, err := c.options.Base.RoundTrip(sent)
 	if err != nil {
-		c.ended(held, "", 0, false)
+		c.releaseSlot(held, "", 0, false)
 		if limit.Err() != nil {
 			err = context.Cause(limit)
 		}
@@ -99,13 +99,13 @@ func (c *Client) send(request *http.Request, held *holding, credential Credentia
 		return nil, err
 	}
 	doubted := !credential.byToken() && c.options.LoginMayHaveFailed != nil && c.options.LoginMayHaveFailed(response)
-	c.ended(held, pathOf(request.URL), response.StatusCode, doubted)
-	response.Body = &bounded{ReadCloser: response.Body, cancel: cancel}
+	c.releaseSlot(held, pathOf(request.URL), response.StatusCode, doubted)
+	response.Body = &cancelingBody{ReadCloser: response.Body, cancel: cancel}
 	return response, nil
 }
 
-// bound gives a request the credential's timeout, unless it is to have none.
-func (c *Client) bound(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
+// withTimeout applies the credential's timeout to ctx, unless Options.NoTimeout is set.
+func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	if c.options.NoTimeout {
 		return context.WithCancel(ctx)
 	}
@@ -130,8 +130,8 @@ func preventReplay(request *http.Request) {
 
 func pathOf(address *url.URL) string { return cmp.Or(address.Path, "/") }
 
-// turn waits until one more request may be sent with this credential.
-func (c *Client) turn(ctx context.Context, address *url.URL, held *holding) (Credential, error) {
+// acquireSlot waits until one more request may be sent with this credential.
+func (c *Client) acquireSlot(ctx context.Context, address *url.URL, held *heldCredential) (Credential, error) {
 	select {
 	case c.queue <- struct{}{}:
 		defer func() { <-c.queue }()
@@ -139,7 +139,7 @@ func (c *Client) turn(ctx context.Context, address *url.URL, held *holding) (Cre
 		return Credential{}, fmt.Errorf("wait for a turn: %w", context.Cause(ctx))
 	}
 	for {
-		credential, wait, err := c.mayGo(ctx, address, held)
+		credential, wait, err := c.tryAcquireSlot(ctx, address, held)
 		if err != nil || wait == nil {
 			return credential, err
 		}
@@ -149,20 +149,20 @@ func (c *Client) turn(ctx context.Context, address *url.URL, held *holding) (Cre
 	}
 }
 
-func (c *Client) mayGo(ctx context.Context, address *url.URL, held *holding) (Credential, waiting, error) {
+func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *heldCredential) (Credential, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
 	switch {
 	case held != c.held || !c.usable(now) || !c.paths.until(pathOf(address), now).IsZero():
-		return Credential{}, nil, errSurpassed
+		return Credential{}, nil, errSuperseded
 	case address.Host != "" && !held.serves(address):
 		return Credential{}, nil, fmt.Errorf("%s://%s is not %s, the server of the credential at %s: nothing was sent",
-			address.Scheme, address.Host, held.ServerURL, c.place())
-	case held.inFlight >= c.mostInFlight(held, now):
+			address.Scheme, address.Host, held.ServerURL, c.source())
+	case held.inFlight >= c.maxInFlight(held, now):
 		return Credential{}, c.wait(refusalTime - now.Sub(held.unansweredSince)%refusalTime), nil
 	}
-	if now.Sub(held.readAt) >= max(c.lifetime(), watchedPassword) { // it became stale while the request waited
+	if now.Sub(held.readAt) >= max(c.lifetime(), watchedPassword) { // the credential became stale while the request waited
 		if c.refresh(ctx, now); c.awaitsRead(now) {
 			return Credential{}, c.wait(c.readWait.Sub(now)), nil
 		}
@@ -173,9 +173,9 @@ func (c *Client) mayGo(ctx context.Context, address *url.URL, held *holding) (Cr
 	return held.Credential, nil, nil
 }
 
-// mostInFlight returns how many requests may wait for an answer with a credential. An unproved credential is sent once, so that
-// a wrong one costs one login. If that request is slow, the limit grows, so that a report does not block short requests.
-func (c *Client) mostInFlight(held *holding, now time.Time) int {
+// maxInFlight returns how many requests may wait for a response. Until Oracle accepts the credential the limit starts at one, so
+// that a wrong password costs one login. It grows over time, so that a slow report does not block short requests.
+func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 	most := passwordsInFlight
 	switch {
 	case c.options.MaxInFlight > 0:
@@ -190,8 +190,8 @@ func (c *Client) mostInFlight(held *holding, now time.Time) int {
 	return max(1, min(most-held.strikes, 1<<min(now.Sub(held.unansweredSince)/refusalTime, maxDoublings)))
 }
 
-// ended records the end of a request. status is 0 if there was no response.
-func (c *Client) ended(held *holding, path string, status int, doubted bool) {
+// releaseSlot records the result of a request. status is 0 if there was no response.
+func (c *Client) releaseSlot(held *heldCredential, path string, status int, doubted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	held.inFlight--
@@ -207,10 +207,11 @@ func (c *Client) ended(held *holding, path string, status int, doubted bool) {
 			held.strikes = 0
 		}
 	}
-	c.announce()
+	c.broadcast()
 }
 
-// repeatable says whether a request can be sent a second time. Any method may be: Oracle refused it before it looked at it.
+// repeatable reports whether the request's body can be sent again. The method does not matter, because Oracle does not process a
+// request that it answers with 401.
 func repeatable(request *http.Request) bool {
 	return request.Body == nil || request.Body == http.NoBody || request.GetBody != nil
 }
@@ -226,14 +227,14 @@ func drain(body io.ReadCloser) {
 	_ = body.Close()
 }
 
-// bounded is a body that keeps its request's timeout until it is closed.
-type bounded struct {
+// A cancelingBody cancels its request's context when it is closed.
+type cancelingBody struct {
 	io.ReadCloser
 	cancel context.CancelFunc
 }
 
 // Close implements io.Closer.
-func (b *bounded) Close() error {
+func (b *cancelingBody) Close() error {
 	defer b.cancel()
 	return b.ReadCloser.Close()
 }

@@ -13,8 +13,8 @@ import (
 // out which. It asks Vault first, because one login of the engine informs every process. If Vault has no verdict and another
 // path is wanted, it sends one short request of its own: the probe.
 
-// probeLimit bounds the probe, for which other requests wait.
-const probeLimit = 10 * time.Second
+// probeTimeout bounds the probe, for which other requests wait.
+const probeTimeout = 10 * time.Second
 
 // probeState is the progress of the probe after a refusal.
 type probeState int
@@ -27,20 +27,20 @@ const (
 )
 
 // refuse records a failed login. path is empty if the response was not a 401. The lock is held.
-func (c *Client) refuse(held *holding, path string, now time.Time) {
+func (c *Client) refuse(held *heldCredential, path string, now time.Time) {
 	if !c.paths.until(path, now).IsZero() {
 		return // a late answer from a path that is known to refuse
 	}
 	held.strikes++
 	if !held.refused() {
-		held.refusedAt, held.noOther, held.suspects, held.probe = now, false, nil, probeAfterRead
+		held.refusedAt, held.noReplacement, held.suspects, held.probe = now, false, nil, probeAfterRead
 		var hold time.Time
-		if held.fresh { // it replaced a refused token, so a third one would fare no better
+		if held.fresh { // this token replaced a refused one, so a third would fail too
 			hold = now.Add(tokenHold)
 		}
 		c.refused = c.refused.with(held.Credential, hold)
 		if held == c.held {
-			c.next = time.Time{} // its successor may be there already
+			c.next = time.Time{} // Vault may already have a replacement
 		}
 	}
 	if path != "" && !slices.Contains(held.suspects, path) {
@@ -85,7 +85,7 @@ func (c *Client) mayProbe(path string, now time.Time) bool {
 }
 
 // probeURL returns a cheap resource that has not just answered 401.
-func (h *holding) probeURL() string {
+func (h *heldCredential) probeURL() string {
 	resource := "ledgersLOV"
 	if slices.ContainsFunc(h.suspects, func(path string) bool { return strings.Contains(path, resource) }) {
 		resource = "invoices"
@@ -94,11 +94,11 @@ func (h *holding) probeURL() string {
 }
 
 // probe tests a refused credential at address.
-func (c *Client) probe(ctx context.Context, held *holding, credential Credential, address string) {
+func (c *Client) probe(ctx context.Context, held *heldCredential, credential Credential, address string) {
 	status := c.status(ctx, credential, address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	defer c.announce()
+	defer c.broadcast()
 	held.probe = probeSpent
 	if status == 0 || status == http.StatusUnauthorized {
 		held.strikes++
@@ -112,7 +112,7 @@ func (c *Client) probe(ctx context.Context, held *holding, credential Credential
 
 // status returns the status of a GET, or 0 if there is no response.
 func (c *Client) status(ctx context.Context, credential Credential, address string) int {
-	ctx, cancel := context.WithTimeout(ctx, probeLimit)
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {

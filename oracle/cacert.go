@@ -9,15 +9,14 @@ import (
 	"unicode"
 )
 
-// The marks of PEM. encoding/pem looks for them at the beginning of a line only, and leaves out what stands elsewhere: behind a
-// byte-order mark, indented, or where two files were put together and the first has no last line break.
+// These patterns find PEM blocks anywhere. encoding/pem requires them to start a line, and so misses blocks that follow a
+// byte-order mark, are indented, or were concatenated without a newline.
 var (
 	pemLabel       = regexp.MustCompile(`-----BEGIN ([^\n-]+)-----`)
 	pemCertificate = regexp.MustCompile(`-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----`)
 )
 
-// ParseCACert reads PEM certificates and returns the system's roots with them; none for an empty text. It is for a text that
-// somebody wrote just now.
+// ParseCACert validates a newly written ca_cert and returns the system roots plus its certificates, or nil if text is empty.
 func ParseCACert(text string) (*x509.CertPool, error) {
 	for _, label := range pemLabel.FindAllStringSubmatch(text, -1) {
 		if label[1] != "CERTIFICATE" {
@@ -27,7 +26,7 @@ func ParseCACert(text string) (*x509.CertPool, error) {
 	return rootsWith(text)
 }
 
-// CountCACert says how many certificates stand in a text, and how many of them can be read.
+// CountCACert returns the number of valid certificates in text, and the number of all certificate blocks.
 func CountCACert(text string) (read, all int) {
 	for _, label := range pemLabel.FindAllStringSubmatch(text, -1) {
 		if label[1] == "CERTIFICATE" {
@@ -37,7 +36,7 @@ func CountCACert(text string) (read, all int) {
 	return len(certificatesIn(text)), all
 }
 
-// rootsWith is the system's roots with every certificate of a text that can be read; none for an empty text.
+// rootsWith returns the system roots plus the valid certificates in text, or nil if text is empty.
 func rootsWith(text string) (*x509.CertPool, error) {
 	if text == "" {
 		return nil, nil
@@ -60,7 +59,7 @@ func rootsWith(text string) (*x509.CertPool, error) {
 	return roots, nil
 }
 
-// certificatesIn reads the certificates of a text, but for those that are broken.
+// certificatesIn parses the certificates in text, skipping malformed ones.
 func certificatesIn(text string) []*x509.Certificate {
 	var read []*x509.Certificate
 	for _, block := range pemCertificate.FindAllStringSubmatch(text, -1) {

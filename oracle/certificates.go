@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Where an identity domain keeps the certificates by which it trusts assertions (OCI SDK, identity_domains:
-// OAuthPartnerCertificate, OAuthClientCertificate, App). One has to be at both places and named by the application.
+// An identity domain trusts a certificate only if it is in both collections and the application refers to it (OCI SDK,
+// identity_domains: OAuthPartnerCertificate, OAuthClientCertificate, App).
 const (
 	partnerCertificates = "/admin/v1/OAuthPartnerCertificates"
 	clientCertificates  = "/admin/v1/OAuthClientCertificates"
@@ -20,37 +20,36 @@ const (
 	patchSchema              = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
 )
 
-// Certificate is one by which a domain is to trust assertions.
+// A Certificate lets an identity domain verify a signer's assertions.
 type Certificate struct {
-	ClientID string // of the application that signs with its key
+	ClientID string // the application that signs the assertions
 	Alias    string
 	DER      string // in Base64
 }
 
-// ImportCertificate lets a domain trust a certificate, with a token in hand and never by a login. It returns false when there is no
-// token, or the domain does not accept it any more. What is there already is no mistake, so that it can be called again after a
-// crash. Rows means that all of it is done.
+// ImportCertificate makes a domain trust a certificate. It never logs in, and returns false if no token is cached or the domain
+// rejects the token. It is idempotent, so it can be repeated after a crash. The outcome Rows means that all steps succeeded.
 func (c *Client) ImportCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
-	return c.administer(ctx, directory, func(by credential) Answer {
+	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		for _, place := range []struct{ path, schema string }{{partnerCertificates, partnerCertificateSchema}, {clientCertificates, clientCertificateSchema}} {
-			answer := c.change(ctx, directory.Endpoint, by, http.MethodPost, place.path, map[string]any{
+			answer := c.change(ctx, directory.Endpoint, auth, http.MethodPost, place.path, map[string]any{
 				"schemas": []string{place.schema}, "certificateAlias": certificate.Alias, "x509Base64Certificate": certificate.DER,
 			})
 			if answer.Outcome != Rows {
 				return answer
 			}
 		}
-		return c.patchApplication(ctx, directory.Endpoint, by, certificate.ClientID, map[string]any{
+		return c.patchApplication(ctx, directory.Endpoint, auth, certificate.ClientID, map[string]any{
 			"op": "add", "path": "certificates", "value": []any{map[string]string{"certAlias": certificate.Alias}},
 		})
 	})
 }
 
-// RemoveCertificate undoes ImportCertificate. It tries each place whatever the others answer, and returns the first failure. A
-// certificate or application that is gone already is no failure.
+// RemoveCertificate undoes ImportCertificate. It attempts every step and returns the first failure. A missing certificate or
+// application is not a failure.
 func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
-	return c.administer(ctx, directory, func(by credential) Answer {
-		answer := c.patchApplication(ctx, directory.Endpoint, by, certificate.ClientID, map[string]any{
+	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
+		answer := c.patchApplication(ctx, directory.Endpoint, auth, certificate.ClientID, map[string]any{
 			"op": "remove", "path": `certificates[certAlias eq "` + certificate.Alias + `"]`,
 		})
 		// The application is gone, or does not name the certificate (RFC 7644, 3.12: noTarget). The two removals below decide.
@@ -58,9 +57,9 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 			answer = Answer{Outcome: Rows, Delivery: Answered}
 		}
 		for _, place := range []string{clientCertificates, partnerCertificates} {
-			id, removal := c.findOne(ctx, directory.Endpoint, by, place, "certificateAlias", certificate.Alias)
+			id, removal := c.findOne(ctx, directory.Endpoint, auth, place, "certificateAlias", certificate.Alias)
 			if removal.Outcome == Rows {
-				removal = c.change(ctx, directory.Endpoint, by, http.MethodDelete, place+"/"+id, nil)
+				removal = c.change(ctx, directory.Endpoint, auth, http.MethodDelete, place+"/"+id, nil)
 			}
 			if answer.Outcome == Rows && removal.Outcome != NoRows {
 				answer = removal
@@ -70,8 +69,8 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 	})
 }
 
-// administer works with the token in hand.
-func (c *Client) administer(ctx context.Context, directory Directory, work func(credential) Answer) (Answer, bool) {
+// withCachedToken calls work with the directory's cached token. It returns false if there is none or the domain rejects it.
+func (c *Client) withCachedToken(ctx context.Context, directory Directory, work func(credential) Answer) (Answer, bool) {
 	if directory.Kind != IdentityDomain {
 		return unsent("only an identity domain has certificates"), true
 	}
@@ -87,28 +86,28 @@ func (c *Client) administer(ctx context.Context, directory Directory, work func(
 	return answer, true
 }
 
-func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, by credential, clientID string, operation map[string]any) Answer {
-	id, answer := c.findOne(ctx, endpoint, by, applications, "name", clientID)
+func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, auth credential, clientID string, operation map[string]any) Answer {
+	id, answer := c.findOne(ctx, endpoint, auth, applications, "name", clientID)
 	if answer.Outcome == NoRows {
 		return Answer{Outcome: NotFound, Delivery: Answered, Detail: "the domain has no application with this client id"}
 	}
 	if answer.Outcome != Rows {
 		return answer
 	}
-	return c.change(ctx, endpoint, by, http.MethodPatch, applications+"/"+id, map[string]any{
+	return c.change(ctx, endpoint, auth, http.MethodPatch, applications+"/"+id, map[string]any{
 		"schemas": []string{patchSchema}, "Operations": []any{operation},
 	})
 }
 
-// findOne gives the id of the resource of which an attribute has a value; NoRows: there is none.
-func (c *Client) findOne(ctx context.Context, endpoint Endpoint, by credential, place, attribute, value string) (string, Answer) {
+// findOne returns the ID of the resource whose attribute equals value. The outcome is NoRows if there is none.
+func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential, place, attribute, value string) (string, Answer) {
 	var id string
-	if reason := unaskable(value); reason != "" {
+	if reason := filterProblem(value); reason != "" {
 		return "", unsent(reason)
 	}
 	answer := c.do(ctx, endpoint, request{
-		method: http.MethodGet, place: place + "?filter=" + inQuery(attribute+` eq "`+value+`"`) + "&count=2", accept: acceptSCIM, by: by,
-		understand: func(status int, body []byte) (Outcome, string) {
+		method: http.MethodGet, place: place + "?filter=" + escapeQuery(attribute+` eq "`+value+`"`) + "&count=2", accept: acceptSCIM, auth: auth,
+		parse: func(status int, body []byte) (Outcome, string) {
 			envelope := objectFrom(body)
 			resources, _ := envelope.list("Resources")
 			total, counted := envelope.number("totalResults")
@@ -118,7 +117,7 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, by credential, 
 			case total == 0:
 				return NoRows, ""
 			case len(resources) == 1:
-				id = identifier(objectFrom(resources[0]), "id", by)
+				id = identifier(objectFrom(resources[0]), "id", auth)
 			}
 			if id == "" {
 				return UnexpectedContent, ""
@@ -129,21 +128,22 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, by credential, 
 	return id, answer
 }
 
-// change sends one change of a resource. What is as it should be already counts as done: 409 to a POST, 404 to a DELETE.
-func (c *Client) change(ctx context.Context, endpoint Endpoint, by credential, method, place string, body any) Answer {
-	ask := request{method: method, place: place, accept: acceptSCIM, by: by, understand: func(int, []byte) (Outcome, string) { return UnexpectedContent, "" }}
+// change creates, patches or deletes a resource. A 409 to a POST and a 404 to a DELETE count as success.
+func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential, method, place string, body any) Answer {
+	req := request{method: method, place: place, accept: acceptSCIM, auth: auth, parse: func(int, []byte) (Outcome, string) { return UnexpectedContent, "" }}
 	if body != nil {
 		text, err := json.Marshal(body)
 		if err != nil {
 			return unsent("a request to the domain could not be written")
 		}
-		ask.json = secret.New(string(text))
+		req.json = secret.New(string(text))
 	}
-	ask.judge = func(came reply, outcome Outcome) Outcome {
-		if came.status < http.StatusMultipleChoices || method == http.MethodPost && came.status == http.StatusConflict || method == http.MethodDelete && came.status == http.StatusNotFound {
+	req.override = func(response reply, outcome Outcome) Outcome {
+		if response.status < http.StatusMultipleChoices || method == http.MethodPost && response.status == http.StatusConflict ||
+			method == http.MethodDelete && response.status == http.StatusNotFound {
 			return Rows
 		}
 		return outcome
 	}
-	return c.do(ctx, endpoint, ask)
+	return c.do(ctx, endpoint, req)
 }

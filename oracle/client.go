@@ -13,12 +13,12 @@ import (
 // error body may be unstructured).
 const acceptADF = "application/json, application/vnd.oracle.adf.resourcecollection+json, application/vnd.oracle.adf.error+json"
 
-// Endpoint is a pod as an integration describes it, or a directory as its administrator does.
+// An Endpoint holds the connection settings of a pod or directory.
 type Endpoint struct {
 	ServerURL     string        // as ParseServerURL returns it
 	CACert        string        // PEM, added to the system's roots; may be empty
 	AllowedHosts  []string      // patterns as ParseHostPattern returns them
-	Timeout       time.Duration // per attempt, name look-up to last byte
+	Timeout       time.Duration // limit for one attempt, from the DNS lookup to the last byte
 	RetryAttempts int           // further attempts after a transient failure
 }
 
@@ -34,7 +34,7 @@ type Client struct {
 	tokens     tokens
 }
 
-// NewClient gives a client without any state of earlier requests.
+// NewClient returns a new Client.
 func NewClient() *Client { return &Client{} }
 
 // A Dialer opens a connection that needs no further TLS.
@@ -43,21 +43,21 @@ type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
 // NewClientWithDialer returns a client that connects through dial, such as to a simulator in the same process.
 func NewClientWithDialer(dial Dialer) *Client { return &Client{transports: transports{dial: dial}} }
 
-// Close ends what is left of connections, and forgets the tokens.
+// Close closes idle connections and discards cached tokens.
 func (c *Client) Close() {
 	c.transports.close()
 	c.tokens.forget()
 }
 
-// Ping asks whether the pod answers at all, without a password: any HTTP answer will do.
+// Ping sends a request without a credential. Any HTTP response shows that the pod is reachable.
 func (c *Client) Ping(ctx context.Context, endpoint Endpoint) Answer {
 	return c.do(ctx, endpoint, probe(credential{}, documentedVersion))
 }
 
-// probe asks for a REST resource of Financials, given as path and query under /fscmRestApi/resources/.
-func probe(by credential, resource string) request {
+// probe returns a request for resource, a path and query under /fscmRestApi/resources/.
+func probe(auth credential, resource string) request {
 	return request{
 		method: http.MethodGet, place: resourcesPath + resource, accept: acceptADF,
-		by: by, understand: understandCollection,
+		auth: auth, parse: parseCollection,
 	}
 }

@@ -10,23 +10,23 @@ type DirectoryKind string
 
 // The kinds of directory.
 const (
-	// FusionDirectory is Fusion SCIM on the pod itself, asked as a user with the identity privilege.
+	// FusionDirectory is the pod's own SCIM service. The engine logs in as a user with the identity privilege.
 	FusionDirectory DirectoryKind = "fusion"
-	// IdentityDomain is the OCI IAM identity domain before the pod, asked as an OAuth client.
+	// IdentityDomain is the pod's OCI IAM identity domain. The engine logs in as an OAuth client.
 	IdentityDomain DirectoryKind = "identity_domain"
 )
 
-// Directory is where an administrator manages the users of a pod.
+// A Directory is a service that manages the users of a pod.
 type Directory struct {
 	Kind     DirectoryKind
 	Endpoint Endpoint // ServerURL is the directory's own address
 	Login    Login    // for an identity domain the client's id and secret
 }
 
-// Fact is what a directory says about one thing. What it does not say is not known, which is never "no".
+// A Fact is a boolean that a directory may leave unreported. NotKnown must never be treated as No.
 type Fact string
 
-// What a fact can be.
+// The values of a Fact.
 const (
 	NotKnown Fact = ""
 	Yes      Fact = "yes"
@@ -47,10 +47,10 @@ const (
 	LockedByDatabaseLogin LockReason = "failed_database_login"
 )
 
-// UserStatus is what a directory says about one user. A zero field is not known.
+// UserStatus is a user's state according to a directory. A zero field means unknown.
 type UserStatus struct {
-	Found         Fact       `json:"found,omitempty"` // whether there is such a user; with No, the rest is not known
-	ID            string     `json:"id,omitempty"`    // the directory's own name of the user
+	Found         Fact       `json:"found,omitempty"` // if No, all other fields are zero
+	ID            string     `json:"id,omitempty"`    // the user's ID in the directory
 	Active        Fact       `json:"active,omitempty"`
 	Locked        Fact       `json:"locked,omitempty"`
 	LockedSince   time.Time  `json:"locked_since,omitzero"`
@@ -59,28 +59,27 @@ type UserStatus struct {
 	MustChange    Fact       `json:"must_change,omitempty"`
 	CannotExpire  Fact       `json:"cannot_expire,omitempty"`
 	PasswordSet   time.Time  `json:"password_set,omitzero"`
-	LoginAttempts *int       `json:"login_attempts,omitempty"` // refused logins in a row, everybody's
-	LastLogin     time.Time  `json:"last_login,omitzero"`      // the last accepted login, anybody's
-	Roles         []string   `json:"roles,omitempty"`          // their names for people, at most MaxRoles
+	LoginAttempts *int       `json:"login_attempts,omitempty"` // consecutive failed logins by any client
+	LastLogin     time.Time  `json:"last_login,omitzero"`      // last successful login by any client
+	Roles         []string   `json:"roles,omitempty"`          // display names, at most MaxRoles
 	RolesKnown    bool       `json:"roles_known,omitempty"`
 	Rules         Rules      `json:"rules,omitzero"`
 }
 
-// MaxRoles bounds how many roles of a user are kept: an integration user has a handful.
+// MaxRoles limits the roles kept for a user. An integration user has only a few.
 const MaxRoles = 100
 
 // Rules is the password policy in force for a user, as far as the directory shows it.
 type Rules struct {
-	MaxAge       *time.Duration `json:"max_age,omitempty"`       // 0: never expires
-	Warning      *time.Duration `json:"warning,omitempty"`       // before MaxAge
-	LockAfter    *int           `json:"lock_after,omitempty"`    // refused logins in a row; 0: never locks
-	LockDuration *time.Duration `json:"lock_duration,omitempty"` // until the directory unlocks by itself
-	Password     *PasswordRules `json:"password,omitempty"`      // never the zero value: nil when nothing is known
+	MaxAge       *time.Duration `json:"max_age,omitempty"`       // 0 if passwords never expire
+	Warning      *time.Duration `json:"warning,omitempty"`       // length of the warning period before expiry
+	LockAfter    *int           `json:"lock_after,omitempty"`    // consecutive failed logins that lock the account, or 0 for no limit
+	LockDuration *time.Duration `json:"lock_duration,omitempty"` // time until a lock ends automatically
+	Password     *PasswordRules `json:"password,omitempty"`      // nil if no rule is known
 }
 
-// PasswordRules is what a new password has to be, as far as a directory shows it. Zero is not known, or not asked: what
-// is not said about a password is not held against it. Numbers are of characters. A set has the commas in it with which the
-// policy separates the others: whether one is meant, too, is for whoever draws a password.
+// PasswordRules are a directory's requirements for a new password. A zero field imposes no constraint, and numbers count
+// characters. Character sets keep the policy's separating commas, which package generator interprets.
 type PasswordRules struct {
 	MinLength        int    `json:"min_length,omitempty"`
 	MaxLength        int    `json:"max_length,omitempty"`
@@ -93,32 +92,31 @@ type PasswordRules struct {
 	MinAlphanumerics int    `json:"min_alphanumerics,omitempty"` // letters and digits
 	MinUnique        int    `json:"min_unique,omitempty"`
 	MaxRepeated      int    `json:"max_repeated,omitempty"`
-	MinNew           int    `json:"min_new,omitempty"` // that the password before it does not have
+	MinNew           int    `json:"min_new,omitempty"` // characters not in the previous password
 	StartsWithLetter bool   `json:"starts_with_letter,omitempty"`
-	Allowed          string `json:"allowed,omitempty"`   // a set of characters: no other may occur
-	Forbidden        string `json:"forbidden,omitempty"` // a set: none may occur
-	Required         string `json:"required,omitempty"`  // a set: each must occur
+	Allowed          string `json:"allowed,omitempty"`   // only these characters may occur
+	Forbidden        string `json:"forbidden,omitempty"` // none of these may occur
+	Required         string `json:"required,omitempty"`  // each of these must occur
 	NoUsername       bool   `json:"no_username,omitempty"`
-	NoNames          bool   `json:"no_names,omitempty"` // neither first nor last name
+	NoNames          bool   `json:"no_names,omitempty"` // the user's first and last name must not occur
 }
 
 // LookUp is the result of asking a directory about a user.
 type LookUp struct {
-	// Login is what the directory's own login came to; LoginUnproved too when none was needed.
+	// Login is the result of logging in to the directory. It is LoginUnproved if no login was needed.
 	Login LoginResult
-	// Answer is the one that decided: Rows when the user was found, NoRows when there is no such user.
+	// Answer is the decisive response. Its outcome is Rows if the user was found, and NoRows if there is no such user.
 	Answer Answer
 	Status UserStatus
 }
 
-// Answered says whether the directory said anything about the user.
+// Answered reports whether the directory either returned the user or said that there is none.
 func (l LookUp) Answered() bool { return l.Answer.Outcome == Rows || l.Answer.Outcome == NoRows }
 
-// LookUp asks a directory what is known about a user, and logs in to it where that is needed, at most once: with the
-// request to Fusion SCIM, and for a new token at an identity domain. A user whose name could be read as a question
-// about somebody else is not asked for, and the answer says so.
+// LookUp queries a directory for a user. It logs in at most once: a Fusion SCIM request is itself a login, and an identity domain
+// needs one if no token is cached. It sends nothing if the name could alter the filter and match another user.
 func (c *Client) LookUp(ctx context.Context, directory Directory, username string) LookUp {
-	if reason := unaskable(username); reason != "" {
+	if reason := filterProblem(username); reason != "" {
 		return LookUp{Login: LoginUnproved, Answer: unsent(reason)}
 	}
 	switch directory.Kind {
@@ -130,17 +128,17 @@ func (c *Client) LookUp(ctx context.Context, directory Directory, username strin
 	return LookUp{Login: LoginUnproved, Answer: unsent("a directory is of type fusion or identity_domain")}
 }
 
-// LookUpByToken asks an identity domain with a token in hand and never logs in. It returns false when
-// there is no such token, or the domain does not accept it any more; that token is not used again.
+// LookUpByToken is like LookUp, but uses an identity domain's cached token and never logs in. It returns false if there is no token
+// or the domain rejects it. A rejected token is discarded.
 func (c *Client) LookUpByToken(ctx context.Context, directory Directory, username string) (LookUp, bool) {
-	if directory.Kind != IdentityDomain || unaskable(username) != "" {
+	if directory.Kind != IdentityDomain || filterProblem(username) != "" {
 		return LookUp{Login: LoginUnproved}, false
 	}
 	token, found := c.tokens.find(directory)
 	if !found {
 		return LookUp{Login: LoginUnproved}, false
 	}
-	look := c.askDomain(ctx, directory.Endpoint, credential{login: directory.Login, token: token}, username)
+	look := c.queryDomain(ctx, directory.Endpoint, credential{login: directory.Login, token: token}, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
 		return LookUp{Login: LoginUnproved}, false
@@ -148,7 +146,7 @@ func (c *Client) LookUpByToken(ctx context.Context, directory Directory, usernam
 	return look, true
 }
 
-// ForgetToken makes the next LookUp log in: with a token in hand it would say nothing about the secret.
+// ForgetToken discards the cached token, so that the next LookUp logs in and thereby verifies the client secret.
 func (c *Client) ForgetToken(directory Directory) {
 	if token, found := c.tokens.find(directory); found {
 		c.tokens.drop(directory, token)

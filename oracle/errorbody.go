@@ -8,7 +8,7 @@ import (
 
 var htmlTitle = regexp.MustCompile(`(?is)<title[^>]*>(.*?)</title>`)
 
-// detail finds the sentence for people in an error body: JSON of any of Oracle's forms, plain text, an HTML title.
+// detail extracts the message from an error body in JSON, HTML or plain text.
 func detail(header http.Header, body []byte) string {
 	switch {
 	case looksLikeHTML(header, body):
@@ -22,7 +22,7 @@ func detail(header http.Header, body []byte) string {
 	return string(body)
 }
 
-// jsonDetail gives the most telling text of an error:
+// jsonDetail returns the most specific message of a JSON error. It knows these formats:
 //
 //   - ADF, o:errorDetails[].detail (ADF REST guide), whose status is a string on some pods and a number on others;
 //   - Fusion SCIM, Errors[].description (Reset User Password, Common Features REST guide), and detail beside it;

@@ -45,30 +45,32 @@ func (s Said) readBy(ask request) Answer {
 
 // ReadFusionUsers and ReadDomainUsers read one answer about a user without a network; the policy is not asked for.
 
-func ReadFusionUsers(said Said, login Login, username string) LookUp {
+func ReadFusionUsers(value Said, login Login, username string) LookUp {
 	var list userList
-	by := credential{login: login}
-	answer := said.readBy(request{by: by, understand: understandUsers(username, false, &list)})
-	return list.fromFusion(answer, by)
+	auth := credential{login: login}
+	answer := value.readBy(request{auth: auth, parse: parseUsers(username, false, &list)})
+	return list.fromFusion(answer, auth)
 }
 
-func ReadDomainUsers(said Said, login Login, token, username string) (Answer, UserStatus) {
+func ReadDomainUsers(value Said, login Login, token, username string) (Answer, UserStatus) {
 	var list userList
-	by := credential{login: login, token: secret.New(token)}
-	answer := said.readBy(request{by: by, understand: understandUsers(username, true, &list)})
+	auth := credential{login: login, token: secret.New(token)}
+	answer := value.readBy(request{auth: auth, parse: parseUsers(username, true, &list)})
 	if answer.Outcome != Rows {
 		return answer, UserStatus{}
 	}
-	return answer, viewFromDomain(list.user, by)
+	return answer, statusFromDomain(list.user, auth)
 }
 
 // UserQuery gives the query for a user, and whether it may be asked for.
-func UserQuery(username string) (string, bool) { return userQuery(username), unaskable(username) == "" }
+func UserQuery(username string) (string, bool) {
+	return userQuery(username), filterProblem(username) == ""
+}
 
 // ReadToken reads the answer to a request for a token; without one it is empty.
-func ReadToken(said Said, login Login) (token string, life time.Duration, answer Answer) {
-	var grant granted
-	answer = said.readBy(tokenRequest(login, &grant))
+func ReadToken(value Said, login Login) (token string, life time.Duration, answer Answer) {
+	var grant issuedToken
+	answer = value.readBy(tokenRequest(login, &grant))
 	return grant.token.Reveal(), grant.life, answer
 }
 
@@ -77,7 +79,7 @@ func RulesFrom(body []byte) Rules { return rulesFrom(objectFrom(body)) }
 // KeepToken, DropToken and TokenInHand reach the tokens as a look-up does.
 
 func (c *Client) KeepToken(directory Directory, token string, life time.Duration) {
-	c.tokens.keep(directory, granted{token: secret.New(token), life: life})
+	c.tokens.keep(directory, issuedToken{token: secret.New(token), life: life})
 }
 
 func (c *Client) DropToken(directory Directory, token string) {
@@ -92,26 +94,26 @@ func (c *Client) TokenInHand(directory Directory) string {
 func (c *Client) TokensKept() int { return len(c.tokens.slots) }
 
 func PunctualConn(conn net.Conn, deadline time.Time) net.Conn {
-	return &punctualConn{Conn: conn, deadline: deadline}
+	return &deadlineConn{Conn: conn, deadline: deadline}
 }
 
 func IsOver(deadline, now time.Time) bool { return isOver(deadline, now) }
 
 // ReadFusionSetting and ReadDomainSetting read one answer to a request to set, without a network.
 
-func ReadFusionSetting(said Said, login Login, userID, password string) Setting {
-	setting := said.set(fusionSetting(login, userID, secret.New(password)), userID)
-	setting.Login = loginBehind(setting.Answer, false)
+func ReadFusionSetting(value Said, login Login, userID, password string) Setting {
+	setting := value.set(fusionSetting(login, userID, secret.New(password)), userID)
+	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
 }
 
-func ReadDomainSetting(said Said, login Login, token, userID, password string) Setting {
-	return said.set(domainSetting(login, secret.New(token), userID, secret.New(password)), userID)
+func ReadDomainSetting(value Said, login Login, token, userID, password string) Setting {
+	return value.set(domainSetting(login, secret.New(token), userID, secret.New(password)), userID)
 }
 
 func (s Said) set(ask request, userID string) Setting {
 	var setting Setting
-	setting.Answer = s.readBy(ask.judged(userID, &setting.Result))
+	setting.Answer = s.readBy(ask.withSetResult(userID, &setting.Result))
 	return setting
 }
 

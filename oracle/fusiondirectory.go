@@ -13,30 +13,29 @@ const fusionUsersPath = "/hcmRestApi/scim/Users"
 // Service - Identity Integration" (Use Cases, Common Features REST guide).
 func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username string) LookUp {
 	var list userList
-	by := credential{login: directory.Login}
+	auth := credential{login: directory.Login}
 	answer := c.do(ctx, directory.Endpoint, request{
 		method: http.MethodGet, place: fusionUsersPath + userQuery(username), accept: acceptSCIM,
-		by: by, understand: understandUsers(username, false, &list),
+		auth: auth, parse: parseUsers(username, false, &list),
 	})
-	return list.fromFusion(answer, by)
+	return list.fromFusion(answer, auth)
 }
 
-// fromFusion makes a look-up of an answer and of what was read from it.
-func (list userList) fromFusion(answer Answer, by credential) LookUp {
-	look := LookUp{Login: loginBehind(answer, list.is), Answer: answer}
+// fromFusion builds a LookUp from a Fusion SCIM response and its parsed list.
+func (list userList) fromFusion(answer Answer, auth credential) LookUp {
+	look := LookUp{Login: loginResultOf(answer, list.valid), Answer: answer}
 	switch answer.Outcome {
 	case Rows:
-		look.Status = viewFromFusion(list.user, by)
+		look.Status = statusFromFusion(list.user, auth)
 	case NoRows:
 		look.Status = UserStatus{Found: No}
-	default: // nothing was said about the user
+	default: // the user's status is unknown
 	}
 	return look
 }
 
-// loginBehind says what an answer to a request with a password says about that password. verified is whether the answer
-// is one that only follows a login.
-func loginBehind(answer Answer, verified bool) LoginResult {
+// loginResultOf returns the result of a request with a password. verified means that the body itself proves a successful login.
+func loginResultOf(answer Answer, verified bool) LoginResult {
 	switch {
 	case verified || answer.Outcome.ProvesLogin():
 		return LoginAccepted
@@ -48,18 +47,18 @@ func loginBehind(answer Answer, verified bool) LoginResult {
 	return LoginUnproved
 }
 
-// viewFromFusion reads a user of Fusion SCIM. Of an account's state it shows active only (Get all users).
-func viewFromFusion(user object, by credential) UserStatus {
-	view := UserStatus{Found: Yes, ID: identifier(user, "id", by), Active: user.fact("active")}
+// statusFromFusion converts a Fusion SCIM user to a UserStatus. Fusion reports neither locks nor expiry (Get all users).
+func statusFromFusion(user object, auth credential) UserStatus {
+	status := UserStatus{Found: Yes, ID: identifier(user, "id", auth), Active: user.fact("active")}
 	if roles, known := user.list("roles"); known {
-		view.Roles = roleNames(roles, by)
-		view.RolesKnown = len(roles) == 0 || len(view.Roles) > 0
+		status.Roles = roleNames(roles, auth)
+		status.RolesKnown = len(roles) == 0 || len(status.Roles) > 0
 	}
-	return view
+	return status
 }
 
-// roleNames gives the names of the first MaxRoles roles, leaving out those without one.
-func roleNames(roles []json.RawMessage, by credential) []string {
+// roleNames returns at most MaxRoles role names, skipping unnamed roles.
+func roleNames(roles []json.RawMessage, auth credential) []string {
 	var names []string
 	for _, element := range roles {
 		if len(names) == MaxRoles {
@@ -70,7 +69,7 @@ func roleNames(roles []json.RawMessage, by credential) []string {
 		if name == "" {
 			name = role.text("value")
 		}
-		if name = forPeople(name, by); name != "" {
+		if name = sanitize(name, auth); name != "" {
 			names = append(names, name)
 		}
 	}

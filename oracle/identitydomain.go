@@ -5,7 +5,7 @@ import (
 	"net/http"
 )
 
-// Where an identity domain keeps what we ask for (REST API for Identity Domains, OCI IAM).
+// Resource paths of an identity domain (REST API for Identity Domains, OCI IAM).
 const (
 	domainUsersPath    = "/admin/v1/Users"
 	domainPoliciesPath = "/admin/v1/PasswordPolicies/"
@@ -18,8 +18,7 @@ const (
 	passwordState = "urn:ietf:params:scim:schemas:oracle:idcs:extension:passwordState:User" //nolint:gosec // G101: the name of a schema
 )
 
-// domainAttributes names all that is read of a user: most of it is returned on request only, so that it would be
-// absent, and not known, if it was not named.
+// domainAttributes returns the user attributes to request. A domain omits most of them by default.
 func domainAttributes() []string {
 	return []string{
 		"id", "userName", "active",
@@ -30,7 +29,7 @@ func domainAttributes() []string {
 	}
 }
 
-// lookUpDomain asks an identity domain with the token in hand, else logs in for one, at most once.
+// lookUpDomain queries an identity domain with the cached token, or logs in once for a new one.
 func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username string) LookUp {
 	if look, answered := c.LookUpByToken(ctx, directory, username); answered {
 		return look
@@ -39,7 +38,7 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 	if key.token.IsZero() {
 		return LookUp{Login: login, Answer: answer}
 	}
-	look := c.askDomain(ctx, directory.Endpoint, key, username)
+	look := c.queryDomain(ctx, directory.Endpoint, key, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, key.token)
 	}
@@ -47,36 +46,36 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 	return look
 }
 
-// askDomain asks about a user, and about the password policy in force for it.
-func (c *Client) askDomain(ctx context.Context, endpoint Endpoint, by credential, username string) LookUp {
+// queryDomain reads a user and the password policy that applies to that user.
+func (c *Client) queryDomain(ctx context.Context, endpoint Endpoint, auth credential, username string) LookUp {
 	var list userList
 	answer := c.do(ctx, endpoint, request{
 		method: http.MethodGet, place: domainUsersPath + userQuery(username, domainAttributes()...), accept: acceptSCIM,
-		by: by, understand: understandUsers(username, true, &list),
+		auth: auth, parse: parseUsers(username, true, &list),
 	})
 	look := LookUp{Login: LoginUnproved, Answer: answer}
 	switch answer.Outcome {
 	case Rows:
-		look.Status = viewFromDomain(list.user, by)
+		look.Status = statusFromDomain(list.user, auth)
 		policy := list.user.object(passwordState).object("applicablePasswordPolicy")
-		look.Status.Rules = c.askPolicy(ctx, endpoint, by, identifier(policy, "value", by))
+		look.Status.Rules = c.queryPolicy(ctx, endpoint, auth, identifier(policy, "value", auth))
 	case NoRows:
 		look.Status = UserStatus{Found: No}
-	default: // nothing was said about the user
+	default: // the user's status is unknown
 	}
 	return look
 }
 
-// askPolicy reads a password policy. One that cannot be read is not known and costs nothing else: the privilege for
-// it is another than that for users.
-func (c *Client) askPolicy(ctx context.Context, endpoint Endpoint, by credential, id string) Rules {
+// queryPolicy reads a password policy. It returns zero Rules on failure, because a client that may read users can still lack the
+// privilege to read policies.
+func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth credential, id string) Rules {
 	var rules Rules
 	if id == "" {
 		return rules
 	}
 	c.do(ctx, endpoint, request{
-		method: http.MethodGet, place: domainPoliciesPath + id, accept: acceptSCIM, by: by,
-		understand: func(status int, body []byte) (Outcome, string) {
+		method: http.MethodGet, place: domainPoliciesPath + id, accept: acceptSCIM, auth: auth,
+		parse: func(status int, body []byte) (Outcome, string) {
 			policy := objectFrom(body)
 			if status != http.StatusOK || policy.text("id") != id {
 				return UnexpectedContent, ""

@@ -21,18 +21,18 @@ func objectFrom(text []byte) object {
 
 func (o object) object(name string) object { return objectFrom(o[name]) }
 
-// list gives the elements of an array, and whether there is one.
+// list returns the elements of an array member and reports whether it exists.
 func (o object) list(name string) ([]json.RawMessage, bool) {
 	return member[[]json.RawMessage](o, name)
 }
 
-// text gives a string, empty when there is none.
+// text returns a string member, or "" if there is none.
 func (o object) text(name string) string {
 	text, _ := member[string](o, name)
 	return text
 }
 
-// number gives a whole number, and whether there is one.
+// number returns an integer member and reports whether it exists.
 func (o object) number(name string) (int64, bool) { return member[int64](o, name) }
 
 // decimal returns a number that may have a fraction or be quoted, or 0 if there is none.
@@ -44,10 +44,10 @@ func (o object) decimal(name string) float64 {
 
 // fact returns a boolean member as a Fact.
 func (o object) fact(name string) Fact {
-	switch said, known := member[bool](o, name); {
+	switch value, known := member[bool](o, name); {
 	case !known:
 		return NotKnown
-	case said:
+	case value:
 		return Yes
 	}
 	return No
@@ -63,14 +63,13 @@ func member[T any](o object, name string) (T, bool) {
 	return *value, true
 }
 
-// The years in which a directory's times can lie. One outside is a default or a mistake, and one past 9999 could not
-// be stored.
+// The range of plausible years. Other years are placeholders or mistakes, and those after 9999 could not be stored.
 const (
 	firstYear = 2000
 	lastYear  = 2199
 )
 
-// instant gives an RFC 3339 time, with or without a fraction, in UTC; the zero time when there is none.
+// instant returns an RFC 3339 member in UTC, or the zero time if it is missing or implausible.
 func (o object) instant(name string) time.Time {
 	at, err := time.Parse(time.RFC3339, o.text(name)) // accepts a fraction, too
 	if at = at.UTC(); err != nil || at.Year() < firstYear || at.Year() > lastYear {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Module is a finance module of Fusion Financials, by the code that integrators use for it.
+// A Module is the customary code of a Fusion Financials module.
 type Module string
 
 // The modules an integration can select.
@@ -24,7 +24,7 @@ func Modules() []Module {
 	return []Module{GeneralLedger, Payables, Receivables, FixedAssets, CashManagement, ProjectAccounting}
 }
 
-// Title is the module's name as Oracle's menus write it.
+// Title returns the module's name in Oracle's menus.
 func (m Module) Title() string {
 	switch m {
 	case GeneralLedger:
@@ -43,7 +43,7 @@ func (m Module) Title() string {
 	return string(m)
 }
 
-// ParseModule reads a code or a name, in any case: "gl", "General Ledger", "Accounts Payable".
+// ParseModule parses a code or name, ignoring case: "gl", "General Ledger", "Accounts Payable".
 func ParseModule(text string) (Module, error) {
 	folded := strings.Join(strings.Fields(strings.ToLower(text)), " ")
 	switch strings.TrimPrefix(folded, "accounts ") {

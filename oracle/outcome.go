@@ -8,19 +8,18 @@ import (
 	"time"
 )
 
-// Outcome is what one request came to. The list is closed: callers branch on these and never on text.
+// An Outcome classifies the result of a request. Callers branch on it, never on message text. The list is closed.
 type Outcome string
 
 // The outcomes of a request.
 const (
-	// Rows is 200 with a JSON collection that holds at least one row: the login and the module work. Of a look-up: the
-	// user was found. Of a request to set a password: the directory accepted it.
+	// Rows means success: a probe returned at least one row, a lookup found the user, a token was issued, or a change was accepted.
 	Rows Outcome = "rows"
-	// NoRows is 200 with an empty JSON collection: the login works; a data-security policy may be missing
-	// (Access Governance integration reference: 200 with count 0). Of a look-up: there is no such user.
+	// NoRows is 200 with an empty collection. For a probe, the login works but a data-security policy may be missing (Access
+	// Governance integration reference). For a lookup, the user does not exist.
 	NoRows Outcome = "no_rows"
-	// Refused is 401: wrong, locked, expired, disabled and unknown look the same over Basic authentication. Also 400
-	// with invalid_client, which is how some OAuth servers say it.
+	// Refused is 401, or OAuth's 400 with invalid_client. Basic authentication does not distinguish a wrong or expired password
+	// from a locked, disabled or unknown user.
 	Refused Outcome = "refused"
 	// Forbidden is a 403 that is not HTML: the login works, the privilege is missing, or the caller's
 	// network is not listed in location-based access.
@@ -31,17 +30,17 @@ const (
 	Throttled Outcome = "throttled"
 	// Unavailable is any 5xx.
 	Unavailable Outcome = "unavailable"
-	// UnexpectedContent is an answer that Oracle's REST layer would not give: HTML, a redirect, JSON
-	// without the collection envelope, another user than the one asked for, a body that broke off, another status. With
-	// NotSent it is a question that cannot be put, such as a user name with a quote.
+	// UnexpectedContent is a response that Oracle's REST layer would not send, such as HTML, a redirect, JSON without the
+	// collection envelope, the wrong user or a truncated body. With NotSent it means an invalid request, such as a user name with a
+	// quote.
 	UnexpectedContent Outcome = "unexpected_content"
-	// NoConnection is: the name did not resolve, nobody listens, or the connection broke.
+	// NoConnection means that the DNS lookup failed, or the connection was refused or broke.
 	NoConnection Outcome = "no_connection"
-	// TLSFailure is: the server's certificate or protocol was not acceptable, so nothing was sent.
+	// TLSFailure means that the server's certificate or protocol was not acceptable, so nothing was sent.
 	TLSFailure Outcome = "tls_failure"
-	// Timeout is: no whole answer in time.
+	// Timeout means that no complete response arrived in time.
 	Timeout Outcome = "timeout"
-	// HostNotAllowed is: allowed_hosts does not permit the host any more, so nothing was sent.
+	// HostNotAllowed means that allowed_hosts does not permit the host, so nothing was sent.
 	HostNotAllowed Outcome = "host_not_allowed"
 )
 
@@ -53,19 +52,19 @@ func Outcomes() []Outcome {
 	}
 }
 
-// ProvesLogin says whether Oracle authenticated the request.
+// ProvesLogin reports whether Oracle authenticated the request.
 func (o Outcome) ProvesLogin() bool { return o == Rows || o == NoRows || o == Forbidden }
 
-// Delivery says how far a request got, which is what the lockout guard has to know about it.
+// Delivery records whether a request reached Oracle. The lockout guard needs it to count logins.
 type Delivery string
 
-// How far a request got.
+// The values of a Delivery.
 const (
-	// NotSent: not a byte of the request left (name, connection or TLS failed before).
+	// NotSent means that nothing was sent, for example because DNS, TCP or TLS failed.
 	NotSent Delivery = "not_sent"
-	// Unanswered: it may have reached Oracle, and no HTTP status came back.
+	// Unanswered means that the request may have reached Oracle, but no HTTP status came back.
 	Unanswered Delivery = "unanswered"
-	// Answered: an HTTP status came back.
+	// Answered means that an HTTP status came back.
 	Answered Delivery = "answered"
 )
 
@@ -73,16 +72,16 @@ const (
 type Answer struct {
 	Outcome    Outcome
 	Delivery   Delivery
-	HTTPStatus int    // 0 when none came
-	Detail     string // Oracle's own words or the network's, bounded and scrubbed, for people
-	// RetryAfter is the pause that a domain asked for in place of a user's token, or 0.
+	HTTPStatus int    // 0 if there was no response
+	Detail     string // message from Oracle or the network, truncated and redacted
+	// RetryAfter is the Retry-After delay of a failed UserToken request, or 0.
 	RetryAfter time.Duration `json:"-"`
 }
 
-// classify says what an HTTP answer means, and the words of understand, if there are any. whole is false when the
-// body broke off or was cut at the limit; then understand is not asked and may be nil.
+// classify returns the outcome of a response, and any message from parse. If whole is false, the body is truncated, and parse is
+// not called and may be nil.
 func classify(
-	status int, header http.Header, body []byte, whole bool, understand func(int, []byte) (Outcome, string),
+	status int, header http.Header, body []byte, whole bool, parse func(int, []byte) (Outcome, string),
 ) (Outcome, string) {
 	switch {
 	case status == http.StatusUnauthorized:
@@ -96,14 +95,14 @@ func classify(
 	case status >= http.StatusInternalServerError:
 		return Unavailable, ""
 	case whole && isJSON(header):
-		return understand(status, body)
+		return parse(status, body)
 	}
 	return UnexpectedContent, ""
 }
 
-// understandCollection looks for the envelope that every ADF collection has (Navigate a Collection, REST
+// parseCollection looks for the envelope that every ADF collection has (Navigate a Collection, REST
 // guide): items and count. A 200 without it may be a sign-on page, a proxy or another product.
-func understandCollection(status int, body []byte) (Outcome, string) {
+func parseCollection(status int, body []byte) (Outcome, string) {
 	envelope := objectFrom(body)
 	items, isList := envelope.list("items")
 	_, counted := envelope.number("count")

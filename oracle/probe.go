@@ -22,14 +22,14 @@ const maxProbeLength = 1024
 // space in a finder), twice happens behind proxies, more is an attempt to hide something.
 const maxProbeDecodings = 2
 
-// Plan is what to ask one module: the candidates in turn until one exists on the pod.
+// A Plan lists the resources that test a module. They are tried in order until one exists on the pod.
 type Plan struct {
 	Module     Module
 	Candidates []string // path and query under /fscmRestApi/resources/
 }
 
-// PlanFor gives the plan of a module: the operator's own probe where there is one, else the documented
-// resources first and the names that integrators usually list last, because most pods answer 404 to those.
+// PlanFor returns the plan for a module. A non-empty own, the operator's probe, is the only candidate. Otherwise documented
+// resources come before the names that integrators commonly use, which most pods answer with 404.
 func PlanFor(m Module, own string) Plan {
 	if own != "" {
 		return Plan{Module: m, Candidates: []string{own}}
@@ -37,8 +37,8 @@ func PlanFor(m Module, own string) Plan {
 	return Plan{Module: m, Candidates: documentedProbes(m)}
 }
 
-// documentedProbes asks for one row with all its columns. Asked for one column by fields, a pod was seen to answer 500,
-// which made a good login look unreachable; a row is small as it is, and maxAnswer bounds what is read of it.
+// documentedProbes returns queries for one complete row. They omit the fields parameter, because a pod has been seen to answer it
+// with 500, which made a working login look unreachable. maxAnswer limits the size of the row.
 func documentedProbes(m Module) []string {
 	var resources []string
 	switch m {
@@ -78,19 +78,19 @@ func documentedProbes(m Module) []string {
 	return resources
 }
 
-// errProbe is what every refused probe says: the rule, not the value.
+// errProbe states the rule for probes without quoting the invalid value.
 var errProbe = errors.New("a probe must be a path and query under " + resourcesPath +
 	", such as 11.13.18.05/ledgersLOV?limit=1, without a scheme, //, @, .. or \\ in any encoding")
 
 // ParseProbe checks an operator's own probe and returns it as it will be sent.
 //
-// Whatever it accepts stays on the pod and below /fscmRestApi/resources/: the request carries the password.
+// An accepted probe cannot leave /fscmRestApi/resources/ on the pod, which matters because the request carries the password.
 func ParseProbe(text string) (string, error) {
 	text = strings.TrimSpace(text)
-	if len(text) > maxProbeLength || !asSent(text) || !everyDecoding(resourcesPath+text, plainProbe) {
+	if len(text) > maxProbeLength || !isVisibleASCII(text) || !everyDecoding(resourcesPath+text, plainProbe) {
 		return "", errProbe
 	}
-	// Servers make a dot or a slash of other characters (full width, overlong UTF-8). Only a query needs those.
+	// Some servers normalize full-width or overlong characters to a dot or slash, so only the query may contain non-ASCII.
 	if folder, _, _ := strings.Cut(text, "?"); !everyDecoding(folder, isASCII) {
 		return "", errProbe
 	}
@@ -101,7 +101,7 @@ func ParseProbe(text string) (string, error) {
 	return text, nil
 }
 
-// everyDecoding says whether a text is good as it stands and each time it is percent-decoded again.
+// everyDecoding reports whether good holds for text and for each repeated percent-decoding of it.
 func everyDecoding(text string, good func(string) bool) bool {
 	for range maxProbeDecodings + 1 {
 		decoded, err := url.PathUnescape(text)
@@ -120,7 +120,7 @@ func isASCII(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r > unicode.MaxASCII })
 }
 
-// plainProbe refuses what could leave the pod or the folder, in the text as it stands.
+// plainProbe reports whether text is free of sequences that could change the host or escape the base path.
 func plainProbe(text string) bool {
 	for _, banned := range []string{"//", "..", "\\", "@", "#"} {
 		if strings.Contains(text, banned) {
@@ -130,7 +130,7 @@ func plainProbe(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r == 0x7f })
 }
 
-// asSent says whether the text can stand in a request line: printable ASCII without a space.
-func asSent(text string) bool {
+// isVisibleASCII reports whether text is printable ASCII without spaces, as a request line requires.
+func isVisibleASCII(text string) bool {
 	return !strings.ContainsFunc(text, func(r rune) bool { return r <= ' ' || r >= 0x7f })
 }

@@ -15,23 +15,23 @@ import (
 )
 
 const (
-	// maxDetail bounds what is kept of Oracle's own words: enough for its sentences, too little for a page.
+	// maxDetail is the number of characters kept of a server's message.
 	maxDetail = 200
-	// maxEcho is how far a text is searched for a credential: one that begins within maxDetail ends here, even
-	// with each of its characters escaped twice.
+	// maxEcho is the number of characters searched for a credential. It covers one that starts within maxDetail, even if escaped
+	// twice.
 	maxEcho = 20 * maxDetail
 )
 
-// leftOut stands for a text that repeats a credential. Nothing of the text is shown, because what surrounds the
-// gap would say what stood in it.
-const leftOut = "(not shown, because the answer repeats a credential)"
+// redactedDetail replaces a whole message that contains a credential. Masking only the match would let readers guess it from the
+// context.
+const redactedDetail = "(not shown, because the answer repeats a credential)"
 
-// forPeople makes a foreign text safe to show: one line of printable characters, at most maxDetail of them and a
-// mark where it was cut, and nothing at all when it repeats a credential in whatever form.
-func forPeople(text string, by credential) string {
+// sanitize returns a server's message as one printable line, truncated to maxDetail characters. It returns redactedDetail if the
+// message contains a credential.
+func sanitize(text string, auth credential) string {
 	line := oneLine(text)
-	if repeats(line, by) {
-		return leftOut
+	if containsSecret(line, auth) {
+		return redactedDetail
 	}
 	if utf8.RuneCountInString(line) > maxDetail {
 		line = strings.TrimRight(string([]rune(line)[:maxDetail]), " ") + "…"
@@ -39,7 +39,7 @@ func forPeople(text string, by credential) string {
 	return line
 }
 
-// oneLine drops what cannot be printed and makes one space of each white space, up to maxEcho characters.
+// oneLine removes unprintable characters, collapses white space and truncates text to maxEcho characters.
 func oneLine(text string) string {
 	var b strings.Builder
 	length, space := 0, false
@@ -63,23 +63,23 @@ func oneLine(text string) string {
 	return b.String()
 }
 
-// repeats says whether a text holds a credential, read in every way in which a server could have written it: two
-// escapings over one another, and with white space anywhere, as where a token is wrapped.
-func repeats(line string, by credential) bool {
-	forms := by.forms()
+// containsSecret reports whether line contains a secret of the credential. It undoes up to two layers of escaping, and ignores
+// white space because servers wrap long tokens.
+func containsSecret(line string, auth credential) bool {
+	forms := auth.forms()
 	if len(forms) == 0 {
 		return false
 	}
-	for _, reading := range readings(readings([]string{line})) {
-		bare := squeezed(reading)
-		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(bare, squeezed(form)) }) {
+	for _, reading := range withUnescaped(withUnescaped([]string{line})) {
+		bare := stripSpace(reading)
+		if slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(bare, stripSpace(form)) }) {
 			return true
 		}
 	}
 	return false
 }
 
-// forms gives what must not be shown of a credential, before anybody escapes it.
+// forms returns the credential's secrets in clear text and in the encodings in which they may be sent.
 func (c credential) forms() []string {
 	var forms []string
 	add := func(texts ...string) {
@@ -87,9 +87,9 @@ func (c credential) forms() []string {
 			forms = append(forms, base64.RawStdEncoding.EncodeToString([]byte(text)), base64.RawURLEncoding.EncodeToString([]byte(text)))
 		}
 	}
-	for _, word := range []secret.Value{c.login.Password, c.fresh} {
+	for _, word := range []secret.Value{c.login.Password, c.newPassword} {
 		if password := word.Reveal(); password != "" {
-			encoded := url.QueryEscape(password) // as that of an OAuth client is sent
+			encoded := url.QueryEscape(password) // OAuth client secrets are sent in this form
 			forms = append(forms, password, strings.ReplaceAll(password, " ", "+"), encoded)
 			add(password, c.login.Username+":"+password, encoded, url.QueryEscape(c.login.Username)+":"+encoded)
 		}
@@ -108,8 +108,8 @@ var (
 	backslashEscape = regexp.MustCompile(`\\(?:u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2}|.)`)
 )
 
-// readings adds to texts each of them without one escaping: HTML's, a URL's, JSON's or Go's.
-func readings(texts []string) []string {
+// withUnescaped returns texts, plus copies with one layer of HTML, URL or backslash escaping removed.
+func withUnescaped(texts []string) []string {
 	all := slices.Clone(texts)
 	for _, text := range texts {
 		all = append(
@@ -130,8 +130,8 @@ func readings(texts []string) []string {
 	return all
 }
 
-// squeezed leaves out white space and what cannot be printed.
-func squeezed(text string) string {
+// stripSpace removes white space and unprintable characters.
+func stripSpace(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsSpace(r) || !unicode.IsPrint(r) {
 			return -1

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/go-retryablehttp"
 )
 
-// retries is the policy of one request: what is tried again, and when.
+// retries holds the retry state of one request.
 type retries struct {
 	trip     *roundTrip
 	isLogin  bool // the request carries a password or a client's secret
@@ -21,36 +21,36 @@ type retries struct {
 	wait     time.Duration
 }
 
-// check implements retryablehttp.CheckRetry. What the deadline leaves no room for is not waited for: the
-// answer in hand says more than a timeout would.
+// check implements retryablehttp.CheckRetry. It declines a retry that would start after the deadline, because the current response
+// is more informative than a timeout.
 func (r *retries) check(ctx context.Context, response *http.Response, err error) (bool, error) {
 	r.wait = jittered(retryablehttp.DefaultBackoff(retryWaitMin, retryWaitMax, r.attempts, response))
 	r.attempts++
 	if ctx.Err() != nil || !fits(ctx, r.wait) {
-		return false, nil //nolint:nilerr // the error in hand is reported by the caller; only a retry is denied
+		return false, nil //nolint:nilerr // the caller reports the original error
 	}
 	if err != nil {
-		return r.worthAnother(err), nil
+		return r.isRetryable(err), nil
 	}
 	return response.StatusCode == http.StatusTooManyRequests ||
 		(response.StatusCode >= http.StatusInternalServerError && response.StatusCode != http.StatusNotImplemented), nil
 }
 
-func (r *retries) worthAnother(err error) bool {
+func (r *retries) isRetryable(err error) bool {
 	if r.isLogin && r.trip.sent() {
 		return false
 	}
 	return !isTLSFailure(err) && !errors.Is(err, errTooLate)
 }
 
-// backoff implements retryablehttp.Backoff with the pause that check made room for: it doubles from
-// retryWaitMin, and Retry-After goes before it.
+// backoff implements retryablehttp.Backoff. It returns the delay computed by check: Retry-After if present, or else an exponential
+// backoff.
 func (r *retries) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
 	return r.wait
 }
 
-// jittered adds up to a fifth, so that integrations on one pod do not come back together. A Retry-After that no
-// duration holds comes out of the parser negative: it means much later, like any beyond maxRetryAfter.
+// jittered adds up to 20% to wait, so that the integrations of a pod do not retry together. A negative wait comes from an
+// overflowing Retry-After and is treated as maxRetryAfter.
 func jittered(wait time.Duration) time.Duration {
 	if wait < 0 || wait > maxRetryAfter {
 		wait = maxRetryAfter
@@ -63,11 +63,11 @@ func fits(ctx context.Context, wait time.Duration) bool {
 	return !bounded || time.Now().Add(wait).Before(deadline)
 }
 
-// failed turns an error of the transport into an answer.
-func failed(err error, trip *roundTrip, by credential) Answer {
+// transportFailure converts a transport error to an Answer.
+func transportFailure(err error, trip *roundTrip, auth credential) Answer {
 	answer := Answer{Outcome: NoConnection, Delivery: NotSent}
 	switch {
-	case trip.status != 0: // the request was called off in the pause before the next attempt
+	case trip.status != 0: // canceled while waiting to retry
 		outcome, _ := classify(trip.status, nil, nil, false, nil)
 		answer = Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: trip.status}
 	case trip.sent() && !errors.Is(err, errTooLate):
@@ -86,9 +86,9 @@ func failed(err error, trip *roundTrip, by credential) Answer {
 	}
 	var wrapped *url.Error
 	if errors.As(err, &wrapped) {
-		err = wrapped.Err // without the URL, which people know
+		err = wrapped.Err // omit the URL, which the operator knows
 	}
-	answer.Detail = forPeople(err.Error(), by)
+	answer.Detail = sanitize(err.Error(), auth)
 	return answer
 }
 
@@ -98,8 +98,8 @@ func isTimeout(err error) bool {
 		(errors.As(err, &network) && network.Timeout())
 }
 
-// isTLSFailure says whether the two sides agreed on no protocol or certificate. crypto/tls has types for a few of
-// its errors only, but begins each of them with its name, the alerts that a server sends included.
+// isTLSFailure reports whether err is a protocol or certificate failure. crypto/tls exports few error types, but all its messages,
+// including server alerts, start with "tls: ".
 func isTLSFailure(err error) bool {
 	if errors.Is(err, http.ErrSchemeMismatch) {
 		return true

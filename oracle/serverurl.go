@@ -10,8 +10,7 @@ import (
 	"strings"
 )
 
-// Errors of a server URL; each says what to write instead and never repeats the value, because a
-// password pasted into the wrong field would stand in it.
+// These errors never quote the input, which could be a password pasted into the wrong field.
 var (
 	ErrServerURL       = errors.New("server_url must be https:// with a host and an optional port, such as https://abcd.fa.us2.oraclecloud.com")
 	ErrServerURLScheme = errors.New("server_url must begin with https://: the password is sent with every request")
@@ -27,8 +26,8 @@ var (
 	hostPattern = regexp.MustCompile(`^[a-z0-9_.*:-]+$`)
 )
 
-// ParseServerURL reads a pod's address and returns it in one form: https, host in lower case, no path,
-// the port only when it is not 443. What it returns, it accepts again unchanged.
+// ParseServerURL returns the canonical form of a server's address: https, a lower-case host, no path, and the port unless it is
+// 443. It is idempotent.
 func ParseServerURL(text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if scheme, _, found := strings.Cut(text, "://"); found && !strings.EqualFold(scheme, "https") {
@@ -41,7 +40,7 @@ func ParseServerURL(text string) (string, error) {
 	if u.User != nil || (u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
 		return "", ErrServerURLPath
 	}
-	if !asSent(u.Hostname()) { // before lower case makes ASCII of it: İ becomes i
+	if !isVisibleASCII(u.Hostname()) { // check before lowercasing, which maps İ to i
 		return "", ErrServerURL
 	}
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")
@@ -50,7 +49,7 @@ func ParseServerURL(text string) (string, error) {
 		return "", ErrServerURL
 	}
 	if ip != nil {
-		host = ip.String() // an IPv4 address written as IPv6 is IPv4 again
+		host = ip.String() // converts an IPv4-mapped IPv6 address to IPv4
 	}
 	if strings.Contains(host, ":") {
 		host = "[" + host + "]"
@@ -72,16 +71,16 @@ func ParseServerURL(text string) (string, error) {
 	return "https://" + host + ":" + strconv.FormatUint(number, 10), nil
 }
 
-// Host gives the host and port of a server URL that ParseServerURL returned: the pod's name.
+// Host returns the host and port of a canonical server URL. They identify the pod.
 func Host(serverURL string) string { return strings.TrimPrefix(serverURL, "https://") }
 
-// RESTAPIURL is where an application finds the newest version of the REST resources.
+// RESTAPIURL returns the base URL of the latest version of the REST resources.
 func RESTAPIURL(serverURL string) string { return serverURL + resourcesPath + "latest/" }
 
 // ParseHostPattern reads one entry of allowed_hosts.
 func ParseHostPattern(text string) (string, error) {
 	pattern := strings.ToLower(strings.TrimSpace(text))
-	if !asSent(strings.TrimSpace(text)) || !hostPattern.MatchString(pattern) || len(pattern) > maxHostLength {
+	if !isVisibleASCII(strings.TrimSpace(text)) || !hostPattern.MatchString(pattern) || len(pattern) > maxHostLength {
 		return "", ErrHostPattern
 	}
 	if strings.Count(pattern, ":") == 1 { // one colon is a port, more are an IPv6 address
@@ -90,8 +89,7 @@ func ParseHostPattern(text string) (string, error) {
 	return pattern, nil
 }
 
-// HostAllowed says whether a server URL's host matches one of the patterns; * spans dots, the port does
-// not count.
+// HostAllowed reports whether the host of serverURL matches a pattern. A * also matches dots, and the port is ignored.
 func HostAllowed(patterns []string, serverURL string) bool {
 	u, err := url.Parse(serverURL)
 	if err != nil {

@@ -9,23 +9,22 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// SetResult is what became of a password that a directory was asked to set. The list is closed.
+// A SetResult tells whether a directory changed a password. The list is closed.
 type SetResult string
 
-// What can become of a password.
+// The values of a SetResult.
 const (
-	// SetAccepted: Oracle said that it set it, by 200 or 201 with the user's own id, or by 204. A directory that the pod
-	// does not log in with says so, too, so that only a login verifies it.
+	// SetAccepted is 204, or 200 or 201 with the user's ID. Only a login verifies the new password, because the pod may
+	// authenticate against a different directory.
 	SetAccepted SetResult = "accepted"
-	// SetPolicy is 400: the password broke a rule (Reset User Password, Common Features REST guide), or the request did. It
-	// was not set.
+	// SetPolicy is 400: the password or the request is invalid (Reset User Password, Common Features REST guide). Nothing changed.
 	SetPolicy SetResult = "policy"
-	// SetDenied is 401 or 403: whoever asked may not, or is not let in. It was not set.
+	// SetDenied is 401 or 403: the directory's login failed or lacks the privilege. Nothing changed.
 	SetDenied SetResult = "denied"
-	// SetNotDone: nothing left, or the answer says for certain that nothing was done (404, 409, 429 and most other 4xx).
+	// SetNotDone means that the request was not sent, or was rejected with another 4xx such as 404, 409 or 429. Nothing changed.
 	SetNotDone SetResult = "not_done"
-	// SetUnknown: perhaps it was set. No answer came, or one that says nothing of it: 5xx, a redirect, 408, a page in place
-	// of 400 or 403 as proxies send it, a 2xx of another form, a body that broke off.
+	// SetUnknown means that the password may have changed. The response was missing, truncated or inconclusive: 5xx, 408, a
+	// redirect, a proxy's HTML 400 or 403, or an unrecognized 2xx.
 	SetUnknown SetResult = "unknown"
 )
 
@@ -34,24 +33,21 @@ func SetResults() []SetResult {
 	return []SetResult{SetAccepted, SetPolicy, SetDenied, SetNotDone, SetUnknown}
 }
 
-// Setting is what a request to set a password came to.
+// A Setting is the result of SetPassword.
 type Setting struct {
-	// Login is what the answer says of the credential that asked; LoginUnproved for a token that was in hand.
+	// Login is the result of logging in to the directory. It is LoginUnproved if a cached token was used.
 	Login LoginResult
-	// Answer is the one that decided: Rows when the directory accepted. Its Detail is Oracle's own text, without the new
-	// password and without any credential.
+	// Answer is the decisive response, with the outcome Rows on success. Its Detail contains no password or other secret.
 	Answer Answer
 	Result SetResult
 }
 
-// SetPassword asks a directory to give a user another password. userID is Status.ID of a look-up through the same
-// directory, username the name that was looked up.
+// SetPassword changes a user's password in a directory. userID is the Status.ID that LookUp returned for username.
 //
-// The request that sets is sent once and never again, whatever becomes of it; only where an identity domain does not
-// accept a token in hand, so that nothing was set, does it follow once more with a new one. To log in for that, a
-// domain is asked at most once; at Fusion SCIM the request is a login itself.
+// The change is repeated only if an identity domain rejects the cached token, in which case nothing was set. SetPassword logs in at
+// most once.
 func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, username string, password secret.Value) Setting {
-	if reason := unsettable(directory, userID, username, password); reason != "" {
+	if reason := settingProblem(directory, userID, username, password); reason != "" {
 		return notSet(LoginUnproved, unsent(reason))
 	}
 	switch directory.Kind {
@@ -63,14 +59,13 @@ func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, u
 	return notSet(LoginUnproved, unsent("a directory is of type fusion or identity_domain"))
 }
 
-// SetPasswordByToken is SetPassword at an identity domain with a token in hand, and never logs in. It returns false when
-// there is no such token, or the domain does not accept it any more: then nothing was set, and that token is not used
-// again.
+// SetPasswordByToken is like SetPassword, but uses an identity domain's cached token and never logs in. It returns false, with
+// nothing changed, if there is no token or the domain rejects it. A rejected token is discarded.
 func (c *Client) SetPasswordByToken(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) (Setting, bool) {
 	none := notSet(LoginUnproved, Answer{})
-	if directory.Kind != IdentityDomain || unsettable(directory, userID, username, password) != "" {
+	if directory.Kind != IdentityDomain || settingProblem(directory, userID, username, password) != "" {
 		return none, false
 	}
 	token, found := c.tokens.find(directory)
@@ -84,16 +79,16 @@ func (c *Client) SetPasswordByToken(
 	return setting, true
 }
 
-// unsettable says, in a few words, why a password cannot be set; empty when it can. The id stands in an address, where
-// it must lead to no other place and show no secret.
-func unsettable(directory Directory, userID, username string, password secret.Value) string {
-	if reason := unaskable(username); reason != "" {
+// settingProblem returns the reason why the arguments are invalid, or "". userID becomes part of a URL, so it must be a single path
+// segment and contain no secret.
+func settingProblem(directory Directory, userID, username string, password secret.Value) string {
+	if reason := filterProblem(username); reason != "" {
 		return reason
 	}
 	switch {
-	case !plainID.MatchString(userID) || repeats(userID, credential{login: directory.Login, fresh: password}):
+	case !plainID.MatchString(userID) || containsSecret(userID, credential{login: directory.Login, newPassword: password}):
 		return "the directory's id of the user cannot be part of an address: look the user up again"
-	case password.IsZero() || !utf8.ValidString(password.Reveal()): // JSON would replace what is no UTF-8
+	case password.IsZero() || !utf8.ValidString(password.Reveal()): // JSON encoding would alter invalid UTF-8
 		return "a password to set is UTF-8 and not empty"
 	}
 	return ""
@@ -105,55 +100,55 @@ func notSet(login LoginResult, answer Answer) Setting {
 }
 
 const (
-	// domainChangerPath is where an administrator sets a password that he knows (REST API for Identity Domains, OCI IAM).
-	// Its neighbour UserPasswordResetter sets one that nobody knows.
+	// domainChangerPath sets a given password, whereas UserPasswordResetter sets a random one (REST API for Identity Domains, OCI
+	// IAM).
 	domainChangerPath = "/admin/v1/UserPasswordChanger/"
-	// The URNs that the two bodies have to name. Fusion's is older than RFC 7643.
+	// The schemas of the request bodies. Fusion's predates RFC 7643.
 	fusionUserSchema    = "urn:scim:schemas:core:2.0:User"
 	domainChangerSchema = "urn:ietf:params:scim:schemas:oracle:idcs:UserPasswordChanger"
 )
 
-// newPassword is the body of both requests.
+// newPassword is the request body for both kinds of directory.
 type newPassword struct {
 	Schemas  []string `json:"schemas"`
 	Password string   `json:"password"`
-	// BypassNotification keeps an identity domain from writing to the user; Fusion SCIM never does.
+	// BypassNotification suppresses an identity domain's email to the user. Fusion SCIM sends none.
 	BypassNotification bool `json:"bypassNotification,omitempty"`
 }
 
-// text gives the body as it is sent. A struct of texts and booleans cannot fail to be written.
+// text returns the body as JSON. Marshaling strings and booleans cannot fail.
 func (n newPassword) text() secret.Value {
-	text, _ := json.Marshal(n) //nolint:gosec // G117: the one place where the password has to stand in it
+	text, _ := json.Marshal(n) //nolint:gosec // G117: this request must contain the password
 	return secret.New(string(text))
 }
 
-// fusionSetting sets a password over Fusion SCIM: a partial user, and no list of operations (Reset User Password, Common
-// Features REST guide).
+// fusionSetting returns the Fusion SCIM request that sets a password. Its body is a partial user rather than a list of patch
+// operations (Reset User Password, Common Features REST guide).
 func fusionSetting(login Login, userID string, password secret.Value) request {
 	return request{
 		method: http.MethodPatch, place: fusionUsersPath + "/" + userID, accept: acceptSCIM,
 		json: newPassword{Schemas: []string{fusionUserSchema}, Password: password.Reveal()}.text(),
-		by:   credential{login: login, fresh: password},
+		auth: credential{login: login, newPassword: password},
 	}
 }
 
-// domainSetting sets a password over an identity domain (OCI SDK, identity_domains UserPasswordChanger).
+// domainSetting returns the identity domain request that sets a password (OCI SDK, identity_domains UserPasswordChanger).
 func domainSetting(login Login, token secret.Value, userID string, password secret.Value) request {
 	return request{
 		method: http.MethodPut, place: domainChangerPath + userID, accept: acceptSCIM,
 		json: newPassword{Schemas: []string{domainChangerSchema}, Password: password.Reveal(), BypassNotification: true}.text(),
-		by:   credential{login: login, token: token, fresh: password},
+		auth: credential{login: login, token: token, newPassword: password},
 	}
 }
 
-// setInFusion sets with a login of the directory's user.
+// setInFusion sets a password through Fusion SCIM. The request is a login of the directory's user.
 func (c *Client) setInFusion(ctx context.Context, directory Directory, userID string, password secret.Value) Setting {
 	setting := c.set(ctx, directory.Endpoint, fusionSetting(directory.Login, userID, password), userID)
-	setting.Login = loginBehind(setting.Answer, false)
+	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
 }
 
-// setInDomain sets with the token in hand, else logs in for one, at most once.
+// setInDomain sets a password with the cached token, or logs in once for a new one.
 func (c *Client) setInDomain(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) Setting {
@@ -173,7 +168,7 @@ func (c *Client) setInDomain(
 	return setting
 }
 
-// setByToken sends the request once, and forgets the token if the domain does.
+// setByToken sends the request once, and discards the token if the domain rejects it.
 func (c *Client) setByToken(
 	ctx context.Context, directory Directory, token secret.Value, userID string, password secret.Value,
 ) Setting {
@@ -186,21 +181,21 @@ func (c *Client) setByToken(
 }
 
 // set sends a request without retries. Password history would reject a retry, making a successful change look like a failure.
-func (c *Client) set(ctx context.Context, endpoint Endpoint, ask request, userID string) Setting {
+func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID string) Setting {
 	endpoint.RetryAttempts = 0
 	setting := Setting{Result: SetUnknown}
-	setting.Answer = c.do(ctx, endpoint, ask.judged(userID, &setting.Result))
+	setting.Answer = c.do(ctx, endpoint, req.withSetResult(userID, &setting.Result))
 	if setting.Answer.Delivery == NotSent {
 		setting.Result = SetNotDone
 	}
 	return setting
 }
 
-// judged returns the request with response handlers that store the outcome in result.
-func (r request) judged(userID string, result *SetResult) request {
-	r.understand = understandSetting(userID)
-	r.judge = func(came reply, outcome Outcome) Outcome {
-		*result = came.setting(outcome)
+// withSetResult returns the request with response handlers that store the outcome in result.
+func (r request) withSetResult(userID string, result *SetResult) request {
+	r.parse = parseSetting(userID)
+	r.override = func(response reply, outcome Outcome) Outcome {
+		*result = response.setting(outcome)
 		if *result == SetAccepted {
 			return Rows
 		}
@@ -209,9 +204,9 @@ func (r request) judged(userID string, result *SetResult) request {
 	return r
 }
 
-// understandSetting reads an answer in JSON. Rows is the user whose password was to be set: both directories answer with
-// a resource that has his id (RFC 7644, 3.5; RFC 7643, 3.1).
-func understandSetting(userID string) func(int, []byte) (Outcome, string) {
+// parseSetting returns a parser that yields Rows if the response contains userID. Both kinds of directory return the changed
+// resource (RFC 7644, 3.5; RFC 7643, 3.1).
+func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 	return func(status int, body []byte) (Outcome, string) {
 		id := objectFrom(body).text("id")
 		switch {
@@ -226,7 +221,7 @@ func understandSetting(userID string) func(int, []byte) (Outcome, string) {
 	}
 }
 
-// setting says what became of the password. outcome is what classify and understandSetting made of the answer.
+// setting returns the SetResult of a response, given its outcome from classify.
 //
 // A 4xx status means that nothing changed, with two exceptions: a proxy may replace any response with its own 400 or 403 page, and
 // 408 may mean a late response. An HTML 401 is reliable, because identity domains always answer 401 that way.

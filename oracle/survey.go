@@ -7,25 +7,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// LoginResult is what a survey or a look-up learned about the login. The list is closed.
+// A LoginResult tells whether Oracle accepted a login. The list is closed.
 type LoginResult string
 
-// What can be learned about a login.
+// The values of a LoginResult.
 const (
-	// LoginAccepted: Oracle authenticated a request.
+	// LoginAccepted means that Oracle authenticated a request.
 	LoginAccepted LoginResult = "accepted"
-	// LoginRefused: Oracle answered 401, once; the survey ended there.
+	// LoginRefused means that Oracle answered 401. No further request was sent.
 	LoginRefused LoginResult = "refused"
-	// LoginUnanswered: a request with the password may have arrived and was not answered.
+	// LoginUnanswered means that a request with the password may have arrived, but got no response.
 	LoginUnanswered LoginResult = "unanswered"
-	// LoginUnproved: answers came, or nothing was sent; neither says anything about the login.
+	// LoginUnproved means that nothing was sent, or that the responses were inconclusive.
 	LoginUnproved LoginResult = "unproved"
 )
 
-// ModuleResult is what a survey learned about a module. The list is closed.
+// A ModuleResult tells whether the user can read a module. The list is closed.
 type ModuleResult string
 
-// What a survey can learn about a module.
+// The values of a ModuleResult.
 const (
 	Accessible    ModuleResult = "accessible" // it returned a row
 	Empty         ModuleResult = "empty"      // it returned no row, because there is none or data access is missing
@@ -34,29 +34,27 @@ const (
 	ModuleInError ModuleResult = "error"      // it gave another answer, or none
 )
 
-// Finding is one module's result. It is stored as it is: a new field needs omitempty, and no new storage version.
+// A Finding is one module's result. It is stored as JSON, so a new field needs omitempty but no new storage version.
 type Finding struct {
 	Module     Module       `json:"module"`
 	Result     ModuleResult `json:"result"`
-	HTTPStatus int          `json:"http_status,omitempty"` // 0 when no answer came or nothing was asked
+	HTTPStatus int          `json:"http_status,omitempty"` // 0 if there was no response
 	Probe      string       `json:"probe,omitempty"`       // the path and query that gave the result
-	Detail     string       `json:"detail,omitempty"`      // Oracle's own words, bounded and scrubbed
+	Detail     string       `json:"detail,omitempty"`      // Oracle's message, truncated and redacted
 }
 
-// Findings is what one survey learned.
+// Findings is the result of a survey.
 type Findings struct {
 	Login LoginResult
-	// LastUnanswered: after the login was accepted, a later request was not answered. Whether Oracle
-	// refused that one is not known.
+	// LastUnanswered is set if a request got no response after the login was accepted. Oracle may have refused that request.
 	LastUnanswered bool
 	// Cause is the answer that ended the survey, or its last answer.
 	Cause   Answer
-	Modules []Finding // in the order asked; empty when the login was refused or could not be asked
+	Modules []Finding // in the order of the plans; empty if the survey stopped without an accepted login
 }
 
-// Survey asks each module for one row, one request at a time. The first request that reaches Oracle is
-// the login. It ends at the first 401, and at the first request that may have arrived without being
-// answered; before the login is verified it ends at anything that is not 404 or 400.
+// Survey reads one row of each module, one request at a time. It stops at a 401, or when a request may have arrived without a
+// response. Until the login is accepted, it also stops at any failure other than 400 or 404.
 func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []Plan) Findings {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }
@@ -66,9 +64,9 @@ func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token sec
 	return c.survey(ctx, endpoint, credential{token: token}, plans)
 }
 
-func (c *Client) survey(ctx context.Context, endpoint Endpoint, by credential, plans []Plan) Findings {
+func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential, plans []Plan) Findings {
 	s := survey{findings: Findings{Login: LoginUnproved}, ask: func(resource string) Answer {
-		return c.do(ctx, endpoint, probe(by, resource))
+		return c.do(ctx, endpoint, probe(auth, resource))
 	}}
 	for i, plan := range plans {
 		s.module(plan)
@@ -83,7 +81,7 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, by credential, p
 	return s.findings
 }
 
-// survey is one run of Survey.
+// A survey holds the state of one call of Survey.
 type survey struct {
 	ask      func(resource string) Answer
 	findings Findings
@@ -96,8 +94,8 @@ func (s *survey) module(plan Plan) {
 	for _, resource := range plan.Candidates {
 		answer := s.ask(resource)
 		s.findings.Cause = answer
-		s.learn(answer)
-		if passOver(answer) && !s.ended {
+		s.recordLogin(answer)
+		if shouldTryNext(answer) && !s.ended {
 			if finding.Probe == "" || answer.HTTPStatus != http.StatusNotFound {
 				finding = findingOf(plan.Module, resource, answer)
 			}
@@ -113,14 +111,14 @@ func findingOf(module Module, probe string, answer Answer) Finding {
 	return Finding{Module: module, Result: resultOf(answer), HTTPStatus: answer.HTTPStatus, Probe: probe, Detail: answer.Detail}
 }
 
-// passOver says whether to try the module's next candidate: 404 is a resource that this pod lacks, 400 one
-// that wants a finder (ledgerBalances without one).
-func passOver(answer Answer) bool {
+// shouldTryNext reports whether to try the module's next candidate. 404 means that the pod lacks the resource, and 400 that the
+// resource requires a finder, as ledgerBalances does.
+func shouldTryNext(answer Answer) bool {
 	return answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest
 }
 
-// learn draws from an answer what it says about the login.
-func (s *survey) learn(answer Answer) {
+// recordLogin updates the login result from a response, and ends the survey if necessary.
+func (s *survey) recordLogin(answer Answer) {
 	switch {
 	case answer.Outcome.ProvesLogin():
 		s.findings.Login = LoginAccepted
@@ -133,12 +131,12 @@ func (s *survey) learn(answer Answer) {
 		} else {
 			s.findings.Login = LoginUnanswered
 		}
-	case s.findings.Login != LoginAccepted && !passOver(answer):
+	case s.findings.Login != LoginAccepted && !shouldTryNext(answer):
 		s.ended = true
 	}
 }
 
-// skip notes the modules that were not asked because the survey ended before them.
+// skip records an error for each module that the survey did not reach.
 func (s *survey) skip(plans []Plan) {
 	for _, plan := range plans {
 		s.findings.Modules = append(s.findings.Modules, Finding{

@@ -13,27 +13,27 @@ import (
 )
 
 const (
-	// tokenPath is where an identity domain gives tokens to its OAuth clients (REST API for Identity Domains, OCI IAM).
+	// tokenPath is an identity domain's OAuth token endpoint (REST API for Identity Domains, OCI IAM).
 	tokenPath = "/oauth2/v1/token" //nolint:gosec // G101: a path
-	// tokenScope asks for all that the client may do at the domain's own interface, as Oracle's examples have it.
+	// tokenScope requests all of the client's privileges in the domain, as in Oracle's examples.
 	tokenScope = "urn:opc:idm:__myscopes__" //nolint:gosec // G101: a name that Oracle publishes
-	// maxToken bounds a token in bytes; a domain's are 1 to 4 KiB, and a longer one would not fit a header.
+	// maxToken limits a token's size, so that it fits into a header. Real tokens have 1 to 4 KiB.
 	maxToken = 16 << 10
-	// maxTokenLife bounds how long a token is believed to live; a domain's live an hour.
+	// maxTokenLife caps a token's reported lifetime, which is normally an hour.
 	maxTokenLife = 24 * time.Hour
 )
 
-// granted is a token as a domain gave it.
-type granted struct {
+// An issuedToken is an access token with its lifetime.
+type issuedToken struct {
 	token secret.Value
-	life  time.Duration // 0 when the domain does not say
+	life  time.Duration // 0 if unknown
 }
 
 // tokenFor returns a token, logging in unless another caller just did. On failure, the answer holds the cause.
 //
 // Callers for the same client are serialized, so that they share one login.
 func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential, LoginResult, Answer) {
-	done, err := c.tokens.takeTurn(ctx, directory)
+	done, err := c.tokens.lockFetch(ctx, directory)
 	if err != nil {
 		return credential{}, LoginUnproved, Answer{Outcome: Timeout, Delivery: NotSent, Detail: "another request for a token took too long"}
 	}
@@ -41,52 +41,52 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 	if token, found := c.tokens.find(directory); found {
 		return credential{login: directory.Login, token: token}, LoginUnproved, Answer{}
 	}
-	grant, answer := c.askToken(ctx, directory)
+	grant, answer := c.requestToken(ctx, directory)
 	if answer.Outcome != Rows {
-		return credential{}, loginBehindToken(answer), answer
+		return credential{}, tokenLoginResult(answer), answer
 	}
 	c.tokens.keep(directory, grant)
 	return credential{login: directory.Login, token: grant.token}, LoginAccepted, answer
 }
 
-// askToken logs in by the client credentials grant (RFC 6749, 4.4). Rows means that a token came.
+// requestToken logs in with the client credentials grant (RFC 6749, 4.4). The outcome is Rows if a token was issued.
 //
-// The id and the secret go into the header as a form encodes them (RFC 6749, 2.3.1). Oracle's examples leave that out, but
-// the ids and secrets that it makes hold letters, digits, - and _ only, which it does not change.
-func (c *Client) askToken(ctx context.Context, directory Directory) (granted, Answer) {
-	var grant granted
+// The ID and secret are URL-encoded in the header (RFC 6749, 2.3.1). Oracle's examples skip this step, but it does not change
+// Oracle's IDs and secrets, which contain only letters, digits, - and _.
+func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedToken, Answer) {
+	var grant issuedToken
 	answer := c.do(ctx, directory.Endpoint, tokenRequest(directory.Login, &grant))
 	return grant, answer
 }
 
-// tokenRequest asks for a token and reads it into grant.
-func tokenRequest(login Login, grant *granted) request {
+// tokenRequest returns a request that stores the issued token in grant.
+func tokenRequest(login Login, grant *issuedToken) request {
 	return request{
 		method: http.MethodPost, place: tokenPath, accept: acceptSCIM,
 		form: url.Values{"grant_type": {"client_credentials"}, "scope": {tokenScope}}.Encode(),
-		by:   credential{login: login, client: true}, yieldsSecret: true,
-		understand: func(status int, body []byte) (outcome Outcome, words string) {
-			*grant, outcome = understandToken(status, body)
+		auth: credential{login: login, client: true}, yieldsSecret: true,
+		parse: func(status int, body []byte) (outcome Outcome, words string) {
+			*grant, outcome = parseToken(status, body)
 			return outcome, ""
 		},
 	}
 }
 
-// understandToken reads the answer of a token endpoint (RFC 6749, 5.1 and 5.2). 400 with invalid_client is the same
+// parseToken reads the answer of a token endpoint (RFC 6749, 5.1 and 5.2). 400 with invalid_client is the same
 // refusal as 401.
-func understandToken(status int, body []byte) (granted, Outcome) {
-	said := objectFrom(body)
-	if status == http.StatusBadRequest && said.text("error") == "invalid_client" {
-		return granted{}, Refused
+func parseToken(status int, body []byte) (issuedToken, Outcome) {
+	value := objectFrom(body)
+	if status == http.StatusBadRequest && value.text("error") == "invalid_client" {
+		return issuedToken{}, Refused
 	}
-	token, kind := said.text("access_token"), said.text("token_type")
-	if status != http.StatusOK || token == "" || len(token) > maxToken || !asSent(token) {
-		return granted{}, UnexpectedContent
+	token, kind := value.text("access_token"), value.text("token_type")
+	if status != http.StatusOK || token == "" || len(token) > maxToken || !isVisibleASCII(token) {
+		return issuedToken{}, UnexpectedContent
 	}
-	if kind != "" && !strings.EqualFold(kind, "Bearer") { // another kind is used in another way
-		return granted{}, UnexpectedContent
+	if kind != "" && !strings.EqualFold(kind, "Bearer") { // only bearer tokens are supported
+		return issuedToken{}, UnexpectedContent
 	}
-	return granted{token: secret.New(token), life: grantedLife(said, token, time.Now())}, Rows
+	return issuedToken{token: secret.New(token), life: grantedLife(value, token, time.Now())}, Rows
 }
 
 // grantedLife returns a token's lifetime from expires_in, or else from its own claims if it is a JWT, or else 0.
@@ -106,9 +106,9 @@ func grantedLife(answer object, token string, now time.Time) time.Duration {
 	return time.Duration(min(seconds, maxTokenLife.Seconds()) * float64(time.Second))
 }
 
-// loginBehindToken says what an answer without a token says about the client's secret. Unlike at a resource, 403 says
-// nothing: no client has authenticated before it has a token.
-func loginBehindToken(answer Answer) LoginResult {
+// tokenLoginResult returns the login result of a failed token request. Unlike a 403 from a resource, a 403 from the token endpoint
+// does not prove that the secret is valid.
+func tokenLoginResult(answer Answer) LoginResult {
 	switch {
 	case answer.Outcome == Refused:
 		return LoginRefused
@@ -119,7 +119,7 @@ func loginBehindToken(answer Answer) LoginResult {
 }
 
 const (
-	// tokenMargin is how long before its end a token is used no more: longer than a look-up and two clocks' difference.
+	// tokenMargin is how long before its expiry a token stops being used. It covers one lookup plus clock skew.
 	tokenMargin = 2 * time.Minute
 	// maxTokens bounds the tokens kept, one per client of a domain. A mount has a handful.
 	maxTokens = 256
@@ -136,19 +136,19 @@ type tokenOwner struct{ url, clientID, caCert string }
 
 // A tokenSlot holds one owner's token and the lock for fetching it.
 type tokenSlot struct {
-	turn    chan struct{} // holds one element while somebody logs in
-	secret  secret.Value  // the client secret that obtained the token
-	token   secret.Value  // zero: none
-	useless time.Time     // when to stop using the token
-	issued  time.Time
+	turn        chan struct{} // a lock, held during a login
+	secret      secret.Value  // the client secret that obtained the token
+	token       secret.Value  // zero if no token is cached
+	usableUntil time.Time     // when to stop using the token
+	issued      time.Time
 }
 
-// find gives the token in hand, if there is one that lives long enough.
+// find returns the cached token, unless it is about to expire or was obtained with another secret.
 func (t *tokens) find(directory Directory) (secret.Value, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
-	if slot.token.IsZero() || !slot.secret.Equal(directory.Login.Password) || isOver(slot.useless, time.Now()) {
+	if slot.token.IsZero() || !slot.secret.Equal(directory.Login.Password) || isOver(slot.usableUntil, time.Now()) {
 		return secret.Value{}, false
 	}
 	return slot.token, true
@@ -165,14 +165,14 @@ func (t *tokens) findRecent(directory Directory) (secret.Value, bool) {
 	return slot.token, !slot.token.IsZero() && slot.secret.Equal(directory.Login.Password) && time.Since(slot.issued) < time.Minute
 }
 
-// keep remembers a token until shortly before it ends; one whose end is not known is not kept.
-func (t *tokens) keep(directory Directory, grant granted) {
+// keep caches a token until shortly before it expires. Only findRecent returns a token whose lifetime is unknown.
+func (t *tokens) keep(directory Directory, grant issuedToken) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	slot := t.slot(directory)
 	slot.secret, slot.token = directory.Login.Password, grant.token
 	slot.issued = time.Now()
-	slot.useless = time.Now().Add(grant.life - tokenMargin)
+	slot.usableUntil = time.Now().Add(grant.life - tokenMargin)
 }
 
 // drop removes a rejected token, unless another caller has already replaced it.
@@ -184,8 +184,8 @@ func (t *tokens) drop(directory Directory, refused secret.Value) {
 	}
 }
 
-// takeTurn takes the owner's fetch lock. The caller must call done after caching the token.
-func (t *tokens) takeTurn(ctx context.Context, directory Directory) (done func(), err error) {
+// lockFetch takes the owner's fetch lock. The caller must call done after caching the token.
+func (t *tokens) lockFetch(ctx context.Context, directory Directory) (done func(), err error) {
 	t.mu.Lock()
 	turn := t.slot(directory).turn
 	t.mu.Unlock()
@@ -204,8 +204,8 @@ func (t *tokens) forget() {
 	t.slots = nil
 }
 
-// slot gives an owner's slot and makes it if there is none. mu is held. When there is no room all are forgotten, which
-// costs a login each.
+// slot returns the directory's slot, creating it if necessary. A full cache is cleared, which costs each directory one login. t.mu
+// must be held.
 func (t *tokens) slot(directory Directory) *tokenSlot {
 	owner := tokenOwner{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
 	slot, found := t.slots[owner]

@@ -15,28 +15,28 @@ import (
 )
 
 const (
-	// dialTimeout bounds one TCP connection, so that a host that swallows packets leaves time for a retry.
+	// dialTimeout limits one TCP connection attempt, so that dropped packets leave time for a retry.
 	dialTimeout = 15 * time.Second
-	// handshakeGrace is how long a connection outlives its request's deadline: enough for the request to end as
-	// late rather than as broken.
+	// handshakeGrace is how long a connection outlives its request's deadline, so that the request fails with a timeout rather than
+	// a connection error.
 	handshakeGrace = 2 * time.Second
-	// maxTransports bounds the pools of trusted roots kept: one per different ca_cert in use.
+	// maxTransports limits the cached transports. There is one for each distinct ca_cert.
 	maxTransports = 64
-	// maxSessions bounds the TLS sessions kept to be resumed, for each different ca_cert one per host's name.
+	// maxSessions limits a transport's cached TLS sessions. There is one for each host name.
 	maxSessions = 256
 	// maxHeader bounds an answer's header; Oracle's are under 4 KiB.
 	maxHeader = 64 << 10
 )
 
-// errTooLate is returned instead of sending when the request's time is over. A process that was stopped
-// and continued would otherwise send a login that nobody waits for and nobody counted.
+// errTooLate is returned instead of sending a request after its deadline. A suspended process could otherwise resume and send a
+// login that the lockout guard no longer counts.
 var errTooLate = errors.New("the time limit ended before this request was sent")
 
 // transports keeps one transport per set of roots.
 type transports struct {
 	mu     sync.Mutex
 	byRoot map[string]*http.Transport
-	dial   Dialer // nil: TCP and TLS
+	dial   Dialer // nil for ordinary TLS over TCP
 }
 
 func (t *transports) forRoots(caCert string) (*http.Transport, error) {
@@ -66,9 +66,8 @@ func (t *transports) close() {
 	}
 }
 
-// newTransport speaks HTTP/1.1 on a new connection for every request. On a connection used before, the
-// standard library sends a GET again by itself when the connection breaks before the first byte of the
-// answer; with a password in it, that is a second login that nobody counted.
+// newTransport returns an HTTP/1.1 transport that never reuses a connection. net/http silently repeats a GET if a reused connection
+// breaks before the response, which would be a second, uncounted login.
 func newTransport(roots *x509.CertPool) *http.Transport {
 	dialer := &net.Dialer{Timeout: dialTimeout}
 	return &http.Transport{
@@ -80,15 +79,14 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 			}
 			deadline, bounded := ctx.Value(deadlineKey{}).(time.Time)
 			if bounded {
-				// The transport waits for a handshake for ever, also when nobody wants its connection any more.
+				// Without a deadline, a stalled handshake would continue forever after its request has ended.
 				_ = conn.SetDeadline(deadline.Add(handshakeGrace))
 			}
-			return &punctualConn{Conn: conn, deadline: deadline}, nil
+			return &deadlineConn{Conn: conn, deadline: deadline}, nil
 		},
 		TLSClientConfig: &tls.Config{
 			MinVersion: tls.VersionTLS12, RootCAs: roots,
-			// Each connection is new, and verifies the pod anew only where it has not just done so: the keys of a session
-			// stand for the certificate that was checked, as long as that is valid.
+			// Resuming a session skips certificate verification for as long as the verified certificate is valid.
 			ClientSessionCache: tls.NewLRUClientSessionCache(maxSessions),
 		},
 		DisableKeepAlives:      true,
@@ -96,43 +94,41 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 	}
 }
 
-// deadlineKey carries a request's deadline to the connection that is dialled for it; the transport takes
-// the deadline itself off the context before it dials.
+// deadlineKey is the context key that passes a request's deadline to the dialer, because the transport dials without it.
 type deadlineKey struct{}
 
-// punctualConn writes nothing once its request's time is over. It asks the clocks at each write, not a
-// timer: a process that was stopped and continued finds its timers late.
-type punctualConn struct {
+// A deadlineConn refuses writes after its request's deadline. It reads the clock on each write, because timers fire late in a
+// process that was suspended.
+type deadlineConn struct {
 	net.Conn
-	deadline time.Time // zero: none
+	deadline time.Time // zero if there is no deadline
 }
 
 // Write implements net.Conn.
-func (c *punctualConn) Write(data []byte) (int, error) {
+func (c *deadlineConn) Write(data []byte) (int, error) {
 	if !c.deadline.IsZero() && isOver(c.deadline, time.Now()) {
 		return 0, errTooLate
 	}
 	return c.Conn.Write(data)
 }
 
-// isOver compares on the monotonic clock, which stands still while a machine sleeps, and on the wall
-// clock, which people set: either is enough.
+// isOver reports whether the deadline has passed on either clock. The monotonic clock stops while a machine sleeps, and the wall
+// clock can be set back.
 func isOver(deadline, now time.Time) bool {
 	return !now.Before(deadline) || !now.Round(0).Before(deadline.Round(0))
 }
 
-// roundTrip sends the attempts of one request and knows how far the latest came.
+// A roundTrip sends the attempts of one request and tracks the progress of the latest.
 type roundTrip struct {
 	next   http.RoundTripper
 	passed atomic.Bool
-	status int // 0: no answer yet
+	status int // 0 until a response arrives
 }
 
-// sent says whether the latest attempt got a connection, TLS included: from then on it may have arrived.
+// sent reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
 func (r *roundTrip) sent() bool { return r.passed.Load() }
 
-// RoundTrip implements http.RoundTripper. It begins nothing once the request's time is over; what the connection writes
-// is held to the same (punctualConn).
+// RoundTrip implements http.RoundTripper. It starts no attempt after the deadline, and deadlineConn stops a running one.
 func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	r.passed.Store(false)
 	r.status = 0
@@ -140,7 +136,7 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	deadline, bounded := ctx.Deadline()
 	if err := ctx.Err(); err != nil || (bounded && isOver(deadline, time.Now())) {
 		if request.Body != nil {
-			_ = request.Body.Close() // as http.RoundTripper has it
+			_ = request.Body.Close() // required by http.RoundTripper
 		}
 		return nil, cmp.Or(err, errTooLate)
 	}
@@ -156,7 +152,7 @@ func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	}
 	r.status = response.StatusCode
 	if _, err := response.Location(); err != nil {
-		response.Header.Del("Location") // of one that it can't read, http.Client would make an error, and lose the answer
+		response.Header.Del("Location") // http.Client would discard a response with a malformed Location
 	}
 	return response, nil
 }

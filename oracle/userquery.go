@@ -12,18 +12,18 @@ import (
 const (
 	// maxUsername is far above the longest user name that Oracle takes, which is an e-mail address.
 	maxUsername = 320
-	// anotherUser is told when a directory's answer is about somebody else than was asked for.
+	// anotherUser is the message for a response about the wrong user.
 	anotherUser = "the directory returned another user than the requested one"
 )
 
-// acceptSCIM asks for what both directories speak (Media Types, Fusion REST guide: SCIM is plain application/json).
+// acceptSCIM is the media type of both kinds of directory (Media Types, Fusion REST guide).
 const acceptSCIM = "application/json"
 
-// unaskable says, in a few words, why a user name cannot be asked for; empty when it can.
+// filterProblem returns the reason why username cannot be used in a SCIM filter, or "".
 //
-// A name stands between quotes in a filter (RFC 7644, 3.4.2.2). One that could end its quotes might ask for
-// somebody else, and whoever asks goes on to change what comes back. So it is not escaped but refused.
-func unaskable(username string) string {
+// The filter quotes the name (RFC 7644, 3.4.2.2). A name that ends the quotes could match another user, whose password would then
+// be changed. Such names are therefore rejected rather than escaped.
+func filterProblem(username string) string {
 	switch {
 	case username == "":
 		return "a user without a name cannot be looked up"
@@ -35,39 +35,38 @@ func unaskable(username string) string {
 	return ""
 }
 
-// userQuery writes the query for one user. Two are asked for, because a second one shows that the name does not
-// tell them apart.
+// userQuery returns the query string for one user. It requests two results to detect an ambiguous name.
 func userQuery(username string, attributes ...string) string {
-	query := "?filter=" + inQuery(`userName eq "`+username+`"`) + "&count=2"
+	query := "?filter=" + escapeQuery(`userName eq "`+username+`"`) + "&count=2"
 	if len(attributes) > 0 {
-		query += "&attributes=" + inQuery(strings.Join(attributes, ","))
+		query += "&attributes=" + escapeQuery(strings.Join(attributes, ","))
 	}
 	return query
 }
 
-// inQuery escapes a value. A space becomes %20, as in Oracle's examples, because not every server reads + as one.
-func inQuery(value string) string { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }
+// escapeQuery escapes a value. A space becomes %20, as in Oracle's examples, because not every server reads + as one.
+func escapeQuery(value string) string { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }
 
-// userList is what a SCIM directory answered when asked for one user.
+// A userList is the parsed response to a userQuery.
 type userList struct {
-	is   bool   // whether the answer is such a list at all
-	user object // the one asked for; nil when there is none
+	valid bool   // the response is a SCIM list
+	user  object // the requested user, or nil
 }
 
-// understandUsers gives what reads an answer about a user into list. mustCount wants totalResults, which every
-// ListResponse has (RFC 7644, 3.4.2) and Fusion's documented answers lack.
+// parseUsers returns a parser that stores its result in list. If mustCount is set, it requires totalResults, which RFC 7644, 3.4.2
+// prescribes but Fusion's documented responses lack.
 //
-// A list of nobody may come without Resources (the same section: they are required where totalResults is not 0).
-func understandUsers(username string, mustCount bool, list *userList) func(int, []byte) (Outcome, string) {
+// The same section allows an empty list to omit Resources.
+func parseUsers(username string, mustCount bool, list *userList) func(int, []byte) (Outcome, string) {
 	return func(status int, body []byte) (Outcome, string) {
 		*list = userList{}
 		envelope := objectFrom(body)
 		resources, isList := envelope.list("Resources")
 		total, counted := envelope.number("totalResults")
-		if status != http.StatusOK || (mustCount && !counted) || !isList && !showsNobody(envelope) {
+		if status != http.StatusOK || (mustCount && !counted) || !isList && !isEmptyList(envelope) {
 			return UnexpectedContent, ""
 		}
-		list.is = true
+		list.valid = true
 		switch {
 		case len(resources) > 1 || total > 1:
 			return UnexpectedContent, "the directory returned more than one user of this name"
@@ -85,9 +84,8 @@ func understandUsers(username string, mustCount bool, list *userList) func(int, 
 	}
 }
 
-// showsNobody says whether a list without Resources says by its counts that it has none: by totalResults, or, in Fusion's
-// form, by itemsPerPage. Resources of another type are none that are left out.
-func showsNobody(envelope object) bool {
+// isEmptyList reports whether Resources is absent or null, and the count is 0. The count is totalResults, or Fusion's itemsPerPage.
+func isEmptyList(envelope object) bool {
 	if resources, sent := envelope["Resources"]; sent && string(resources) != "null" {
 		return false
 	}
@@ -98,17 +96,17 @@ func showsNobody(envelope object) bool {
 	return counted && count == 0
 }
 
-// sameUser compares two user names without regard to case, as directories do. Equal lengths keep letters that fold to
-// an ASCII letter apart from it: K, the sign for kelvin, is no k.
+// sameUser reports whether two user names are equal ignoring case, as directories compare them. The length check keeps non-ASCII
+// letters such as the Kelvin sign from matching ASCII ones.
 func sameUser(a, b string) bool { return len(a) == len(b) && strings.EqualFold(a, b) }
 
-// plainID is an identifier that stands in a path as it is; Oracle's are 32 hexadecimal digits or a word.
+// plainID matches an ID that is safe as a path segment. Oracle's IDs are 32 hexadecimal digits or a word.
 var plainID = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}$`)
 
-// identifier gives a member that names a resource in a path; empty when it is none that could, or repeats a credential.
-func identifier(o object, name string, by credential) string {
+// identifier returns an ID member, or "" if it is unsafe in a path or contains a secret.
+func identifier(o object, name string, auth credential) string {
 	id := o.text(name)
-	if !plainID.MatchString(id) || repeats(id, by) {
+	if !plainID.MatchString(id) || containsSecret(id, auth) {
 		return ""
 	}
 	return id

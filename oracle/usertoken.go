@@ -20,13 +20,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Words of OAuth for a grant by signed assertions (RFC 7523; Client Assertion, OCI IAM).
+// OAuth identifiers for signed assertions (RFC 7523; Client Assertion, OCI IAM).
 const (
 	assertionGrant = "urn:ietf:params:oauth:grant-type:jwt-bearer"
 	assertionProof = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
 )
 
-// assertionBackdate is for a domain whose clock is behind ours: it refuses an assertion from the future.
+// assertionBackdate allows for clock skew, because a domain refuses an assertion issued in the future.
 const assertionBackdate = 30 * time.Second
 
 // SigningKey signs assertions. The domain knows its certificate by the alias.
@@ -37,20 +37,20 @@ type SigningKey struct {
 
 // TokenRequest asks an identity domain for an access token of one of its users.
 type TokenRequest struct {
-	Endpoint Endpoint // of the domain
-	ClientID string   // of the application that may name users
-	Scope    string   // names the pod
-	Audience string   // of the assertions
+	Endpoint Endpoint // the identity domain
+	ClientID string   // the application that is trusted to assert users
+	Scope    string   // identifies the pod
+	Audience string   // the aud claim of the assertions
 	Key      SigningKey
 	Username string
-	Life     time.Duration // of the token
+	Life     time.Duration // requested lifetime of the token
 }
 
-// UserToken is what a domain gave.
+// A UserToken is an access token issued for a user.
 type UserToken struct {
 	Token   secret.Value
-	Expires time.Time     // by our clock
-	Life    time.Duration // as the domain granted it
+	Expires time.Time     // according to the local clock
+	Life    time.Duration // lifetime granted by the domain
 }
 
 // Left returns the token's remaining lifetime by the monotonic clock, which stops while a machine is suspended, or by the wall clock,
@@ -59,23 +59,23 @@ func (t UserToken) Left(now time.Time) time.Duration {
 	return min(t.Expires.Sub(now), t.Expires.Round(0).Sub(now))
 }
 
-// Refusal is what an identity domain refused of a request for a token. The list is closed.
+// A Refusal is the reason why an identity domain refused a token request. The list is closed.
 type Refusal string
 
-// The refusals, by the codes of RFC 6749, 5.2. Each points at another place in Oracle's console.
+// The refusals use the codes of RFC 6749, 5.2. Each is repaired in a different part of Oracle's console.
 const (
 	NotRefused       Refusal = ""
 	ClientRefused    Refusal = "invalid_client" // the application, or the certificate in it
 	AssertionRefused Refusal = "invalid_grant"  // the user, the trusted certificate, the audience, or a clock
 	ScopeRefused     Refusal = "invalid_scope"
-	OtherRefusal     Refusal = "refused" // without a code that says more
+	OtherRefusal     Refusal = "refused" // no known error code
 )
 
 // MayConcernUser reports whether the same request could succeed for another user.
 func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == OtherRefusal }
 
-// UserToken asks for a token, once. With a refusal the answer says in Oracle's words what was wrong; without either, the
-// domain could not be asked.
+// UserToken requests a token without retries. After a refusal, the Answer contains Oracle's message. If there is neither a token
+// nor a refusal, the request failed for another reason, such as an outage.
 func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
 	began := time.Now()
 	user, err := r.assertion(r.Username, began)
@@ -86,23 +86,23 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 	if err != nil {
 		return UserToken{}, NotRefused, unsent(err.Error())
 	}
-	var grant granted
+	var grant issuedToken
 	var last reply
 	once := r.Endpoint
-	once.RetryAttempts = 0 // a domain takes an assertion once
+	once.RetryAttempts = 0 // a domain accepts each assertion only once
 	answer := c.do(ctx, once, request{
 		method: http.MethodPost, place: tokenPath, accept: acceptSCIM,
 		form: url.Values{
 			"grant_type": {assertionGrant}, "assertion": {user.Reveal()}, "scope": {r.Scope},
 			"client_id": {r.ClientID}, "client_assertion_type": {assertionProof}, "client_assertion": {client.Reveal()},
 		}.Encode(),
-		by: credential{signed: []secret.Value{user, client}}, yieldsSecret: true,
-		understand: func(status int, body []byte) (outcome Outcome, words string) {
-			grant, outcome = understandToken(status, body)
+		auth: credential{signed: []secret.Value{user, client}}, yieldsSecret: true,
+		parse: func(status int, body []byte) (outcome Outcome, words string) {
+			grant, outcome = parseToken(status, body)
 			return outcome, ""
 		},
-		judge: func(came reply, outcome Outcome) Outcome {
-			last = came
+		override: func(response reply, outcome Outcome) Outcome {
+			last = response
 			return outcome
 		},
 	})
@@ -160,8 +160,7 @@ func refusalOf(answer Answer, code string) Refusal {
 	return OtherRefusal
 }
 
-// claims are what an assertion says. A struct of our own, because every guide has the audience as one text, and times are
-// whole seconds.
+// claims is the payload of an assertion. It follows Oracle's guides: the audience is a single string, and times are whole seconds.
 type claims struct {
 	Issuer   string `json:"iss"`
 	Subject  string `json:"sub"`
@@ -171,7 +170,7 @@ type claims struct {
 	Expires  int64  `json:"exp"`
 }
 
-// assertion signs that the application names somebody: a user, or itself.
+// assertion returns a signed JWT for subject, which is a user or the application itself.
 func (r TokenRequest) assertion(subject string, now time.Time) (secret.Value, error) {
 	der, err := base64.StdEncoding.DecodeString(r.Key.Private.Reveal())
 	if err != nil {

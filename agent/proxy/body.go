@@ -13,11 +13,11 @@ import (
 )
 
 const (
-	// smallBody is read without waiting for memory, so that large uploads do not delay short requests.
+	// smallBody is the number of bytes read without reserving memory, so that large uploads do not delay short requests.
 	smallBody = 4 << 10
 	// normalBuffer is how much of a body is kept, to inspect it and to repeat it after a 401. The rest streams.
 	normalBuffer = 256 << 10
-	// largeBuffer is the limit for a message whose login lies further in, and for a service description.
+	// largeBuffer is the buffer size for a message whose login lies beyond normalBuffer, and for a service description.
 	largeBuffer = 8 << 20
 )
 
@@ -25,15 +25,15 @@ const (
 type body struct {
 	upload *upload
 	head   []byte
-	whole  bool           // head is all of it
-	soap   *message.SOAP  // nil if it is not SOAP
-	coding message.Coding // of a SOAP message
+	whole  bool           // head contains the entire body
+	soap   *message.SOAP  // nil if the body is not SOAP
+	coding message.Coding // set only for a SOAP message
 
 	damaged atomic.Bool
 
 	mu       sync.Mutex
-	attempt  int  // only the latest may read beyond head
-	streamed bool // one has
+	attempt  int  // number of the latest attempt, which alone may read beyond head
+	streamed bool // an attempt has read beyond head
 }
 
 // read buffers the beginning of the body, and finds the logins in it.
@@ -67,7 +67,7 @@ func (b *body) read(ctx context.Context, t *ticket, service message.Service, hea
 	return err
 }
 
-// capacity returns the size of a buffer for up to limit bytes, and one more that shows whether the body goes on.
+// capacity returns the buffer size for up to limit bytes, plus one byte to detect a longer body.
 func (b *body) capacity(limit int) int {
 	if b.upload.length < 0 {
 		return limit + 1
@@ -137,7 +137,7 @@ func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	case b.coding == "" && length >= 0:
 		return message.Splice(r, edits), length + int64(message.Growth(edits)), nil
 	}
-	raw := r // a decompressor may stop before its end
+	raw := r // the decompressor may leave trailing bytes unread
 	if r, err = b.coding.Decode(raw); err != nil {
 		return nil, 0, errDamaged
 	}
@@ -151,7 +151,8 @@ func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	return bytes.NewReader(packed), int64(len(packed)), err
 }
 
-// checked records an error of the decompressor r as a fault of the upload. The transport would report a broken connection.
+// checked wraps the decompressor r so that its errors mark the body as damaged. The transport would otherwise report them as a
+// broken connection.
 func (b *body) checked(r io.Reader) io.Reader {
 	if b.coding == "" {
 		return r

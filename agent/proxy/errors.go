@@ -42,8 +42,9 @@ var (
 	errStalled       = invalid(http.StatusRequestTimeout, "the upload sent nothing for %s: send the request again", stallLimit)
 	errCutOff        = invalid(http.StatusBadRequest, "the upload ended before the body was complete: send the request again")
 	errDamaged       = invalid(http.StatusBadRequest, "the compressed body is damaged or cut off: send the whole message")
-	errUnknownCoding = invalid(http.StatusUnsupportedMediaType, "a body with this Content-Encoding cannot be inspected for a login: use none, gzip, deflate, br or zstd")
-	errTooLarge      = invalid(http.StatusRequestEntityTooLarge, "the message may have a login beyond its first %d MiB: "+
+	errUnknownCoding = invalid(http.StatusUnsupportedMediaType,
+		"a body with this Content-Encoding cannot be inspected for a login: use none, gzip, deflate, br or zstd")
+	errTooLarge = invalid(http.StatusRequestEntityTooLarge, "the message may have a login beyond its first %d MiB: "+
 		"send files as MTOM attachments after the envelope, or use %s", largeBuffer>>20, reportService)
 	errLoginParameter = invalid(http.StatusBadRequest, "its query or form contains a password for a login page: remove that parameter, or use %s", reportService)
 	errNeedsPassword  = invalid(http.StatusBadRequest, "this operation logs in by password, but the integration uses tokens: use %s instead", reportService)
@@ -57,7 +58,7 @@ func (p *Proxy) errDenied() error {
 		" shows in Vault: send them as Basic authentication, or as plain text in the SOAP message"}
 }
 
-// classify returns the answer for an error, and when to try again, or 0.
+// classify returns the response for err and its Retry-After delay, which is 0 if there is none.
 func classify(err error) (answer *statusError, retryAfter time.Duration) {
 	var held *client.PathHeldError
 	switch {
@@ -77,7 +78,7 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 func (x *exchange) fail(w http.ResponseWriter, err error) {
 	p, r := x.proxy, x.request
 	if errors.Is(err, context.Canceled) {
-		// The server also cancels a request whose program only closed its sending side, and answers 200 if the handler returns.
+		// The context is also canceled if the program closed only its sending side. Abort, because returning would send it a 200.
 		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}

@@ -41,7 +41,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		if err := x.replaceLinks(response); err != nil {
 			return err
 		}
-		w.Header()["Content-Type"], w.Header()["Date"] = nil, nil // the server would invent those that the pod did not send
+		w.Header()["Content-Type"], w.Header()["Date"] = nil, nil // keep net/http from adding headers that the pod did not send
 		if !x.body.upload.complete() {
 			w.Header().Set("Connection", "close") // the server would discard bytes that the transport is still forwarding
 		}
@@ -52,7 +52,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 	return err
 }
 
-// rewrite restores what ReverseProxy changes by default, and removes the program's login.
+// rewrite undoes ReverseProxy's default changes to the request and removes the program's login.
 func rewrite(r *httputil.ProxyRequest) {
 	// ReverseProxy drops parameters with a semicolon or a bad escape, and URL encodes some paths anew. An opaque path is sent
 	// as it is, unless it starts with two slashes.
@@ -69,7 +69,7 @@ func rewrite(r *httputil.ProxyRequest) {
 	for _, name := range []string{"Authorization", "Upgrade", "Connection", "Expect"} {
 		delete(r.Out.Header, name)
 	}
-	r.Out.Host, r.Out.Body = "", nil // package client sets the host, and upstream the body
+	r.Out.Host, r.Out.Body = "", nil // set later by package client and by upstream.RoundTrip
 }
 
 // roundTrip returns the pod's response. A 401 becomes an error, because it is about a credential that the program never had.

@@ -40,7 +40,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 		sent = append(sent, x.body.soap.Logins...)
 	}
 	if len(sent) == 0 {
-		// SOAP clients fetch the WSDL before they log in. They get what the pod shows to everybody.
+		// SOAP clients fetch the WSDL before they log in, so such a request is forwarded without a credential.
 		if x.anonymous = r.Method == http.MethodGet && r.ContentLength == 0 && x.service.IsDescription(r.URL.RawQuery); x.anonymous {
 			return nil
 		}

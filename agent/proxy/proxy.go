@@ -84,7 +84,7 @@ type exchange struct {
 	ticket    *ticket
 	body      *body
 	anonymous bool // the request is sent without the credential
-	attempts  int  // of the transport, since the last call of upstream.RoundTrip
+	attempts  int  // attempts by the transport during the current upstream.RoundTrip
 	doubted   bool // the response may mean a failed login
 	echoed    bool // the response contains the password
 }

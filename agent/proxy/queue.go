@@ -63,7 +63,7 @@ func (t *ticket) acquire(ctx context.Context, s *semaphore.Weighted, n int) erro
 	return err
 }
 
-// leave ends the wait, and reports whether that was in time.
+// leave removes the request from the queue. It returns false if maxWait has already passed.
 func (t *ticket) leave() bool {
 	if t.expired == nil {
 		return true

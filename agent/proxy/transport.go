@@ -21,7 +21,7 @@ import (
 // faultBuffer is how much of a SOAP response is searched for a refused login.
 const faultBuffer = 64 << 10
 
-// errBroken replaces the error of a reused connection, after which the transport wanted to repeat the request.
+// errBroken is returned when the transport tries to repeat a request because a reused connection broke.
 var errBroken = errors.New("the server closed it")
 
 // NewTransport returns the transport to the pod. If roots is nil, it trusts the machine's authorities.
@@ -54,7 +54,7 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 	}
 }
 
-// upstream sends a request that has its credential, with the body that matches this credential.
+// An upstream is a RoundTripper that attaches the body to an authorized request, editing SOAP logins to match its credential.
 type upstream struct{ transport *http.Transport }
 
 // RoundTrip implements http.RoundTripper. It changes r, which is a copy for this attempt.
@@ -107,8 +107,8 @@ func (x *exchange) setBody(r *http.Request, login message.Login) error {
 		r.Body, r.TransferEncoding = http.NoBody, []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 	if !x.body.whole {
-		// The pod can then refuse the credential before the body is consumed. The transport withholds the body only if it
-		// closes the connection.
+		// Let the pod refuse the credential before the body is consumed. After a refusal, the transport skips the body only if
+		// Close is set.
 		r.Header.Set("Expect", "100-continue")
 		r.Close = true
 	}
@@ -125,9 +125,10 @@ func describe(server string, err error) error {
 	)
 	switch {
 	case errors.Is(err, context.Canceled):
-		return err // by the program, which has gone
+		return err // the program closed its connection
 	case errors.As(err, &certificate):
-		return fmt.Errorf("the certificate of %s is not trusted (%w): name the file with its authority in server_ca_cert, or with --server-ca-cert", server, certificate.Err)
+		return fmt.Errorf("the certificate of %s is not trusted (%w): name the file with its authority in server_ca_cert, or with --server-ca-cert",
+			server, certificate.Err)
 	case errors.As(err, &operation) && operation.Op == "proxyconnect":
 		return fmt.Errorf("cannot connect to the proxy in HTTPS_PROXY (%w): check that it is running, or add %s to NO_PROXY", err, server)
 	case errors.As(err, &lookup):

@@ -1,15 +1,15 @@
-// Package clock is what decisions and acts agree on about time.
+// Package clock provides helpers for comparing, storing and formatting times.
 package clock
 
 import "time"
 
-// MaxStep is how far a clock may go back before what it stored is no longer believed.
+// MaxStep is how far the clock may move backward before stored timestamps are distrusted.
 const MaxStep = 5 * time.Minute
 
-// Now is the time as storage gives it back.
+// Now returns the current time in UTC without a monotonic reading, so that storing it does not change it.
 func Now() time.Time { return time.Now().UTC().Round(0) }
 
-// Earlier gives the first of two times.
+// Earlier returns the earlier of a and b.
 func Earlier(a, b time.Time) time.Time {
 	if b.Before(a) {
 		return b
@@ -17,7 +17,7 @@ func Earlier(a, b time.Time) time.Time {
 	return a
 }
 
-// Later gives the last of two times.
+// Later returns the later of a and b.
 func Later(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
@@ -25,5 +25,5 @@ func Later(a, b time.Time) time.Time {
 	return a
 }
 
-// Stamp is a time as answers and messages write it.
+// Stamp formats t as RFC 3339 in UTC, for responses and messages.
 func Stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }

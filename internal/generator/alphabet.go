@@ -2,34 +2,32 @@ package generator
 
 import "strings"
 
-// kind is a class of characters, as password policies count them. The list is closed.
+// A kind is a character class of password policies.
 type kind int
 
-// The kinds of character.
 const (
 	upper kind = iota
 	lower
 	digit
-	special // what is neither letter nor digit
-	kinds   // how many there are
+	special // neither a letter nor a digit
+	kinds   // the number of kinds
 )
 
-// everyKind lists the kinds.
 func everyKind() []kind { return []kind{upper, lower, digit, special} }
 
 func (k kind) String() string {
 	return [kinds]string{"upper case letter", "lower case letter", "digit", "special character"}[k]
 }
 
-// characters are those of a kind that a generated password can have: ASCII, and of that no space and none of : " \ < > &
-// which ends a name in a Basic header, or is escaped in JSON, HTML or XML, where a pod could come to see another password.
+// characters returns the ASCII characters of kind k that a generated password may contain. It omits the space and : " \ < > &,
+// which are special in a Basic header, JSON, HTML or XML, and could reach the pod altered.
 func (k kind) characters() string {
 	return [kinds]string{
 		"ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz", "0123456789", "!#$%'()*+,-./;=?@[]^_`{|}~",
 	}[k]
 }
 
-// kindOf sorts a printable ASCII character.
+// kindOf returns the kind of a printable ASCII character.
 func kindOf(char byte) kind {
 	switch {
 	case 'A' <= char && char <= 'Z':
@@ -42,13 +40,13 @@ func kindOf(char byte) kind {
 	return special
 }
 
-// alphabet is what the rules leave of the characters of each kind.
+// An alphabet holds the permitted characters of each kind.
 type alphabet [kinds]string
 
 func (r Rules) alphabet() alphabet {
 	forbidden := r.Forbidden
 	for _, word := range r.words() {
-		if len(word) == 1 { // a character that must not occur, in any case
+		if len(word) == 1 { // a one-letter word forbids that letter in both cases
 			forbidden += word + strings.ToUpper(word)
 		}
 	}
@@ -59,7 +57,7 @@ func (r Rules) alphabet() alphabet {
 	return a
 }
 
-// without leaves out of characters those that are forbidden, and those that are not allowed where some are.
+// without removes the forbidden characters and, unless allowed is empty, those not in allowed.
 func without(characters, forbidden, allowed string) string {
 	if !strings.ContainsAny(characters, forbidden) && allowed == "" {
 		return characters

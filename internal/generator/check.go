@@ -8,26 +8,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Check says what is wrong with a password under every reading of the rules, for one that a Vault password policy made; nil
-// when nothing. It never repeats the password, nor a part of it.
+// Check validates a password from a Vault password policy. It returns an error only if the password breaks the most lenient
+// interpretation of the rules. The error never quotes the password.
 //
-// It asks less than Password gives: whoever wrote the policy chose the length, the kinds and the special characters.
-// It wants printable ASCII without spaces, because servers differ in how they read anything else in a Basic header, and
-// as many characters as the shortest of Oracle's complexities.
+// Check leaves length and character classes to the policy's author. Beyond the rules it requires only Oracle's minimum length, and
+// printable ASCII without spaces, because servers decode other characters in a Basic header differently.
 func Check(password secret.Value, rules Rules) error {
-	if fault := rules.mild().fault(password.Reveal(), rules.words()); fault != "" {
+	if violation := rules.lenient().violation(password.Reveal(), rules.words()); violation != "" {
 		return fmt.Errorf("the password %s: change the Vault password policy that password_policy names, or remove it "+
-			"to use the built-in generator", fault)
+			"to use the built-in generator", violation)
 	}
 	return nil
 }
 
-// maxChoices bounds how many passwords are asked of a Vault password policy to find one that no reading refuses. Where that
-// is one in 230, as of 24 characters of 59 without a repetition, it is found 9,998 times in 10,000.
+// maxChoices limits the candidates that Choose requests. If one in 230 is valid, as with 24 distinct characters out of 59, Choose
+// finds one 99.98% of the time.
 const maxChoices = 1 << 11
 
-// Choose takes a password from somewhere else, such as a Vault password policy: the first that keeps the rules in every
-// reading, else the first that Check finds nothing wrong with. The error is that of ask, or what Check says.
+// Choose requests candidates from ask, which usually runs a Vault password policy. It returns the first that satisfies the strict
+// rules, or else the first that passes Check. Errors come from ask or Check.
 func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error) {
 	strict, words := rules.strict(), rules.words()
 	var passable secret.Value
@@ -37,7 +36,7 @@ func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error)
 		if err != nil {
 			return secret.Value{}, err
 		}
-		if strict.fault(password.Reveal(), words) == "" {
+		if strict.violation(password.Reveal(), words) == "" {
 			return password, nil
 		}
 		if err := Check(password, rules); err != nil {
@@ -52,15 +51,15 @@ func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error)
 	return passable, nil
 }
 
-// fault is what is wrong with a password, as the end of a sentence; empty when nothing. words are those of the rules,
-// which are worked out once for many passwords.
-func (r Rules) fault(password string, words []string) string {
+// violation describes the first rule that password breaks, as the end of a sentence, or returns "". words is r.words(), which
+// callers compute once for many passwords.
+func (r Rules) violation(password string, words []string) string {
 	if strings.ContainsFunc(password, func(char rune) bool { return char <= ' ' || char > '~' }) {
 		return "has a space or another character that is not printable ASCII"
 	}
 	has := count(password)
 	unique, repeated := has.once, has.most
-	if r.mildCounts {
+	if r.lenientCounts {
 		unique, repeated = has.different, has.run
 	}
 	switch {
@@ -89,19 +88,19 @@ func (r Rules) fault(password string, words []string) string {
 	case r.MaxRepeated > 0 && repeated > r.MaxRepeated:
 		return "repeats a character more often than the identity domain allows"
 	}
-	return r.wrongContent(password, words)
+	return r.contentViolation(password, words)
 }
 
-// wrongContent is the part of fault that goes by which characters there are, and not by how many.
-func (r Rules) wrongContent(password string, words []string) string {
+// contentViolation is like violation for the rules about particular characters and words.
+func (r Rules) contentViolation(password string, words []string) string {
 	switch {
-	case r.Allowed != "" && strings.Trim(password, r.Allowed) != "": // something is left between the allowed ones
+	case r.Allowed != "" && strings.Trim(password, r.Allowed) != "": // Trim stops at a character that is not allowed
 		return "has a character that the identity domain does not allow"
 	case strings.ContainsAny(password, r.Forbidden):
 		return "has a character that the identity domain forbids"
 	case strings.ContainsFunc(r.Required, func(char rune) bool { return !strings.ContainsRune(password, char) }):
 		return "lacks a character that the identity domain requires"
-	case r.MinNew > 0 && r.fresh(password) < r.MinNew:
+	case r.MinNew > 0 && r.countNew(password) < r.MinNew:
 		return "has too many characters of the one before it"
 	}
 	same := strings.ToLower(password)
@@ -114,16 +113,16 @@ func (r Rules) wrongContent(password string, words []string) string {
 	return ""
 }
 
-// tally is what a password has.
+// A tally holds the character counts of a password.
 type tally struct {
 	kinds     [kinds]int // characters of each kind
 	once      int        // characters that occur once
-	different int        // characters, each counted once
-	most      int        // how often the most frequent one occurs
-	run       int        // how many of one stand in a row, at most
+	different int        // distinct characters
+	most      int        // occurrences of the most frequent character
+	run       int        // length of the longest run of one character
 }
 
-// count counts what is in a password of printable ASCII.
+// count returns the tally of a printable ASCII password.
 func count(password string) tally {
 	var has tally
 	var times [1 << 7]int
@@ -148,11 +147,11 @@ func count(password string) tally {
 	return has
 }
 
-// fresh counts what is new in a password: the characters that the one before does not have, or, in the milder reading, the
-// places where both differ, which are never fewer.
-func (r Rules) fresh(password string) int {
+// countNew returns the number of characters that the previous password lacks. Under the lenient rules it returns the number of
+// positions that differ, which is never smaller.
+func (r Rules) countNew(password string) int {
 	before := r.Previous.Reveal()
-	if !r.mildCounts {
+	if !r.lenientCounts {
 		return unseen(password, before)
 	}
 	n := max(len(password), len(before))
@@ -164,7 +163,7 @@ func (r Rules) fresh(password string) int {
 	return n
 }
 
-// unseen counts the characters of a printable ASCII text that an earlier password does not have, each once.
+// unseen returns the number of distinct characters of the ASCII string text that do not occur in earlier.
 func unseen(text, earlier string) int {
 	var seen [1 << 7]bool
 	n := 0

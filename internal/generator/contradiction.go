@@ -2,8 +2,7 @@ package generator
 
 import "strings"
 
-// contradiction is the error for rules that no password of a length keeps, as far as that can be seen without looking
-// for one. The rules are those of builtIn.
+// contradiction returns an error if counting shows that no password of this length can satisfy r, which must come from builtIn.
 func (r Rules) contradiction(length int, a alphabet) error {
 	for _, k := range everyKind() {
 		if a[k] == "" {
@@ -23,9 +22,9 @@ func (r Rules) contradiction(length int, a alphabet) error {
 		return impossible("the required letters, digits and special characters need more than the length of %d", length)
 	case r.MinUnique > min(length, size):
 		return impossible("%d characters must be different, but there are only %d, and the length is %d", r.MinUnique, size, length)
-	case r.MinNew > max(length, len(r.Previous.Reveal())), !r.mildCounts && r.MinNew > 0 && r.MinNew > min(length, unseen(a.all(), r.Previous.Reveal())):
+	case r.MinNew > max(length, len(r.Previous.Reveal())), !r.lenientCounts && r.MinNew > 0 && r.MinNew > min(length, unseen(a.all(), r.Previous.Reveal())):
 		return impossible("%d characters must differ from the previous password, which is impossible", r.MinNew)
-	case r.mildCounts:
+	case r.lenientCounts:
 		return nil
 	case r.MaxRepeated > 0 && size*min(r.MaxRepeated, length) < length:
 		return impossible("%d characters may each occur %d times, which is not enough for a length of %d", size, r.MaxRepeated, length)
@@ -38,8 +37,8 @@ func (r Rules) contradiction(length int, a alphabet) error {
 	return nil
 }
 
-// need is how many characters of each kind there have to be, and whether the required ones are there to be used. What is
-// more than the length by one or by a million is counted as one more, so that no sum overflows.
+// need returns the minimum number of characters of each kind, and reports whether the alphabet has all required characters.
+// Minimums are capped at length+1, so that their sum cannot overflow.
 func (r Rules) need(a alphabet, length int) (need [kinds]int, found bool) {
 	least := [kinds]int{upper: r.MinUpper, lower: r.MinLower, digit: r.MinDigits, special: r.MinSpecial}
 	for _, k := range everyKind() {

@@ -1,11 +1,9 @@
-// Package generator draws new passwords for Oracle users, and says what is wrong with one that was made elsewhere.
+// Package generator generates passwords for Oracle users, and validates those from a Vault password policy.
 //
-// It is for the built-in generator of a rotation, and for checking what a Vault password policy made. It is not for
-// asking a directory which rules are in force, for running Vault's password policies, for storing a password, or for
-// secrets that Oracle does not judge, such as tokens.
+// The caller obtains the rules from the directory, runs any Vault password policy and stores the result.
 //
-// Invariant: a password comes from the operating system's randomness alone, each that keeps the rules is as likely as
-// any other, and Check finds nothing wrong with it under the same rules.
+// Invariant: a generated password depends only on the operating system's randomness, is chosen uniformly among those that satisfy
+// the rules, and passes Check.
 //
 //	password, err := generator.Password(generator.Rules{Length: 24, Username: "INT_GL", MinDigits: 4})
 package generator

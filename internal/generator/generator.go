@@ -11,16 +11,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxTries bounds how many passwords are drawn to find one that keeps the rules. Of 16 characters or more, four in five
-// keep the built-in rules; with four of each kind in 16 it is one in 200. Where it is one in 10,000, so many tries find
-// none once in 200 thousand million times. Rules that leave far fewer are an error, after a second at 64 characters.
+// maxTries limits the candidates drawn for one password. Four in five satisfy the built-in rules, and one in 200 has four
+// characters of each kind in 16. Even at one in 10,000, the search fails only once in 2e11 times. A failed search takes about a
+// second at 64 characters.
 const maxTries = 1 << 18
 
-// maxStrictTries is the same where a milder reading is left: then it is no error to find none, and not worth a second.
+// maxStrictTries is the lower limit used while a more lenient interpretation of the rules remains to be tried.
 const maxStrictTries = maxTries >> 4
 
-// Password draws a password. The error says in one sentence which rules contradict each other, or that randomness
-// failed, and what to do.
+// Password generates a password. It fails if the rules contradict each other or the random source fails.
 func Password(rules Rules) (secret.Value, error) { return draw(rand.Reader, rules) }
 
 func draw(random io.Reader, rules Rules) (secret.Value, error) {
@@ -30,10 +29,10 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 		return secret.Value{}, err
 	}
 	source := bufio.NewReaderSize(random, 4*maxChoice)
-	readings := rules.readings()
-	for i, read := range readings {
+	interpretations := rules.interpretations()
+	for i, read := range interpretations {
 		alphabet, tries := read.alphabet(), maxStrictTries
-		if i == len(readings)-1 {
+		if i == len(interpretations)-1 {
 			tries = maxTries
 		}
 		if err = read.contradiction(length, alphabet); err != nil {
@@ -48,9 +47,8 @@ func draw(random io.Reader, rules Rules) (secret.Value, error) {
 	return secret.Value{}, err
 }
 
-// find draws whole passwords, each character evenly from all that may stand in its place, and takes the first that
-// keeps the rules; the zero value when none did. One that does not is thrown away whole: mending it would make some
-// passwords likelier than others, while so each that keeps the rules is as likely as any other.
+// find draws random passwords and returns the first that satisfies the rules, or the zero value if none does. It discards invalid
+// candidates, because repairing them would make some passwords more likely than others.
 func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (secret.Value, error) {
 	first, other, words := a.letters(), a.all(), r.words()
 	password := make([]byte, length)
@@ -65,38 +63,35 @@ func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (se
 				return secret.Value{}, fmt.Errorf("read random bytes for a password: %w: try again, and check the machine if this happens again", err)
 			}
 		}
-		if text := string(password); r.fault(text, words) == "" {
+		if text := string(password); r.violation(text, words) == "" {
 			return secret.New(text), nil
 		}
 	}
 	return secret.Value{}, nil
 }
 
-// maxPicks bounds how often a character is picked that stands in the password already. The last of 88 is found in so many
-// but once in 10 to the 300.
+// maxPicks limits the attempts to draw an unused character. The chance of missing the last of 88 is below 1e-300.
 const maxPicks = 1 << 16
 
-// next draws the character after those before it. Where none may occur twice it is one that they do not have: of whole
-// passwords of 64 characters hardly one would do, and each that does is still as likely as any other.
+// next draws the next character of a password. If repeats are forbidden it skips the characters in before, because almost every
+// long candidate would otherwise be discarded. The distribution stays uniform.
 func (r Rules) next(source io.ByteReader, from string, before []byte) (byte, error) {
 	for range maxPicks {
 		char, err := pick(source, from)
-		if err != nil || r.MaxRepeated != 1 || r.mildCounts || bytes.IndexByte(before, char) < 0 {
+		if err != nil || r.MaxRepeated != 1 || r.lenientCounts || bytes.IndexByte(before, char) < 0 {
 			return char, err
 		}
 	}
 	return 0, errStuck
 }
 
-// errStuck is randomness that cannot be random.
+// errStuck means that the random source is broken.
 var errStuck = errors.New("the source gives no byte that can be used")
 
-// maxBytes bounds how many bytes are read for one character. More than half of all bytes can be used, so that this many
-// in a row cannot be found useless but by a broken source.
+// maxBytes limits the bytes read for one character. Over half of all byte values are usable, so only a broken source reaches it.
 const maxBytes = 256
 
-// pick draws one of at most 128 characters, each as likely as any other: bytes beyond the last whole multiple of how
-// many there are would favour the first ones, and are not used.
+// pick chooses uniformly among at most 128 characters. It rejects high byte values to avoid modulo bias.
 func pick(source io.ByteReader, from string) (byte, error) {
 	usable := 256 - 256%len(from)
 	for range maxBytes {

@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// Locks let one holder of a key run at a time. Its zero value is ready.
+// Locks is a set of mutexes, one for each key. The zero value is ready to use.
 type Locks[Key comparable] struct {
 	mu    sync.Mutex
 	locks map[Key]*lock
@@ -15,11 +15,11 @@ type Locks[Key comparable] struct {
 
 // A lock uses a channel of capacity one, so that a context can cancel the wait.
 type lock struct {
-	place chan struct{}
+	slot  chan struct{}
 	users int
 }
 
-// Lock waits for its turn, or for the end of ctx.
+// Lock locks key. It returns an error if ctx is done first.
 func (l *Locks[Key]) Lock(ctx context.Context, key Key) (unlock func(), err error) {
 	l.mu.Lock()
 	held, found := l.locks[key]
@@ -27,15 +27,15 @@ func (l *Locks[Key]) Lock(ctx context.Context, key Key) (unlock func(), err erro
 		if l.locks == nil {
 			l.locks = map[Key]*lock{}
 		}
-		held = &lock{place: make(chan struct{}, 1)}
+		held = &lock{slot: make(chan struct{}, 1)}
 		l.locks[key] = held
 	}
 	held.users++
 	l.mu.Unlock()
 	select {
-	case held.place <- struct{}{}:
+	case held.slot <- struct{}{}:
 		return func() {
-			<-held.place
+			<-held.slot
 			l.leave(key, held)
 		}, nil
 	case <-ctx.Done():

@@ -1,11 +1,9 @@
 // Package secret holds a value that cannot be printed.
 //
-// It is for passwords on their way from storage to a request or to an answer that is meant to carry
-// them. It is not for storing: a Value refuses to be turned into JSON text that holds the secret, so a
-// stored struct has to call Reveal, which makes the word Reveal the one thing to search for when asking
-// where a secret goes.
+// A Value carries a password between storage, requests and responses. Even JSON encoding redacts it, so code that stores or sends a
+// secret must call Reveal. Search for Reveal to find every such place.
 //
-// Invariant: no verb of package fmt, no encoder and no logger ever sees the characters of a Value.
+// Invariant: package fmt, encoders and loggers never see the content of a Value.
 package secret
 
 import (
@@ -13,13 +11,13 @@ import (
 	"fmt"
 )
 
-// redacted is what every print form of a Value shows.
+// redacted is printed in place of a Value.
 const redacted = "[redacted]"
 
 // Value is a secret string. Its zero value is the empty secret.
 //
-// The characters sit behind a pointer: printing a struct with %+v reaches unexported fields without
-// asking for their methods, and then shows an address instead of the secret.
+// The string is stored behind a pointer, because fmt prints unexported struct fields without calling their methods. In that case it
+// prints only an address.
 type Value struct {
 	text *string
 }
@@ -32,8 +30,7 @@ func New(text string) Value {
 	return Value{text: &text}
 }
 
-// Reveal gives the characters. Only a request to Oracle, a storage entry and the answers of creds/ and
-// connector/ have a reason to call it.
+// Reveal returns the secret in clear text. Call it only to store the secret or to send it to its intended recipient.
 func (v Value) Reveal() string {
 	if v.text == nil {
 		return ""
@@ -41,10 +38,10 @@ func (v Value) Reveal() string {
 	return *v.text
 }
 
-// IsZero says whether the secret is empty.
+// IsZero reports whether the secret is empty.
 func (v Value) IsZero() bool { return v.text == nil }
 
-// Equal compares two secrets in a time that does not depend on where they differ.
+// Equal reports whether two secrets are equal, using a constant-time comparison.
 func (v Value) Equal(other Value) bool {
 	return subtle.ConstantTimeCompare([]byte(v.Reveal()), []byte(other.Reveal())) == 1
 }
@@ -55,8 +52,8 @@ func (Value) String() string { return redacted }
 // GoString implements fmt.GoStringer, for %#v.
 func (Value) GoString() string { return redacted }
 
-// Format implements fmt.Formatter, so that no verb (%x, %d, %q) reaches the pointer.
+// Format implements fmt.Formatter, so that every verb prints the placeholder.
 func (Value) Format(f fmt.State, _ rune) { _, _ = f.Write([]byte(redacted)) }
 
-// MarshalText implements encoding.TextMarshaler, which hclog, slog and encoding/json ask for.
+// MarshalText implements encoding.TextMarshaler, which hclog, slog and encoding/json use.
 func (Value) MarshalText() ([]byte, error) { return []byte(redacted), nil }

@@ -47,7 +47,7 @@ func (d discard) Read([]byte) (int, error) {
 	return 0, cmp.Or(err, io.EOF)
 }
 
-// A filter is a reader whose bytes a function produces, one piece of src at a time.
+// A filter is a reader that transforms src by passing each piece to write.
 type filter struct {
 	src io.Reader
 	// write appends the output for a piece to out. last is set at the end of src.

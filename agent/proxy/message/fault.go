@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// Fault returns a SOAP fault in the version of a request with this Content-Type. bySender blames the request.
+// Fault returns a SOAP fault in the SOAP version of requestType, the request's Content-Type. If bySender is true, the fault code
+// blames the client rather than the server.
 func Fault(requestType, reason string, bySender bool) (contentType, body string) {
 	code11, code12 := "Server", "Receiver"
 	if bySender {

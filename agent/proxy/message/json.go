@@ -29,7 +29,7 @@ type jsonTokenizer struct {
 
 type container struct {
 	object, wantsName bool
-	name              string // of the current member, if isLink knows it
+	name              string // name of the current member, or empty if isLink does not need it
 }
 
 type jsonState int

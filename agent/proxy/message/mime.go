@@ -35,7 +35,7 @@ type part struct {
 	offset, size int
 	whole        bool
 	charset      string
-	length       []int // the position of the value of its own Content-Length, if it has one
+	length       []int // start and end offsets of the part's Content-Length value, or nil
 }
 
 var contentLength = regexp.MustCompile(`(?im)^content-length:[ \t]*(\d+)`)

@@ -246,7 +246,7 @@ func (in *inspection) operation(e *element) error {
 	}
 	in.readsAll = in.readsAll || !in.service.ends("wssservice")
 	found := map[field][]*element{}
-	var otherName *element // a few operations call the user of the login username
+	var otherName *element // a few operations name the parameter username instead of userID
 	err := in.doc.children(e, func(child *element) error {
 		name := strings.ToLower(child.Name.Local)
 		if name == "username" {

@@ -1,10 +1,10 @@
-// Package clocktest has what tests need to wait in a bubble of testing/synctest.
+// Package clocktest provides timers for tests that use testing/synctest.
 package clocktest
 
 import "time"
 
-// After is time.After, but for no time it starts no timer: where several of a bubble end at once, Go 1.26's race detector
-// crashes, because they share one context of it.
+// After is like time.After, but starts no timer unless d is positive. Go 1.26's race detector crashes when several such timers fire
+// at once in a synctest bubble, because they share one race context.
 func After(d time.Duration) <-chan time.Time {
 	if d > 0 {
 		return time.After(d)

@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// waiting blocks until something may have changed.
-type waiting func(context.Context) error
+// A waitFunc blocks until the Client's state may have changed.
+type waitFunc func(context.Context) error
 
-// look returns the credential to send to path, or a function that waits for it, or the reason why there is none.
-func (c *Client) look(ctx context.Context, path string, now time.Time) (*holding, waiting, error) {
+// tryCurrent returns the credential to send to path. If none is available, it returns a waitFunc or an error.
+func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*heldCredential, waitFunc, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if until := c.paths.until(path, now); !until.IsZero() {
@@ -46,8 +46,8 @@ func (c *Client) refresh(ctx context.Context, now time.Time) {
 	c.reading = true
 	switch {
 	case !c.options.Watch:
-		c.readWait = now.Add(2 * readLimit) // the read ends first
-	case c.readErr == nil || now.Sub(c.next) >= againLater: // unless Vault failed a moment ago
+		c.readWait = now.Add(2 * readTimeout) // wait for the whole read, which times out earlier
+	case c.readErr == nil || now.Sub(c.next) >= slowPoll: // Vault has not failed recently
 		c.readWait = now.Add(vaultWait)
 	default:
 		c.readWait = now
@@ -60,22 +60,22 @@ func (c *Client) awaitsRead(now time.Time) bool {
 	return c.reading && now.Sub(c.held.readAt) >= c.lifetime() && now.Before(c.readWait)
 }
 
-// refusal says what is not sent, and for how long. The lock is held.
+// refusal returns an ErrRefused that names the credential and the end of any hold. The lock is held.
 func (c *Client) refusal(now time.Time) error {
 	if hold := c.refused.hold(c.held.Credential); now.Before(hold) {
-		return fmt.Errorf("no token of %s from %s is sent until %s: %w", c.held.Username, c.place(), hold.UTC().Format(time.RFC3339), ErrRefused)
+		return fmt.Errorf("no token of %s from %s is sent until %s: %w", c.held.Username, c.source(), hold.UTC().Format(time.RFC3339), ErrRefused)
 	}
 	if c.held.byToken() {
-		return fmt.Errorf("the token of %s from %s: %w", c.held.Username, c.place(), ErrRefused)
+		return fmt.Errorf("the token of %s from %s: %w", c.held.Username, c.source(), ErrRefused)
 	}
 	if c.held.withheld() {
-		return fmt.Errorf("version %d of %s has the state %s: %w", c.held.Version, c.place(), c.held.state, ErrRefused)
+		return fmt.Errorf("version %d of %s has the state %s: %w", c.held.Version, c.source(), c.held.state, ErrRefused)
 	}
-	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.place(), ErrRefused)
+	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.source(), ErrRefused)
 }
 
-// due says whether Vault should be asked: after three quarters of a password's lifetime, and after two thirds of a token's,
-// which is when its ttl is over. The lock is held.
+// due reports whether to read Vault again: after three quarters of a password's lifetime, or two thirds of a token's, which equals
+// its ttl. The lock is held.
 func (c *Client) due(now time.Time) bool {
 	if !c.usable(now) {
 		return true
@@ -97,15 +97,15 @@ func (c *Client) served(now time.Time) bool {
 	return c.held != nil && c.withdrawn.IsZero() && !c.held.withheld() && (c.held.end.IsZero() || now.Before(c.held.end))
 }
 
-// lifetime is how long what was read is good for. The lock is held.
+// lifetime returns how long the result of the last read may be used. The lock is held.
 func (c *Client) lifetime() time.Duration {
 	lifetime, watched := c.held.TTL, watchedPassword
 	switch {
 	case c.held.byToken():
-		lifetime += lifetime / 2 // ttl is two thirds of what is left
+		lifetime += lifetime / 2 // ttl is two thirds of the remaining lifetime
 		watched = watchedToken
 	case lifetime == 0:
-		lifetime = unscheduled
+		lifetime = defaultTTL
 	}
 	if c.options.Watch {
 		lifetime = min(lifetime, watched)
@@ -116,9 +116,9 @@ func (c *Client) lifetime() time.Duration {
 	return lifetime
 }
 
-// minTTL is how long the next token has to live at least; 0 leaves it to the engine. Half of a life, so that there is always
-// time left when Vault or the identity domain is away; and after a refusal as long as can be asked for, which brings a fresh
-// one, unless none would be sent. The lock is held.
+// minTTL returns the min_ttl for the next read, or 0 for the engine's default. Normally it is half a token's lifetime, which leaves
+// a reserve for outages of Vault or the identity domain. After a refusal it is the maximum, which forces a new token, unless the
+// user's tokens are on hold. The lock is held.
 func (c *Client) minTTL(now time.Time) time.Duration {
 	switch {
 	case c.held == nil || !c.held.byToken() || now.Before(c.refused.hold(c.held.Credential)):
@@ -129,13 +129,13 @@ func (c *Client) minTTL(now time.Time) time.Duration {
 	return min(c.held.life/2, longestMinTTL)
 }
 
-// wait waits for a change; with a time of more than 0, for that at most. The lock is held when it is made.
-func (c *Client) wait(most time.Duration) waiting {
+// wait returns a function that blocks until the state changes or, if timeout is positive, until it elapses. The lock is held.
+func (c *Client) wait(timeout time.Duration) waitFunc {
 	changed := c.changed
 	return func(ctx context.Context) error {
 		var over <-chan time.Time
-		if most > 0 {
-			timer := time.NewTimer(most)
+		if timeout > 0 {
+			timer := time.NewTimer(timeout)
 			defer timer.Stop()
 			over = timer.C
 		}
@@ -152,10 +152,10 @@ func (c *Client) wait(most time.Duration) waiting {
 
 // read reads Vault once and applies the answer.
 func (c *Client) read(ctx context.Context, arguments url.Values) {
-	ctx, cancel := context.WithTimeout(ctx, readLimit)
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	began := time.Now()
-	got, withdrawn, err := c.ask(ctx, arguments)
+	got, withdrawn, err := c.fetch(ctx, arguments)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := time.Now()
@@ -166,53 +166,54 @@ func (c *Client) read(ctx context.Context, arguments url.Values) {
 		c.withdrawn = now
 	}
 	c.readErr = err
-	taken := err == nil && c.take(got, began, now)
+	taken := err == nil && c.update(got, began, now)
 	if c.held.refused() && !began.Before(c.held.refusedAt) {
 		c.applyVerdict(taken, now)
 	}
 	switch {
 	case taken && c.usable(now):
-		c.next = time.Time{} // its age decides
-	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noOther:
+		c.next = time.Time{} // the credential's age determines the next read
+	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noReplacement:
 		c.next = time.Time{} // this read did not report the refusal
 	case c.awaitsAnother(now), !c.usable(now) && !c.held.refused():
-		c.next = now.Add(againSoon)
+		c.next = now.Add(fastPoll)
 	default:
-		c.next = now.Add(againLater)
+		c.next = now.Add(slowPoll)
 	}
 	c.reading = false
-	c.announce()
+	c.broadcast()
 }
 
-// take stores a credential that was read. It reports false if the one it has is better. The lock is held.
-func (c *Client) take(got Credential, began, now time.Time) bool {
+// update stores a credential from Vault. It returns false if it keeps the current one, because got is older or was refused. The
+// lock is held.
+func (c *Client) update(got Credential, began, now time.Time) bool {
 	switch {
 	case c.held != nil && got.olderThan(c.held.Credential):
-		return false // Oracle will tell whether the newer one is valid
+		return false // keep the newer password until Oracle refuses it
 	case c.held != nil && got.same(c.held.Credential):
-		c.held.take(got, began, now) // ttl, timeout and the like
-		// The next password may come a little later. A fresh token was asked for, so there is none.
-		c.held.noOther = c.held.noOther || got.byToken() && !began.Before(c.held.refusedAt)
+		c.held.update(got, began, now) // refresh settings such as ttl and timeout
+		// A new password may still arrive. For a token, the read already demanded a new one, so waiting is pointless.
+		c.held.noReplacement = c.held.noReplacement || got.byToken() && !began.Before(c.held.refusedAt)
 	case c.held != nil && !c.held.refused() && got.renews(c.held.Credential):
-		if c.refused.include(got) {
+		if c.refused.contains(got) {
 			c.readErr = ErrRefused
 			return false
 		}
 		c.held.fresh = c.held.fresh && !c.held.accepted
-		c.held.take(got, began, now)
+		c.held.update(got, began, now)
 	default:
 		c.replace(got, began, now)
 	}
 	return true
 }
 
-// replace puts another credential in the place of what is held. The lock is held.
+// replace makes got the current credential. The lock is held.
 func (c *Client) replace(got Credential, began, now time.Time) {
-	next := &holding{fresh: c.held.refused() && got.renews(c.held.Credential)}
-	next.take(got, began, now)
-	if c.refused.include(got) || now.Before(c.refused.hold(got)) {
-		next.refusedAt, next.noOther, next.probe = began, true, probeSpent // no news, so nothing to wait for
-		if next.fresh && c.held.probe < probeRunning {                     // the token was renewed before its refusal was examined
+	next := &heldCredential{fresh: c.held.refused() && got.renews(c.held.Credential)}
+	next.update(got, began, now)
+	if c.refused.contains(got) || now.Before(c.refused.hold(got)) {
+		next.refusedAt, next.noReplacement, next.probe = began, true, probeSpent // the refusal is already known, so requests need not wait
+		if next.fresh && c.held.probe < probeRunning {                           // the token was renewed before its refusal was examined
 			next.suspects, next.probe = c.held.suspects, probeReady
 		}
 	}
@@ -229,6 +230,6 @@ func (c *Client) awaitsAnother(now time.Time) bool {
 	case h.withheld():
 		return h.state == stateRotating && now.Sub(h.stateSince) < announcedWait
 	default:
-		return h.refused() && !h.noOther && now.Sub(h.refusedAt) < c.options.RotationWait
+		return h.refused() && !h.noReplacement && now.Sub(h.refusedAt) < c.options.RotationWait
 	}
 }

@@ -14,23 +14,23 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// errNothing is what a path without an answer comes to.
-var errNothing = errors.New("it holds no credential: check the path and the integration's name")
+// errNotFound means that Vault has no data at a path.
+var errNotFound = errors.New("it holds no credential: check the path and the integration's name")
 
-// vaultWithArguments is a Vault that can be asked for a token that lives so long. Vault's own client can.
+// vaultWithArguments is a Vault that accepts query parameters such as min_ttl, as Vault's own client does.
 type vaultWithArguments interface {
 	ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error)
 }
 
-// ask reads Path, and Fallback if the integration does not have the kind of access that Path serves. withdrawn reports whether
-// the error is Vault's decision rather than an outage.
-func (c *Client) ask(ctx context.Context, arguments url.Values) (got Credential, withdrawn bool, err error) {
-	got, err = c.askAt(ctx, c.options.Path, arguments)
-	if c.options.Fallback == "" || !hasNothing(err) {
+// fetch reads Path, and then Fallback if the integration lacks the kind of credential that Path serves. withdrawn reports whether
+// the error is a denial by Vault rather than an outage.
+func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credential, withdrawn bool, err error) {
+	got, err = c.fetchPath(ctx, c.options.Path, arguments)
+	if c.options.Fallback == "" || !lacksCredential(err) {
 		return got, IsWithdrawn(err), err
 	}
-	got, fallbackErr := c.askAt(ctx, c.options.Fallback, arguments)
-	if errors.Is(err, errNothing) && errors.Is(fallbackErr, errNothing) {
+	got, fallbackErr := c.fetchPath(ctx, c.options.Fallback, arguments)
+	if errors.Is(err, errNotFound) && errors.Is(fallbackErr, errNotFound) {
 		return Credential{}, true, fmt.Errorf("there is none, nor at %s: check the path and the integration's name", c.options.Fallback)
 	}
 	if fallbackErr != nil {
@@ -39,12 +39,12 @@ func (c *Client) ask(ctx context.Context, arguments url.Values) (got Credential,
 	return got, false, nil
 }
 
-// hasNothing reports whether the path does not exist, or the integration has no signer or no password. A signer that does not
+// lacksCredential reports whether the path does not exist, or the integration has no signer or no password. A signer that does not
 // allow the user also answers 400, and must not lead to the password. Vault's errors have no code, so the text decides.
-func hasNothing(err error) bool {
+func lacksCredential(err error) bool {
 	var answer *api.ResponseError
 	if !errors.As(err, &answer) || answer.StatusCode != http.StatusBadRequest {
-		return errors.Is(err, errNothing)
+		return errors.Is(err, errNotFound)
 	}
 	text := strings.Join(answer.Errors, " ")
 	return strings.Contains(text, "has no access tokens") || strings.Contains(text, "has no password")
@@ -54,11 +54,10 @@ func hasNothing(err error) bool {
 func IsWithdrawn(err error) bool {
 	var answer *api.ResponseError
 	denials := []int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound}
-	return errors.Is(err, errNothing) || errors.As(err, &answer) && slices.Contains(denials, answer.StatusCode)
+	return errors.Is(err, errNotFound) || errors.As(err, &answer) && slices.Contains(denials, answer.StatusCode)
 }
 
-// askAt reads one path.
-func (c *Client) askAt(ctx context.Context, path string, arguments url.Values) (Credential, error) {
+func (c *Client) fetchPath(ctx context.Context, path string, arguments url.Values) (Credential, error) {
 	began := time.Now()
 	answer, err := c.readPath(ctx, path, arguments)
 	if err != nil {

@@ -1,0 +1,57 @@
+package generator
+
+import "strings"
+
+// Oracle's documentation leaves some rules ambiguous:
+//
+//   - In a list such as "#,@", the comma may be a member or only a separator.
+//   - Repeated characters may or may not have to be adjacent.
+//   - "Unique" may mean characters that occur once, or distinct characters.
+//   - The difference from the previous password may count new characters, or changed positions.
+//
+// A generated password satisfies all interpretations if possible, and otherwise the lenient ones. A password from a Vault policy is
+// rejected only if it is invalid under every interpretation. If Oracle then refuses it, the caller draws another.
+
+// interpretations returns the variants of r in the order to try them: strict, with lenient counts, and fully lenient.
+func (r Rules) interpretations() []Rules {
+	strict, lenient := r.strict(), r.lenient()
+	all := []Rules{strict}
+	if r.MaxRepeated > 0 || r.MinUnique > 0 || r.MinNew > 0 {
+		counts := strict
+		counts.lenientCounts = true
+		all = append(all, counts)
+	}
+	if strict.Allowed != lenient.Allowed || strict.Forbidden != lenient.Forbidden || strict.Required != lenient.Required {
+		all = append(all, lenient)
+	}
+	return all
+}
+
+// strict returns rules that satisfy every interpretation. If a comma would be both required and forbidden, it is treated as a
+// separator, since the domain could otherwise accept no password.
+func (r Rules) strict() Rules {
+	r.Required = unseparated(r.Required, " ")
+	switch {
+	case r.Required == ",":
+		r.Forbidden = unseparated(r.Forbidden, ",")
+	case strings.Contains(r.Forbidden, ",") || r.Allowed != "":
+		r.Required, r.Allowed = unseparated(r.Required, ","), unseparated(r.Allowed, ",")
+	}
+	return r
+}
+
+// lenient returns rules that reject a password only if every interpretation does.
+func (r Rules) lenient() Rules {
+	r.Required = unseparated(unseparated(r.Required, " "), ",")
+	r.Forbidden = unseparated(r.Forbidden, ",")
+	r.lenientCounts = true
+	return r
+}
+
+// unseparated removes separator from list, unless the list contains nothing else.
+func unseparated(list, separator string) string {
+	if rest := strings.ReplaceAll(list, separator, ""); rest != "" {
+		return rest
+	}
+	return list
+}

@@ -1,0 +1,154 @@
+package oracle
+
+import (
+	"slices"
+	"time"
+)
+
+// Upper limits for numbers from a directory. A larger value is a placeholder or a mistake, and is treated as unknown.
+const (
+	maxAttempts = 1_000_000
+	maxDays     = 36_500 // a hundred years; Oracle's service accounts often have 9,999 days
+
+	maxPassword   = 500 // longest password that a policy may allow (OCI IAM, modify a custom password policy)
+	maxCharacters = 256 // distinct characters in a set; a keyboard has about 100
+)
+
+const day = 24 * time.Hour
+
+// statusFromDomain converts an identity domain's user to a UserStatus without Rules.
+func statusFromDomain(user object, auth credential) UserStatus {
+	state, password := user.object(userState), user.object(passwordState)
+	lock := state.object("locked")
+	status := UserStatus{
+		Found: Yes, ID: identifier(user, "id", auth), Active: user.fact("active"),
+		Locked:        lock.fact("on"),
+		Expired:       expired(lock, password),
+		MustChange:    password.fact("mustChange"),
+		CannotExpire:  password.fact("cantExpire"),
+		PasswordSet:   password.instant("lastSuccessfulSetDate"),
+		LoginAttempts: count(state, "loginAttempts"),
+		LastLogin:     state.instant("lastSuccessfulLoginDate"),
+	}
+	if status.Locked == Yes { // otherwise the date and reason may describe an earlier lock
+		status.LockedSince = lock.instant("lockDate")
+		status.LockReason = lockReason(lock)
+	}
+	return status
+}
+
+// expired combines the two attributes that report expiry. Only a true locked.expired counts, because it stays false until the next
+// login (OCI SDK, ExtUserState).
+func expired(lock, password object) Fact {
+	if lock.fact("expired") == Yes {
+		return Yes
+	}
+	return password.fact("expired")
+}
+
+// lockReason reads locked.reason (OCI SDK, ExtUserState).
+func lockReason(lock object) LockReason {
+	code, known := lock.number("reason")
+	if !known {
+		return LockReasonNotKnown
+	}
+	switch code {
+	case 0:
+		return LockedByPassword
+	case 1:
+		return LockedByAdministrator
+	case 2:
+		return LockedByReset
+	case 3:
+		return LockedByMFA
+	case 4:
+		return LockedByFederatedMFA
+	case 5:
+		return LockedByDatabaseLogin
+	}
+	return LockReasonNotKnown
+}
+
+// rulesFrom parses a password policy (OCI SDK, identity_domains PasswordPolicy). A zero disables expiry or locking (OCI IAM,
+// Managing Password Policies).
+func rulesFrom(policy object) Rules {
+	rules := Rules{
+		MaxAge:       duration(policy, "passwordExpiresAfter", day),
+		Warning:      duration(policy, "passwordExpireWarning", day),
+		LockAfter:    count(policy, "maxIncorrectAttempts"),
+		LockDuration: duration(policy, "lockoutDuration", time.Minute),
+	}
+	if asked := passwordRulesFrom(policy); asked != (PasswordRules{}) {
+		rules.Password = &asked
+	}
+	if rules.LockDuration != nil && *rules.LockDuration == 0 { // the documented minimum is 5 minutes, so 0 has no known meaning
+		rules.LockDuration = nil
+	}
+	return rules
+}
+
+// passwordRulesFrom parses a policy's requirements for new passwords (OCI SDK, identity_domains PasswordPolicy). It omits the
+// dictionary, forbidden words, which could contain a credential, and forbidden user attributes, whose values are unknown.
+func passwordRulesFrom(policy object) PasswordRules {
+	return PasswordRules{
+		MinLength:        charCount(policy, "minLength"),
+		MaxLength:        charCount(policy, "maxLength"),
+		MinLower:         charCount(policy, "minLowerCase"),
+		MinUpper:         charCount(policy, "minUpperCase"),
+		MinDigits:        charCount(policy, "minNumerals"),
+		MinSpecial:       charCount(policy, "minSpecialChars"),
+		MaxSpecial:       charCount(policy, "maxSpecialChars"),
+		MinAlphas:        charCount(policy, "minAlphas"),
+		MinAlphanumerics: charCount(policy, "minAlphaNumerals"),
+		MinUnique:        charCount(policy, "minUniqueChars"),
+		MaxRepeated:      charCount(policy, "maxRepeatedChars"),
+		MinNew:           charCount(policy, "distinctCharacters"),
+		StartsWithLetter: policy.fact("startsWithAlphabet") == Yes,
+		Allowed:          characterSet(policy, "allowedChars"),
+		Forbidden:        characterSet(policy, "disallowedChars"),
+		Required:         characterSet(policy, "requiredChars"),
+		NoUsername:       policy.fact("userNameDisallowed") == Yes,
+		NoNames:          policy.fact("firstNameDisallowed") == Yes || policy.fact("lastNameDisallowed") == Yes,
+	}
+}
+
+// charCount returns a number of characters, or 0 if it is missing or out of range.
+func charCount(o object, name string) int {
+	value, known := o.number(name)
+	if !known || value < 0 || value > maxPassword {
+		return 0
+	}
+	return int(value)
+}
+
+// characterSet returns the distinct characters of a member, or "" if there are too many. Sorting them also ensures that the result
+// cannot echo a credential.
+func characterSet(o object, name string) string {
+	set := []rune(o.text(name))
+	slices.Sort(set)
+	set = slices.Compact(set)
+	if len(set) > maxCharacters {
+		return ""
+	}
+	return string(set)
+}
+
+// count returns a number of logins, or nil if it is missing or out of range.
+func count(o object, name string) *int {
+	value, known := o.number(name)
+	if !known || value < 0 || value > maxAttempts {
+		return nil
+	}
+	n := int(value)
+	return &n
+}
+
+// duration returns an integer member multiplied by unit, or nil if it is missing or out of range.
+func duration(o object, name string, unit time.Duration) *time.Duration {
+	value, known := o.number(name)
+	if !known || value < 0 || value > int64(maxDays*day/unit) {
+		return nil
+	}
+	d := time.Duration(value) * unit
+	return &d
+}
