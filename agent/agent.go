@@ -15,104 +15,104 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Engine is what the daemon asks of a mount.
+// Engine is the part of the engine's API that the daemon uses.
 type Engine interface {
-	// Report reads one page: of everything where since is empty, else of what changed since that revision.
+	// Report returns one page of the changes since a revision, or of the full report if since is empty.
 	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error)
 	History(ctx context.Context, mount, name string) ([]estate.Event, error)
 }
 
-// Connection is one Vault as one configuration reaches it. All of it is required.
+// Connection is a session with one Vault. All fields are required.
 type Connection struct {
 	Engine Engine
-	Run    func(context.Context)             // keeps a token until its context ends
-	Expiry func() (at time.Time, known bool) // of the present token
+	Run    func(context.Context)             // keeps the Vault token valid until the context ends
+	Expiry func() (at time.Time, known bool) // returns the token's expiry time
 }
 
-// Options is what an agent needs. All of it but Adopted is required.
+// Options configures an Agent. All fields except Adopted are required.
 type Options struct {
 	Load    func() (config.Config, error)
-	Connect func(config.Config) (Connection, error) // asks nothing over the network
+	Connect func(config.Config) (Connection, error) // must not use the network
 	Log     hclog.Logger
-	Adopted func(config.Config) // told of each configuration that a reload puts in force
+	Adopted func(config.Config) // called after each successful reload
 }
 
 // Agent is the daemon. It is safe for use by several goroutines.
 type Agent struct {
 	options Options
-	phase   float64 // this process's share of the spread between agents, 0 to 1
+	phase   float64 // random offset of the ticks, from 0 to 1; see nextTick
 
-	reloading sync.Mutex // one reload at a time
+	reloadMu sync.Mutex // serializes reloads
 
 	mu         sync.Mutex
 	generation *generation
-	known      []known // in the order of the configuration; what leaves here is a copy
-	taken      time.Time
-	ticked     time.Time // when the last tick began, on the clock that nobody sets
+	mounts     []mountState // in configuration order; callers get copies
+	updatedAt  time.Time
+	lastTick   time.Time // start of the last tick, on the monotonic clock
 	ready      bool
-	reloaded   bool // the last reload was good, or there was none
+	reloadOK   bool // false if the last reload failed
 }
 
-// New loads the configuration once. It asks nothing over the network.
+// New loads the configuration and returns an Agent. It does not use the network.
 func New(options Options) (*Agent, error) {
 	if options.Load == nil || options.Connect == nil || options.Log == nil {
 		return nil, errors.New("an agent needs Load, Connect and Log")
 	}
-	a := &Agent{options: options, phase: rand.Float64(), reloaded: true} //nolint:gosec // G404: spreading load needs no cryptographic randomness
+	a := &Agent{options: options, phase: rand.Float64(), reloadOK: true} //nolint:gosec // G404: spreading load needs no cryptographic randomness
 	loaded, err := a.open(nil)
 	if err != nil {
 		return nil, err
 	}
 	now := time.Now()
-	a.generation, a.known, a.taken, a.ticked = loaded, carry(nil, loaded.config.Mounts), now, now
+	a.generation, a.mounts, a.updatedAt, a.lastTick = loaded, statesFor(nil, loaded.config.Mounts), now, now
 	return a, nil
 }
 
-// Snapshot is the estate as it is known now. What it gives is never changed afterwards.
+// Snapshot returns the last known state of all mounts. The agent never modifies the result.
 func (a *Agent) Snapshot() estate.Snapshot {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return snapshot(a.known, a.taken)
+	return snapshot(a.mounts, a.updatedAt)
 }
 
-// History asks the engine, now, for the last events of one integration. Nothing of it is kept.
+// History reads an integration's recent events from the engine, without caching them.
 func (a *Agent) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
 	return a.current().link.Engine.History(ctx, mount, name)
 }
 
-// Healthy says whether the loop ticks. What Vault or Oracle do has no part in it: whoever restarts an agent because Vault is
-// down loses the one who says so.
+// Healthy reports whether the main loop is running. It ignores Vault and Oracle, so that an outage does not restart the agent that
+// has to report it.
 func (a *Agent) Healthy() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return healthy(a.ticked, a.generation.config.Interval, time.Now())
+	return healthy(a.lastTick, a.generation.config.Interval, time.Now())
 }
 
-// Ready says whether every mount has been read once, which takes a login. It stays true.
+// Ready reports whether every mount has been read once. Once true, it stays true.
 func (a *Agent) Ready() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.ready
 }
 
-// Config is the configuration in force.
+// Config returns the active configuration.
 func (a *Agent) Config() config.Config {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	given := a.generation.config
-	given.Mounts, given.Receivers = slices.Clone(given.Mounts), slices.Clone(given.Receivers)
-	return given
+	cfg := a.generation.config
+	cfg.Mounts, cfg.Receivers = slices.Clone(cfg.Mounts), slices.Clone(cfg.Receivers)
+	return cfg
 }
 
-// ReloadedOK says whether the last reload was good; true when there was none.
+// ReloadedOK reports whether the last reload succeeded. It is true before the first reload.
 func (a *Agent) ReloadedOK() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return a.reloaded
+	return a.reloadOK
 }
 
-// TokenExpiry is when the present Vault token ends, where that is known.
+// TokenExpiry returns the expiry time of the Vault token, if it is known.
 func (a *Agent) TokenExpiry() (at time.Time, known bool) {
 	return a.current().link.Expiry()
 }

@@ -11,48 +11,48 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// change is a line of the log: something is not as it was.
+// change is a log entry about a change of a mount.
 type change struct {
 	level   hclog.Level
 	message string
-	facts   []any
+	args    []any
 }
 
-// changes are what a visit changed that a person wants to read of. What stays as it is, good or bad, is not said again.
-func changes(before, after known) []change {
+// changes returns the log entries for the differences between two polls. A fault that persists is logged only once.
+func changes(before, after mountState) []change {
 	if after.fault != "" {
 		if before.fault == after.fault {
 			return nil
 		}
 		return []change{{hclog.Error, "mount cannot be read", []any{"fault", after.mount.Fault, "kind", after.fault}}}
 	}
-	var said []change
+	var entries []change
 	switch {
 	case before.mount.Revision == "":
-		said = append(said, change{hclog.Info, "first report read", []any{
+		entries = append(entries, change{hclog.Info, "first report read", []any{
 			"integrations", len(after.mount.Statuses), "directories", len(after.mount.Directories),
-			"states", inWords(after.mount.Counts), "version", after.mount.Version,
+			"states", formatCounts(after.mount.Counts), "version", after.mount.Version,
 		}})
 	case before.fault != "":
-		said = append(said, change{hclog.Info, "mount can be read again", []any{"states", inWords(after.mount.Counts)}})
+		entries = append(entries, change{hclog.Info, "mount can be read again", []any{"states", formatCounts(after.mount.Counts)}})
 	}
 	if before.mount.Revision != "" && before.mount.Version != after.mount.Version {
-		said = append(said, change{hclog.Info, "engine version changed", []any{
+		entries = append(entries, change{hclog.Info, "engine version changed", []any{
 			"version", after.mount.Version, "before", before.mount.Version,
 		}})
 	}
 	switch after.sweep {
 	case before.sweep:
 	case "":
-		said = append(said, change{hclog.Info, "sweeps can be started again", nil})
+		entries = append(entries, change{hclog.Info, "sweeps can be started again", nil})
 	default:
-		said = append(said, change{hclog.Warn, "sweep cannot be started", []any{"fault", after.mount.SweepFault, "kind", after.sweep}})
+		entries = append(entries, change{hclog.Warn, "sweep cannot be started", []any{"fault", after.mount.SweepFault, "kind", after.sweep}})
 	}
-	return said
+	return entries
 }
 
-// inWords lists the states that occur, the worst first, and then those that this agent does not know.
-func inWords(counts map[account.State]int) string {
+// formatCounts lists the non-zero counts, worst state first. States from a newer engine come last.
+func formatCounts(counts map[account.State]int) string {
 	var words []string
 	states := account.States()
 	for _, state := range states {
@@ -60,17 +60,17 @@ func inWords(counts map[account.State]int) string {
 			words = append(words, fmt.Sprintf("%s=%d", state, counts[state]))
 		}
 	}
-	var strange []string
+	var unknown []string
 	for state, n := range counts {
 		if n > 0 && !slices.Contains(states, state) {
-			strange = append(strange, fmt.Sprintf("%s=%d", state, n))
+			unknown = append(unknown, fmt.Sprintf("%s=%d", state, n))
 		}
 	}
-	slices.Sort(strange)
-	return strings.Join(append(words, strange...), " ")
+	slices.Sort(unknown)
+	return strings.Join(append(words, unknown...), " ")
 }
 
-// waitsForRestart names the keys of a configuration that a reload cannot bring into force.
+// waitsForRestart returns the changed configuration keys that take effect only after a restart.
 func waitsForRestart(before, after config.Config) []string {
 	var keys []string
 	for _, key := range []struct {

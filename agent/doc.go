@@ -1,6 +1,6 @@
-// Package agent is the daemon: a second clock beside the engine's own, and the last known truth of every mount.
+// Package agent implements the daemon, which backs up the engine's scheduler and keeps the last known state of every mount.
 //
-// Every interval it starts a sweep of each mount and reads what changed since the last report. It neither checks nor
-// rotates anything itself, and it never holds a password. Its one invariant: a mount that cannot be read keeps what was
-// known of it, and is shown as not up; half of a report is never taken over.
+// At every interval the daemon starts a sweep of each mount and reads the changes since the last report. It does not check or
+// rotate anything itself, and never holds a password. If a report cannot be read completely, the mount keeps its previous data and
+// is marked as down.
 package agent

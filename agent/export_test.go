@@ -12,28 +12,28 @@ var (
 	IsHealthy       = healthy
 	NextTick        = nextTick
 	WaitsForRestart = waitsForRestart
-	InWords         = inWords
+	InWords         = formatCounts
 	KeepsSession    = keepsSession
 )
 
 const (
-	VisitsAtOnce = visitsAtOnce
-	Patience     = patience
-	RequestLimit = requestLimit
+	VisitsAtOnce = maxConcurrentPolls
+	Patience     = slotTimeout
+	RequestLimit = requestTimeout
 	PageSize     = engine.PageSize
 )
 
 // KnownMount is what the daemon knows of a mount.
-type KnownMount = known
+type KnownMount = mountState
 
 // Known is what the daemon knows of a mount.
 func Known(mount estate.Mount, fault, sweep engine.Kind) KnownMount {
-	return known{mount: mount, fault: fault, sweep: sweep}
+	return mountState{mount: mount, fault: fault, sweep: sweep}
 }
 
 // Visited is a mount before and after a visit, and what is logged of it.
 func Visited(k KnownMount, pages []estate.Report, fault, sweep error, at time.Time) (after KnownMount, lines []string) {
-	after = k.after(outcome{pages: pages, fault: fault, sweep: sweep, at: at})
+	after = k.after(pollResult{pages: pages, fault: fault, sweep: sweep, at: at})
 	for _, c := range changes(k, after) {
 		lines = append(lines, c.level.String()+": "+c.message)
 	}
@@ -51,15 +51,15 @@ func TickAfter(a *Agent, happened func()) int {
 func LearnAfter(a *Agent, mount string, page estate.Report, happened func()) {
 	g := a.current()
 	happened()
-	a.settle(g, mount, outcome{pages: []estate.Report{page}, at: time.Now()})
+	a.record(g, mount, pollResult{pages: []estate.Report{page}, at: time.Now()})
 }
 
 // Mount is what others see of it.
-func (k known) Mount() estate.Mount { return k.mount }
+func (k mountState) Mount() estate.Mount { return k.mount }
 
 // Read reads a report page by page, as a visit does.
 func Read(since string, page func(since, after string) (estate.Report, error)) ([]estate.Report, error) {
-	r := reading{since: since}
+	r := pager{since: since}
 	for done := false; !done; {
 		came, err := page(r.next())
 		if err != nil {

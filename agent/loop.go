@@ -2,17 +2,16 @@ package agent
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"time"
 )
 
-// Run ticks until ctx ends, and returns when everything it started has ended. A mount that hangs delays no tick.
+// Run polls the mounts until ctx ends, then waits for its goroutines. A mount that hangs does not delay the others.
 func (a *Agent) Run(ctx context.Context) error {
 	var work sync.WaitGroup
 	defer work.Wait()
 	var session *link
-	stop := func() {} // the last one ends with ctx
+	stop := func() {} // the last session is stopped by ctx
 	for ctx.Err() == nil {
 		g := a.current()
 		if session != g.link {
@@ -25,27 +24,27 @@ func (a *Agent) Run(ctx context.Context) error {
 	return nil
 }
 
-// start runs something until what it gives is called.
+// start calls run in a goroutine and returns a function that cancels it.
 func start(ctx context.Context, work *sync.WaitGroup, run func(context.Context)) (stop context.CancelFunc) {
 	ctx, stop = context.WithCancel(ctx)
 	work.Go(func() { run(ctx) })
 	return stop
 }
 
-// serve ticks for as long as a configuration is in force. What is still being asked under it then is broken off.
+// serve polls the mounts until g is replaced, then cancels the polls that are still running.
 func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
-	slots := make(chan struct{}, visitsAtOnce)
+	slots := make(chan struct{}, maxConcurrentPolls)
 	first := time.Now()
 	for now := first; ; now = time.Now() {
 		for _, mount := range a.tick(g, now) {
-			work.Go(func() { a.visit(ctx, g, slots, mount) })
+			work.Go(func() { a.poll(ctx, g, slots, mount) })
 		}
 		timer := time.NewTimer(nextTick(first, g.config.Interval, a.phase, now).Sub(now))
 		select {
 		case <-timer.C:
-		case <-g.over:
+		case <-g.replaced:
 			timer.Stop()
 			return
 		case <-ctx.Done():
@@ -55,34 +54,26 @@ func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) 
 	}
 }
 
-// tick gives what is to be visited now, and marks it.
+// tick returns the mounts that have no running poll, and marks them as busy.
 func (a *Agent) tick(g *generation, now time.Time) []target {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.generation != g {
 		return nil
 	}
-	a.ticked = now
+	a.lastTick = now
 	var targets []target
-	targets, a.known = due(a.known)
+	for i, m := range a.mounts {
+		if !m.busy {
+			a.mounts[i].busy = true
+			targets = append(targets, target{mount: m.mount.Path, revision: m.mount.Revision})
+		}
+	}
 	return targets
 }
 
-// target is a mount to visit.
+// target is a mount to poll.
 type target struct {
 	mount    string
-	revision string // the last report's; empty: never read to its end
-}
-
-// due gives what a tick visits, and what is known with that marked. A mount whose visit by an earlier tick still goes on
-// gets no second one.
-func due(all []known) (targets []target, marked []known) {
-	marked = slices.Clone(all)
-	for i, k := range marked {
-		if !k.busy {
-			marked[i].busy = true
-			targets = append(targets, target{mount: k.mount.Path, revision: k.mount.Revision})
-		}
-	}
-	return targets, marked
+	revision string // revision of the last complete report, or empty
 }

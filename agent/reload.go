@@ -11,30 +11,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// generation is one loaded configuration, for as long as it is in force.
+// generation is one loaded configuration with its connection.
 type generation struct {
-	config config.Config
-	files  string // what the certificates looked like that the connection was made with
-	link   *link
-	over   chan struct{} // closed when another configuration is in force
+	config    config.Config
+	certStamp string // result of certStamp when the connection was made
+	link      *link
+	replaced  chan struct{} // closed when a reload replaces this generation
 }
 
-// link is a connection with an identity of its own: two generations may share one.
+// link is a Connection that several generations can share.
 type link struct {
 	Connection
-	began time.Time // when its session did; Run sets it before the first visit
+	began time.Time // start of the session; set by Run before the first poll
 }
 
-// Reload loads the configuration again. A good one is in force from now on, with what is known of the mounts that stay; the
-// session with Vault begins anew. A bad one changes nothing, and the error says what is wrong with it. Either is logged here.
+// Reload loads the configuration again and logs the result. Mounts that remain keep their data. If the new configuration is
+// invalid, the previous one stays active.
 func (a *Agent) Reload() error {
-	a.reloading.Lock()
-	defer a.reloading.Unlock()
+	a.reloadMu.Lock()
+	defer a.reloadMu.Unlock()
 	before := a.current()
 	loaded, err := a.open(before)
 	if err != nil {
 		a.mu.Lock()
-		a.reloaded = false
+		a.reloadOK = false
 		a.mu.Unlock()
 		a.options.Log.Error("configuration not reloaded, the previous one stays active", "error", err)
 		return fmt.Errorf("the configuration was not reloaded, and the previous one stays active: %w", err)
@@ -43,25 +43,25 @@ func (a *Agent) Reload() error {
 	if a.options.Adopted != nil {
 		a.options.Adopted(loaded.config)
 	}
-	facts := []any{"mounts", loaded.config.Mounts, "interval", loaded.config.Interval.String()}
-	if waits := waitsForRestart(before.config, loaded.config); len(waits) > 0 {
-		facts = append(facts, "needs_restart", waits)
+	args := []any{"mounts", loaded.config.Mounts, "interval", loaded.config.Interval.String()}
+	if keys := waitsForRestart(before.config, loaded.config); len(keys) > 0 {
+		args = append(args, "needs_restart", keys)
 	}
-	a.options.Log.Info("configuration reloaded", facts...)
+	a.options.Log.Info("configuration reloaded", args...)
 	if level := loaded.config.LogLevel; level != before.config.LogLevel {
 		a.options.Log.SetLevel(hclog.LevelFromString(level))
 	}
 	return nil
 }
 
-// open loads a configuration, and connects as it says. The files that it names must be good where there is a configuration
-// to keep if they are not; at the start a token may still be on its way.
+// open loads the configuration and prepares its connection. The files that it names are validated only on a reload, because a token
+// file may not exist yet at startup.
 func (a *Agent) open(before *generation) (*generation, error) {
 	loaded, err := a.options.Load()
 	if err != nil {
 		return nil, err
 	}
-	opened := &generation{config: loaded, files: looks(loaded.Vault), over: make(chan struct{})}
+	opened := &generation{config: loaded, certStamp: certStamp(loaded.Vault), replaced: make(chan struct{})}
 	if before != nil {
 		if err := loaded.Validate(); err != nil {
 			return nil, err
@@ -79,41 +79,40 @@ func (a *Agent) open(before *generation) (*generation, error) {
 	return opened, nil
 }
 
-// adopt puts a configuration into force.
+// adopt makes loaded the active generation.
 func (a *Agent) adopt(loaded *generation) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	before := a.generation
-	stays := a.known
+	previous := a.mounts
 	if !sameVault(before.config.Vault, loaded.config.Vault) {
-		stays = nil
+		previous = nil
 	}
 	now := time.Now()
-	a.generation, a.known = loaded, carry(stays, loaded.config.Mounts)
-	a.reloaded, a.ticked, a.taken = true, now, now
-	a.ready = a.ready || snapshot(a.known, a.taken).Read()
-	close(before.over)
+	a.generation, a.mounts = loaded, statesFor(previous, loaded.config.Mounts)
+	a.reloadOK, a.lastTick, a.updatedAt = true, now, now
+	a.ready = a.ready || snapshot(a.mounts, a.updatedAt).Read()
+	close(before.replaced)
 }
 
-// keepsSession says whether a reload goes on with the session it has: where nothing about Vault has changed. Who reloads again
-// and again must not make the agent log in again and again, nor forget how often it was refused. The session itself reads
-// tokens and secrets anew where they change.
+// keepsSession reports whether a reload can reuse the Vault session. Frequent reloads must not cause frequent logins or reset the
+// count of refusals. The session notices changed token and secret files by itself.
 func keepsSession(before, after *generation) bool {
-	return before.config.Vault == after.config.Vault && before.files == after.files
+	return before.config.Vault == after.config.Vault && before.certStamp == after.certStamp
 }
 
-// looks tells the certificates of one time from those of another.
-func looks(v config.Vault) string {
+// certStamp returns a string that changes whenever a certificate or key file changes.
+func certStamp(v config.Vault) string {
 	var text strings.Builder
 	for _, file := range []string{v.CACert, v.Auth.ClientCert, v.Auth.ClientKey} {
-		if info, err := os.Stat(file); err == nil { // what is not there is found by whoever needs it
+		if info, err := os.Stat(file); err == nil { // the login reports missing files
 			fmt.Fprintf(&text, "%d %s\n", info.Size(), info.ModTime())
 		}
 	}
 	return text.String()
 }
 
-// sameVault says whether a mount of the same path is the same mount.
+// sameVault reports whether both configurations name the same server and namespace.
 func sameVault(before, after config.Vault) bool {
 	return before.Address == after.Address && before.Namespace == after.Namespace
 }

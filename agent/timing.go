@@ -3,27 +3,27 @@ package agent
 import "time"
 
 const (
-	// healthyTicks intervals may pass without a tick, and healthyGrace on top for a machine that is busy or just woke.
+	// The agent is unhealthy after healthyTicks intervals without a tick, plus healthyGrace for a busy or resumed machine.
 	healthyTicks = 3
 	healthyGrace = 30 * time.Second
 
-	// spread is the part of an interval over which the agents of a fleet are spread.
-	spread = 0.1
+	// jitter is the fraction of an interval over which the ticks of different agents are spread.
+	jitter = 0.1
 
-	// shortestInterval is the configuration's least; below it a loop would do nothing but ask.
+	// shortestInterval equals config.MinInterval and prevents a busy loop.
 	shortestInterval = time.Second
 )
 
-// healthy says whether the loop ticks: the last tick began a few intervals ago at most.
+// healthy reports whether the last tick is recent enough.
 func healthy(ticked time.Time, interval time.Duration, now time.Time) bool {
 	return now.Sub(ticked) <= healthyTicks*interval+healthyGrace
 }
 
-// nextTick is when the tick after now begins. The first one was at once, the later ones stand at whole intervals from it,
-// put off by this process's phase (0 to 1). What was missed is not made up for.
+// nextTick returns the time of the first tick after now. Ticks follow first at whole intervals, offset by phase (0 to 1). Missed
+// ticks are skipped.
 func nextTick(first time.Time, interval time.Duration, phase float64, now time.Time) time.Time {
 	interval = max(interval, shortestInterval)
-	start := first.Add(time.Duration(phase * spread * float64(interval)))
-	passed := now.Sub(start) / interval // zero before the start, too
+	start := first.Add(time.Duration(phase * jitter * float64(interval)))
+	passed := now.Sub(start) / interval // also zero if now is before start
 	return start.Add((passed + 1) * interval)
 }

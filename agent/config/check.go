@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Check lists every fault of what is said, a line for each. The files that are named are not looked at.
+// Check returns an error that lists every fault of the configuration. It does not open the files that the configuration names.
 func (c Config) Check() error { return invalid(c.faults()...) }
 
 func (c Config) faults() []Fault {
@@ -31,8 +31,8 @@ func (c Config) faults() []Fault {
 
 func (v Vault) faults() []Fault {
 	var faults []Fault
-	if wrong := wrongAddress(v.Address, "unix"); v.Address != "" && wrong != "" {
-		faults = append(faults, Fault{Key: "vault.address", Text: wrong})
+	if problem := addressProblem(v.Address, "unix"); v.Address != "" && problem != "" {
+		faults = append(faults, Fault{Key: "vault.address", Text: problem})
 	}
 	if v.Namespace != "" && !isPath(v.Namespace) {
 		faults = append(faults, Fault{Key: "vault.namespace", Text: wrongPath})
@@ -40,26 +40,29 @@ func (v Vault) faults() []Fault {
 	return append(faults, v.Auth.faults()...)
 }
 
-// faults of a login are what its method lacks and what belongs to another one.
+// faults reports required keys that are missing, and keys that belong to another method.
 func (a Auth) faults() []Fault {
 	const section = "vault.auth"
-	said := a.said()
+	present := a.presentKeys()
 	if !slices.Contains(Methods(), a.Method) {
 		return []Fault{{Key: section + ".method", Text: oneOf(a.Method, Methods())}}
 	}
 	var faults []Fault
 	for _, key := range keysOfType[Auth]() {
-		if said[key] && !slices.Contains(a.Method.takes(), key) {
-			faults = append(faults, Fault{Key: join(section, key), follows: true, Text: fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s", a.Method, words(takers(key)))})
+		if present[key] && !slices.Contains(a.Method.allowedKeys(), key) {
+			faults = append(faults, Fault{
+				Key: join(section, key), secondary: true,
+				Text: fmt.Sprintf("is not valid for the method %s: remove it, or set vault.auth.method to %s", a.Method, joinOr(methodsAllowing(key))),
+			})
 		}
 	}
-	for _, key := range a.Method.needs() {
-		if !said[key] {
-			faults = append(faults, Fault{Key: join(section, key), follows: true, Text: fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method)})
+	for _, key := range a.Method.requiredKeys() {
+		if !present[key] {
+			faults = append(faults, Fault{Key: join(section, key), secondary: true, Text: fmt.Sprintf("is missing, but the method %s requires it: add it", a.Method)})
 		}
 	}
-	if a.Method == MethodAppRole && said["role_id"] == said["role_id_file"] {
-		faults = append(faults, Fault{Key: section, follows: true, Text: "the method approle requires either role_id or role_id_file: set exactly one"})
+	if a.Method == MethodAppRole && present["role_id"] == present["role_id_file"] {
+		faults = append(faults, Fault{Key: section, secondary: true, Text: "the method approle requires either role_id or role_id_file: set exactly one"})
 	}
 	if a.Mount != "" && !isPath(a.Mount) {
 		faults = append(faults, Fault{Key: section + ".mount", Text: wrongPath})
@@ -67,9 +70,9 @@ func (a Auth) faults() []Fault {
 	return faults
 }
 
-// takers lists the methods that a key belongs to.
-func takers(key string) []Method {
-	return slices.DeleteFunc(Methods(), func(m Method) bool { return !slices.Contains(m.takes(), key) })
+// methodsAllowing returns the methods that accept key.
+func methodsAllowing(key string) []Method {
+	return slices.DeleteFunc(Methods(), func(m Method) bool { return !slices.Contains(m.allowedKeys(), key) })
 }
 
 func (c Config) mountFaults() []Fault {
@@ -95,10 +98,13 @@ func (c Config) plainFaults() []Fault {
 		faults = append(faults, Fault{Key: "interval", Text: "is too short: set at least " + MinInterval.String()})
 	}
 	if c.Serves() && !isHostPort(c.Listen) {
-		faults = append(faults, Fault{Key: "listen", Text: "must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP"})
+		faults = append(faults, Fault{
+			Key:  "listen",
+			Text: "must be host:port, such as 127.0.0.1:9720, or :9720 for all addresses of this machine, or none to disable HTTP",
+		})
 	}
-	if wrong := wrongAddress(c.ExternalURL); c.ExternalURL != "" && wrong != "" {
-		faults = append(faults, Fault{Key: "external_url", Text: wrong})
+	if problem := addressProblem(c.ExternalURL); c.ExternalURL != "" && problem != "" {
+		faults = append(faults, Fault{Key: "external_url", Text: problem})
 	}
 	if !slices.Contains(LogLevels(), c.LogLevel) {
 		faults = append(faults, Fault{Key: "log_level", Text: oneOf(c.LogLevel, LogLevels())})
@@ -107,7 +113,10 @@ func (c Config) plainFaults() []Fault {
 		faults = append(faults, Fault{Key: "log_format", Text: oneOf(c.LogFormat, LogFormats())})
 	}
 	if len(c.Receivers) > 0 && c.StateDir == "" {
-		faults = append(faults, Fault{Key: "receivers", Text: "need state_dir, because without it each restart of the agent sends all open problems again: set it to a persistent folder"})
+		faults = append(faults, Fault{
+			Key:  "receivers",
+			Text: "need state_dir, because without it each restart of the agent sends all open problems again: set it to a persistent folder",
+		})
 	}
 	return faults
 }
@@ -116,7 +125,7 @@ const wrongPath = "is not a valid Vault path: use letters, digits and . _ ~ @ : 
 
 var pathText = regexp.MustCompile(`^[A-Za-z0-9._~@:=+-]+(/[A-Za-z0-9._~@:=+-]+)*$`)
 
-// isPath says whether a text may be a mount or a namespace, without slashes at its ends.
+// isPath reports whether text is a valid mount or namespace, without leading or trailing slashes.
 func isPath(text string) bool {
 	segments := strings.Split(text, "/")
 	return pathText.MatchString(text) && !slices.Contains(segments, ".") && !slices.Contains(segments, "..")
@@ -135,16 +144,15 @@ func isHostPort(text string) bool {
 
 const bareAddress = "must not have a user, password, query or fragment, because they are often secrets"
 
-// wrongAddress says what is wrong with an address that may be written into the file, if anything. One of the schemes in
-// also is that of a socket, which has a path and no host.
-func wrongAddress(text string, also ...string) string {
+// addressProblem describes why text is not a valid URL, or returns "". URLs with one of socketSchemes have a path but no host.
+func addressProblem(text string, socketSchemes ...string) string {
 	address, err := url.Parse(text)
 	switch {
 	case err != nil:
 		return "is not a URL: write it as https://host.example.com:8200"
 	case address.User != nil, address.RawQuery != "", address.Fragment != "":
 		return bareAddress
-	case slices.Contains(also, address.Scheme) && address.Host == "" && address.Path != "":
+	case slices.Contains(socketSchemes, address.Scheme) && address.Host == "" && address.Path != "":
 		return ""
 	case address.Scheme != "https" && address.Scheme != "http", address.Hostname() == "":
 		return "is not a URL: it must begin with https:// or http:// and have a host, such as https://host.example.com:8200"
@@ -152,20 +160,20 @@ func wrongAddress(text string, also ...string) string {
 	return ""
 }
 
-// oneOf is the sentence for a word that is none of a list.
+// oneOf returns the message for a word that is not in list, with a suggestion if one is close.
 func oneOf[T ~string](word T, list []T) string {
 	texts := make([]string, len(list))
 	for i, item := range list {
 		texts[i] = string(item)
 	}
-	if meant := nearest(plainName(string(word)), texts); meant != "" {
-		return "must be " + words(list) + ": did you mean " + meant + "?"
+	if meant := nearest(normalizeName(string(word)), texts); meant != "" {
+		return "must be " + joinOr(list) + ": did you mean " + meant + "?"
 	}
-	return "must be " + words(list)
+	return "must be " + joinOr(list)
 }
 
-// words lists what may be written, as a sentence does.
-func words[T ~string](list []T) string {
+// joinOr formats a list as "a, b or c".
+func joinOr[T ~string](list []T) string {
 	texts := make([]string, len(list))
 	for i, item := range list {
 		texts[i] = string(item)

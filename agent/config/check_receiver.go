@@ -13,7 +13,10 @@ func (r Receiver) faults(key string) []Fault {
 	var faults []Fault
 	add := func(name, text string) { faults = append(faults, Fault{Key: join(key, name), Text: text}) }
 	if !receiverName.MatchString(r.Name) {
-		faults = append(faults, Fault{Key: join(key, "name"), follows: r.Name == "", Text: "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit"})
+		faults = append(faults, Fault{
+			Key: join(key, "name"), secondary: r.Name == "",
+			Text: "every receiver needs its own name of at most 64 letters, digits and . _ - that begins with a letter or digit",
+		})
 	}
 	if !slices.Contains(Severities(), r.MinSeverity) {
 		add("min_severity", oneOf(r.MinSeverity, Severities()))
@@ -27,59 +30,74 @@ func (r Receiver) faults(key string) []Fault {
 	return append(faults, r.typeFaults(key)...)
 }
 
-// typeFaults is what the type lacks and what it has no use for.
+// typeFaults reports keys that are missing or not allowed for the receiver's type.
 func (r Receiver) typeFaults(key string) []Fault {
-	wants, known := r.Type.wants()
+	rules, known := r.Type.rules()
 	if !known {
-		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), follows: r.Type == ""}}
+		return []Fault{{Key: join(key, "type"), Text: oneOf(r.Type, ReceiverTypes()), secondary: r.Type == ""}}
 	}
-	faults := r.urlFaults(key, wants)
+	faults := r.urlFaults(key, rules)
 	for _, file := range []struct {
 		name, value string
-		demand      demand
-	}{{"secret_file", r.SecretFile, wants.secret}, {"routing_key_file", r.RoutingKeyFile, wants.routingKey}} {
+		demand      keyRule
+	}{{"secret_file", r.SecretFile, rules.secret}, {"routing_key_file", r.RoutingKeyFile, rules.routingKey}} {
 		switch {
-		case file.demand == refused && file.value != "":
-			faults = append(faults, Fault{Key: join(key, file.name), follows: true, Text: fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type)})
+		case file.demand == forbidden && file.value != "":
+			faults = append(faults, Fault{
+				Key: join(key, file.name), secondary: true,
+				Text: fmt.Sprintf("is not valid for a receiver of the type %s: remove it", r.Type),
+			})
 		case file.demand == required && file.value == "":
-			faults = append(faults, Fault{Key: join(key, file.name), follows: true, Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type)})
+			faults = append(faults, Fault{
+				Key: join(key, file.name), secondary: true,
+				Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the secret", r.Type),
+			})
 		}
 	}
 	return faults
 }
 
-func (r Receiver) urlFaults(key string, wants wants) []Fault {
+func (r Receiver) urlFaults(key string, rules typeRules) []Fault {
 	switch {
-	case wants.urlFile && r.URL != "":
-		return []Fault{{Key: join(key, "url"), Text: fmt.Sprintf("is a secret for a receiver of the type %s: put it into a file that only the agent can read, and name that file in url_file", r.Type)}}
-	case wants.urlFile && r.URLFile == "":
-		return []Fault{{Key: join(key, "url_file"), follows: true, Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type)}}
-	case wants.url == optional && r.URLFile != "":
-		return []Fault{{Key: join(key, "url_file"), follows: true, Text: fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type)}}
-	case wants.url == required && (r.URL == "") == (r.URLFile == ""):
-		return []Fault{{Key: key, follows: true, Text: fmt.Sprintf("a receiver of the type %s requires either url or url_file: set exactly one", r.Type)}}
+	case rules.urlFile && r.URL != "":
+		return []Fault{{
+			Key:  join(key, "url"),
+			Text: fmt.Sprintf("is a secret for a receiver of the type %s: put it into a file that only the agent can read, and name that file in url_file", r.Type),
+		}}
+	case rules.urlFile && r.URLFile == "":
+		return []Fault{{
+			Key: join(key, "url_file"), secondary: true,
+			Text: fmt.Sprintf("is missing, but a receiver of the type %s requires it: name the file with the address", r.Type),
+		}}
+	case rules.url == optional && r.URLFile != "":
+		return []Fault{{
+			Key: join(key, "url_file"), secondary: true,
+			Text: fmt.Sprintf("is not valid for a receiver of the type %s, because its address is not a secret: use url instead", r.Type),
+		}}
+	case rules.url == required && (r.URL == "") == (r.URLFile == ""):
+		return []Fault{{Key: key, secondary: true, Text: fmt.Sprintf("a receiver of the type %s requires either url or url_file: set exactly one", r.Type)}}
 	}
-	wrong := wrongAddress(r.URL)
+	problem := addressProblem(r.URL)
 	switch {
-	case r.URL == "" || wrong == "":
+	case r.URL == "" || problem == "":
 		return nil
-	case wrong == bareAddress && wants.url == required:
-		wrong += ": put the whole address into a file that only the agent can read, and name that file in url_file"
+	case problem == bareAddress && rules.url == required:
+		problem += ": put the whole address into a file that only the agent can read, and name that file in url_file"
 	}
-	return []Fault{{Key: join(key, "url"), Text: wrong}}
+	return []Fault{{Key: join(key, "url"), Text: problem}}
 }
 
 const noTime = "is missing: write a time of day as HH:MM"
 
 func (q QuietHours) faults(key string) []Fault {
 	var faults []Fault
-	if q.From == noTimeSaid {
-		faults = append(faults, Fault{Key: key + ".from", follows: true, Text: noTime})
+	if q.From == timeUnset {
+		faults = append(faults, Fault{Key: key + ".from", secondary: true, Text: noTime})
 	}
-	if q.To == noTimeSaid {
-		faults = append(faults, Fault{Key: key + ".to", follows: true, Text: noTime})
+	if q.To == timeUnset {
+		faults = append(faults, Fault{Key: key + ".to", secondary: true, Text: noTime})
 	}
-	if q.From == q.To && q.To != noTimeSaid {
+	if q.From == q.To && q.To != timeUnset {
 		faults = append(faults, Fault{Key: key, Text: "begins and ends at the same time: set two different times, or 00:00 and 24:00 for the whole day"})
 	}
 	if q.From == endOfDay {
@@ -91,7 +109,10 @@ func (q QuietHours) faults(key string) []Fault {
 		}
 	}
 	if _, err := time.LoadLocation(q.TimeZone); err != nil || q.TimeZone == "" || q.TimeZone == "Local" {
-		faults = append(faults, Fault{Key: key + ".time_zone", follows: q.TimeZone == "", Text: "must be a time zone of the IANA database, such as Europe/Berlin, or UTC"})
+		faults = append(faults, Fault{
+			Key: key + ".time_zone", secondary: q.TimeZone == "",
+			Text: "must be a time zone of the IANA database, such as Europe/Berlin, or UTC",
+		})
 	}
 	return faults
 }

@@ -6,29 +6,28 @@ import (
 	"strings"
 )
 
-// variablePrefix is before the name of each of our environment variables. Vault's own begin with VAULT_ and stay Vault's.
 const variablePrefix = "ORACLE_FINANCIALS_AGENT_"
 
-// PlainKeys lists the keys that the environment and flags may set, besides the file: those at the top with one value.
+// PlainKeys returns the top-level keys that environment variables and flags can set.
 func PlainKeys() []string {
 	return []string{"mounts", "interval", "listen", "external_url", "web_config_file", "state_dir", "log_level", "log_format"}
 }
 
-// Variable is the environment variable of a plain key.
+// Variable returns the name of the environment variable for one of PlainKeys.
 func Variable(key string) string { return variablePrefix + strings.ToUpper(key) }
 
-// Set sets a plain key to a text, as the environment and flags have it; mounts are separated by commas. Source is what a
-// fault names instead of the file, such as --listen. What the text says is judged by Check.
+// Set parses text as the value of one of PlainKeys; mounts are separated by commas. Errors name source, such as "--listen", as the
+// value's origin. Call Check afterwards to validate the value.
 func (c *Config) Set(source, key, text string) error {
-	if wrong := c.set(key, text); wrong != "" {
-		return invalid(Fault{Place: source, Key: key, Text: wrong})
+	if problem := c.set(key, text); problem != "" {
+		return invalid(Fault{Place: source, Key: key, Text: problem})
 	}
 	c.origin = c.origin.with(key, source)
-	c.tidy()
+	c.normalize()
 	return nil
 }
 
-// set says what is wrong with the text, if anything.
+// set assigns text to key. It returns a description of the problem, or "" on success.
 func (c *Config) set(key, text string) string {
 	into := map[string]*string{
 		"listen": &c.Listen, "external_url": &c.ExternalURL, "web_config_file": &c.WebConfigFile, "state_dir": &c.StateDir,
@@ -57,17 +56,17 @@ func (c *Config) set(key, text string) string {
 	return ""
 }
 
-// readEnvironment sets what the file does not have. A variable that is empty says nothing, as it is with Vault's.
+// readEnvironment sets the keys that the file omits. Like Vault, it ignores empty variables.
 func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	var faults []Fault
 	for _, key := range PlainKeys() {
 		source := Variable(key)
 		text := environ(source)
-		if _, said := c.origin.lines[key]; said || text == "" {
+		if _, present := c.origin.lines[key]; present || text == "" {
 			continue
 		}
-		if wrong := c.set(key, text); wrong != "" {
-			faults = append(faults, Fault{Place: source, Key: key, Text: wrong})
+		if problem := c.set(key, text); problem != "" {
+			faults = append(faults, Fault{Place: source, Key: key, Text: problem})
 			continue
 		}
 		c.origin.sources[key] = source
@@ -75,9 +74,8 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	return faults
 }
 
-// tidy brings what may be written in several ways into one form. It changes nothing that another copy shares, and may be
-// done again.
-func (c *Config) tidy() {
+// normalize converts values to their canonical spelling. It is idempotent and does not modify slices shared with other copies.
+func (c *Config) normalize() {
 	c.Mounts = slices.Clone(c.Mounts)
 	for i, mount := range c.Mounts {
 		c.Mounts[i] = strings.Trim(strings.TrimSpace(mount), "/")
@@ -100,12 +98,11 @@ func (c *Config) tidy() {
 	}
 }
 
-// lower is a word of a closed list as the list has it: in capitals it could mean nothing else.
 func lower[T ~string](word T) T { return T(strings.ToLower(string(word))) }
 
-// settle fills in what follows from what was said.
-func (c *Config) settle() {
-	c.Vault.Auth = c.Vault.Auth.settled()
+// fillDefaults sets the defaults that depend on other keys.
+func (c *Config) fillDefaults() {
+	c.Vault.Auth = c.Vault.Auth.withDefaults()
 	for i := range c.Receivers {
 		if r := &c.Receivers[i]; r.Type == ReceiverPagerDuty && r.URL == "" {
 			r.URL = PagerDutyURL

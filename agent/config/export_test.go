@@ -1,5 +1,7 @@
 package config
 
+import "reflect"
+
 // Parse is Load of a text that was read already.
 var Parse = parse
 
@@ -7,4 +9,10 @@ var Parse = parse
 const MaxSize = maxSize
 
 // Cause is why a file can't be had; for a reason that the test's user never meets.
-var Cause = cause
+var Cause = describeFileError
+
+// Equal reports whether two configurations have the same values, regardless of where they were set.
+func (c Config) Equal(other Config) bool {
+	c.origin, other.origin = nil, nil
+	return reflect.DeepEqual(c, other)
+}

@@ -9,29 +9,28 @@ import (
 	"strings"
 )
 
-// Fault is one thing that is wrong with a configuration. It never repeats a value.
+// Fault is one error in a configuration. It never quotes a value.
 type Fault struct {
-	Place string // file:line, an environment variable or a flag; empty where nothing is known of it
-	Key   string // as vault.auth.method or receivers[0].url; empty: the whole
+	Place string // file:line, an environment variable or a flag; empty if unknown
+	Key   string // such as receivers[0].url; empty if the fault concerns the whole file
 	Text  string // what is wrong, and what to do
 
-	// follows: it may merely be the consequence of another fault in its section, as a key that is missing is of one that is
-	// misspelt.
-	follows bool
+	// secondary marks a fault that another fault in the same section may have caused: a misspelled key is also a missing key.
+	secondary bool
 }
 
-// String is place, key and text, on one line.
+// String formats the fault as "place: key: text".
 func (f Fault) String() string {
-	var said []string
+	var present []string
 	for _, part := range []string{f.Place, f.Key, f.Text} {
 		if part != "" {
-			said = append(said, part)
+			present = append(present, part)
 		}
 	}
-	return strings.Join(said, ": ")
+	return strings.Join(present, ": ")
 }
 
-// line is the line of the file that a fault is on; of another place: after all lines.
+// line returns the fault's line number. Faults outside the file get a large number, so that they sort last.
 func (f Fault) line() int {
 	n, err := strconv.Atoi(f.Place[strings.LastIndex(f.Place, ":")+1:])
 	if err != nil {
@@ -40,10 +39,10 @@ func (f Fault) line() int {
 	return n
 }
 
-// InvalidError is a configuration that can't be used, with every fault that was found.
+// InvalidError lists all faults of a configuration.
 type InvalidError struct{ Faults []Fault }
 
-// Error gives every fault a line.
+// Error returns one line for each fault.
 func (e *InvalidError) Error() string {
 	lines := make([]string, len(e.Faults))
 	for i, fault := range e.Faults {
@@ -52,7 +51,7 @@ func (e *InvalidError) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// invalid is the error for some faults, by their lines; nil without any.
+// invalid returns an InvalidError with the faults sorted by line, or nil if there are none.
 func invalid(faults ...Fault) error {
 	if len(faults) == 0 {
 		return nil
@@ -61,14 +60,14 @@ func invalid(faults ...Fault) error {
 	return &InvalidError{Faults: faults}
 }
 
-// origin is where a configuration comes from, so that a fault can say it.
+// origin records where each key was set, for error messages.
 type origin struct {
 	file    string
-	lines   map[string]int    // of the keys that the file has
-	sources map[string]string // of the keys that somebody else set: an environment variable, a flag
+	lines   map[string]int    // line numbers of the keys in the file
+	sources map[string]string // the environment variable or flag that set a key
 }
 
-// place is where a key was said, or else the section that it would belong to.
+// place returns where key was set. For a missing key it returns the place of the nearest enclosing section.
 func (o *origin) place(key string) string {
 	if o == nil {
 		return ""
@@ -79,14 +78,14 @@ func (o *origin) place(key string) string {
 		}
 	}
 	for at := key; at != ""; at = parent(at) {
-		if line, said := o.lines[at]; said {
+		if line, present := o.lines[at]; present {
 			return fmt.Sprintf("%s:%d", o.file, line)
 		}
 	}
 	return o.file
 }
 
-// with is the origin after a source has set a key.
+// with returns a copy of o which records that source set key.
 func (o *origin) with(key, source string) *origin {
 	changed := origin{sources: map[string]string{}}
 	if o != nil {
@@ -96,23 +95,22 @@ func (o *origin) with(key, source string) *origin {
 	return &changed
 }
 
-// parent is the section of a key: vault.auth of vault.auth.method, receivers of receivers[0]; empty of a top key.
+// parent returns the section that contains key, such as "vault.auth" for "vault.auth.method", or "" for a top-level key.
 func parent(key string) string {
 	return key[:max(0, strings.LastIndexAny(key, ".["))]
 }
 
-// under says whether a key is a section or in it.
+// under reports whether key is section or lies within it.
 func under(key, section string) bool {
 	rest, found := strings.CutPrefix(key, section)
 	return found && section != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// unsaid is the faults of the second list that are no consequence of the first: what could not be read is not missing as
-// well.
-func unsaid(first, second []Fault) []Fault {
+// independentFaults returns the faults in second that no fault in first has caused. An unreadable key is not also reported as missing.
+func independentFaults(first, second []Fault) []Fault {
 	return slices.DeleteFunc(second, func(fault Fault) bool {
 		return slices.ContainsFunc(first, func(known Fault) bool {
-			return under(fault.Key, known.Key) || fault.follows && under(fault.Key, parent(known.Key))
+			return under(fault.Key, known.Key) || fault.secondary && under(fault.Key, parent(known.Key))
 		})
 	})
 }

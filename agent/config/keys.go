@@ -9,10 +9,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// keyOf is a field's name in the file; empty of one that is not there.
+// keyOf returns a field's YAML key, or "" if it has none.
 func keyOf(field reflect.StructField) string { return field.Tag.Get("yaml") }
 
-// keysOf lists the keys of a section, in their order.
+// keysOf returns the YAML keys of a struct type in declaration order.
 func keysOf(section reflect.Type) []string {
 	var keys []string
 	for field := range section.Fields() {
@@ -38,18 +38,17 @@ func join(section, key string) string {
 	return section + "." + key
 }
 
-// keyText is what is shown of a key that is not known: what looks like one. Anything else may be a secret that slipped
-// out of its line.
+// keyText matches unknown keys that are safe to quote in an error. Other text may be a misplaced secret.
 var keyText = regexp.MustCompile(`^[A-Za-z][A-Za-z_-]{0,29}$`)
 
-// unknown says of a key that is not known what was probably meant.
+// unknown reports an unknown key, with a suggestion if possible.
 func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 	if !keyText.MatchString(name.Value) {
 		t.fault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 		return
 	}
-	key, written := join(section, name.Value), plainName(name.Value)
-	if sentence := inline(section, written); sentence != "" {
+	key, written := join(section, name.Value), normalizeName(name.Value)
+	if sentence := inlineSecretAdvice(section, written); sentence != "" {
 		t.fault(name, key, "%s", sentence)
 		return
 	}
@@ -61,15 +60,15 @@ func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 		t.fault(name, key, "is in the wrong place: move it to the top level, without indentation")
 		return
 	}
-	if home := homeOf(written, reflect.TypeFor[Config](), ""); home != "" {
+	if home := findSection(written, reflect.TypeFor[Config](), ""); home != "" {
 		t.fault(name, key, "is in the wrong place: move it under %s", home)
 		return
 	}
 	t.fault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 }
 
-// inline is the sentence for a key that would hold a secret itself; empty for any other.
-func inline(section, name string) string {
+// inlineSecretAdvice returns the message for a key that would put a secret into the file, or "" for other keys.
+func inlineSecretAdvice(section, name string) string {
 	const never = "secrets are not allowed in this file: "
 	receiver := strings.HasPrefix(section, "receivers[")
 	switch {
@@ -93,13 +92,13 @@ func inline(section, name string) string {
 	return ""
 }
 
-// plainName forgives how a name is written.
-func plainName(name string) string {
+// normalizeName lowercases name and replaces hyphens with underscores.
+func normalizeName(name string) string {
 	return strings.ReplaceAll(strings.ToLower(name), "-", "_")
 }
 
-// homeOf is the first section below that has a key; empty when none has.
-func homeOf(key string, section reflect.Type, path string) string {
+// findSection returns the path of the first nested section that has key, or "" if there is none.
+func findSection(key string, section reflect.Type, path string) string {
 	for field := range section.Fields() {
 		below, at := field.Type, join(path, keyOf(field))
 		if keyOf(field) == "" {
@@ -114,15 +113,14 @@ func homeOf(key string, section reflect.Type, path string) string {
 		if slices.Contains(keysOf(below), key) {
 			return strings.ReplaceAll(at, "[]", "")
 		}
-		if home := homeOf(key, below, at); home != "" {
+		if home := findSection(key, below, at); home != "" {
 			return home
 		}
 	}
 	return ""
 }
 
-// nearest is the one that a word was probably meant to be: at most two letters away, and a third of the word; empty
-// when there is none.
+// nearest returns the candidate that is closest to word, or "" if none is within two edits and a third of the word's length.
 func nearest(word string, of []string) string {
 	best, least := "", min(2, len(word)/3)+1
 	for _, candidate := range of {
@@ -133,7 +131,7 @@ func nearest(word string, of []string) string {
 	return best
 }
 
-// distance counts the letters to add, drop or change on the way from one word to another.
+// distance returns the Levenshtein distance between two words.
 func distance(from, to string) int {
 	row := make([]int, len(to)+1)
 	for i := range row {

@@ -14,12 +14,12 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// maxSize is more than a configuration with hundreds of receivers has, in bytes.
+// maxSize limits the file's size in bytes. It is enough for hundreds of receivers.
 const maxSize = 256 << 10
 
-// Load reads the configuration: the file, then the environment for the plain keys that the file does not have, then the
-// defaults. An empty path means no file. Its error holds every Fault of what is said, a line for each; the files that the
-// configuration names are not looked at, for a token may come later than the agent does.
+// Load reads the configuration from the file at path, which may be empty. Missing keys come from the environment, then from the
+// defaults. The error lists every Fault. Load does not open the files that the configuration names, because a token file may be
+// created after the agent starts.
 func Load(path string, environ func(string) string) (Config, error) {
 	var text []byte
 	if path != "" {
@@ -49,19 +49,19 @@ func read(path string) ([]byte, error) {
 	return text, nil
 }
 
-// parse is Load after the file was read.
+// parse implements Load for the contents of a file.
 func parse(file string, text []byte, environ func(string) string) (Config, error) {
 	c := Defaults()
 	c.origin = &origin{file: file, lines: map[string]int{}, sources: map[string]string{}}
 	faults := c.readFile(text)
 	faults = append(faults, c.readEnvironment(environ)...)
-	c.tidy()
-	c.settle()
-	faults = append(faults, unsaid(faults, c.faults())...)
+	c.normalize()
+	c.fillDefaults()
+	faults = append(faults, independentFaults(faults, c.faults())...)
 	if err := invalid(faults...); err != nil {
 		return Config{}, err
 	}
-	c.anchor(filepath.Dir(file))
+	c.resolvePaths(filepath.Dir(file))
 	return c, nil
 }
 
@@ -70,9 +70,9 @@ func (c *Config) readFile(text []byte) []Fault {
 	if len(text) > maxSize {
 		return []Fault{{Place: file, Text: fmt.Sprintf("is longer than %d KiB, so it is not a configuration of the agent: correct the path", maxSize>>10)}}
 	}
-	text, wrong := plainText(file, text)
-	if wrong != nil {
-		return wrong
+	text, problem := plainText(file, text)
+	if problem != nil {
+		return problem
 	}
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	var document, second yaml.Node
@@ -83,7 +83,10 @@ func (c *Config) readFile(text []byte) []Fault {
 	}
 	switch err := decoder.Decode(&second); {
 	case err == nil:
-		return []Fault{{Place: fmt.Sprintf("%s:%d", file, second.Line), Text: "a second YAML document begins here, but only one is allowed: remove the line --- or the second document"}}
+		return []Fault{{
+			Place: fmt.Sprintf("%s:%d", file, second.Line),
+			Text:  "a second YAML document begins here, but only one is allowed: remove the line --- or the second document",
+		}}
 	case !errors.Is(err, io.EOF):
 		return []Fault{notYAML(file, text, err)}
 	}
@@ -96,18 +99,17 @@ func (c *Config) readFile(text []byte) []Fault {
 
 var yamlLine = regexp.MustCompile(`^yaml: line ([0-9]+): `)
 
-// notYAML says where a file stops being YAML. The parser's own words are kept only where they can't repeat what is
-// written: what it quotes may be a secret that begins with an asterisk.
+// notYAML converts a parser error to a Fault. It hides the name of an unknown anchor, which may be a secret that begins with "*".
 func notYAML(file string, text []byte, err error) Fault {
-	said, place := strings.TrimPrefix(err.Error(), "yaml: "), file
+	message, place := strings.TrimPrefix(err.Error(), "yaml: "), file
 	if found := yamlLine.FindStringSubmatch(err.Error()); found != nil {
-		said, place = strings.TrimPrefix(said, "line "+found[1]+": "), file+":"+found[1]
+		message, place = strings.TrimPrefix(message, "line "+found[1]+": "), file+":"+found[1]
 	}
-	if name, found := strings.CutPrefix(said, "unknown anchor '"); found {
+	if name, found := strings.CutPrefix(message, "unknown anchor '"); found {
 		name = strings.TrimSuffix(name, "' referenced")
 		before, _, _ := bytes.Cut(text, []byte("*"+name))
 		place = fmt.Sprintf("%s:%d", file, bytes.Count(before, []byte("\n"))+1)
 		return Fault{Place: place, Text: "a value begins with an asterisk, which has a special meaning in YAML: put the value in quotes"}
 	}
-	return Fault{Place: place, Text: "is not valid YAML in this or an earlier line (" + said + "): check the indentation and the quotes, and replace tabs"}
+	return Fault{Place: place, Text: "is not valid YAML in this or an earlier line (" + message + "): check the indentation and the quotes, and replace tabs"}
 }

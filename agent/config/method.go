@@ -1,12 +1,12 @@
 package config
 
-// Method is a way to log in to Vault. The list is closed.
+// Method is a Vault auth method.
 type Method string
 
-// The methods.
+// The supported auth methods.
 const (
-	MethodToken      Method = "token"      // VAULT_TOKEN, or what `vault login` left in ~/.vault-token
-	MethodTokenFile  Method = "token_file" // a file that somebody else renews, such as Vault Agent's sink
+	MethodToken      Method = "token"      // VAULT_TOKEN, or the token stored by `vault login`
+	MethodTokenFile  Method = "token_file" // a token that another program renews, such as Vault Agent
 	MethodAppRole    Method = "approle"
 	MethodKubernetes Method = "kubernetes"
 	MethodJWT        Method = "jwt"
@@ -21,8 +21,8 @@ func Methods() []Method {
 // PodToken is where Kubernetes puts the token of a pod's service account.
 const PodToken = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a token
 
-// takes is the keys that belong to a method, besides method itself.
-func (m Method) takes() []string {
+// allowedKeys returns the keys of vault.auth that the method accepts, except "method".
+func (m Method) allowedKeys() []string {
 	switch m {
 	case MethodToken:
 		return nil
@@ -38,9 +38,9 @@ func (m Method) takes() []string {
 	return nil
 }
 
-// needs is the keys without which a method can't log in. The RoleID of approle has two, and is judged apart; a JWT's role
-// may be left to the auth mount's default_role.
-func (m Method) needs() []string {
+// requiredKeys returns the keys that the method needs. AppRole's choice of role_id or role_id_file is checked separately, and JWT
+// can use the mount's default_role.
+func (m Method) requiredKeys() []string {
 	switch m {
 	case MethodToken:
 		return nil
@@ -58,26 +58,20 @@ func (m Method) needs() []string {
 	return nil
 }
 
-// said gives the keys of the section that have a value, besides method.
-func (a Auth) said() map[string]bool {
-	said := map[string]bool{
+// presentKeys reports for each key, except "method", whether it has a value.
+func (a Auth) presentKeys() map[string]bool {
+	return map[string]bool{
 		"mount": a.Mount != "", "token_file": a.TokenFile != "",
 		"role_id": a.RoleID != "", "role_id_file": a.RoleIDFile != "",
 		"secret_id_file": a.SecretIDFile != "", "secret_id_wrapped": a.SecretIDWrapped,
 		"role": a.Role != "", "jwt_file": a.JWTFile != "",
 		"client_cert": a.ClientCert != "", "client_key": a.ClientKey != "", "cert_name": a.CertName != "",
 	}
-	for key, has := range said {
-		if !has {
-			delete(said, key)
-		}
-	}
-	return said
 }
 
-// settled is the section with what its method says where the operator did not.
-func (a Auth) settled() Auth {
-	if a.Mount == "" && len(a.Method.takes()) > 1 {
+// withDefaults returns a copy with the method's defaults filled in.
+func (a Auth) withDefaults() Auth {
+	if a.Mount == "" && len(a.Method.allowedKeys()) > 1 {
 		a.Mount = string(a.Method)
 	}
 	if a.Method == MethodKubernetes && a.JWTFile == "" {

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// namedPath is a key that names a file or, as state_dir, a folder.
+// namedPath is a key whose value is the path of a file or folder.
 type namedPath struct {
-	key string
-	at  *string
+	key   string
+	value *string
 }
 
-// paths lists every key of a configuration that names one, and the receivers' own.
+// paths returns all keys that hold a path, including those of receivers and proxies.
 func (c *Config) paths() []namedPath {
 	auth := &c.Vault.Auth
 	paths := []namedPath{
@@ -38,8 +38,8 @@ func (c *Config) paths() []namedPath {
 	return paths
 }
 
-// isFile says whether a text is meant as a path: it begins with a slash or with dots and a slash. So a token or an address
-// that was pasted instead of a path is seen before anybody opens it, and before its name is in an error.
+// isFile reports whether text starts with "/", "./" or "../" and has no control characters. This catches a secret that was pasted
+// in place of a path, before an error from os.Open can quote it.
 func isFile(text string) bool {
 	begins := strings.HasPrefix(text, "/") || strings.HasPrefix(text, "./") || strings.HasPrefix(text, "../")
 	return begins && !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r == 0x7f })
@@ -48,16 +48,19 @@ func isFile(text string) bool {
 func (c Config) pathFaults() []Fault {
 	var faults []Fault
 	for _, path := range c.paths() {
-		if *path.at != "" && !isFile(*path.at) {
-			faults = append(faults, Fault{Key: path.key, Text: "must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file"})
+		if *path.value != "" && !isFile(*path.value) {
+			faults = append(faults, Fault{
+				Key:  path.key,
+				Text: "must be a path that begins with /, ./ or ../: if this is the secret itself, put it into a file and name that file",
+			})
 		}
 	}
 	return faults
 }
 
-// anchor makes the paths that the file wrote with dots begin at its own folder.
-func (c *Config) anchor(folder string) {
-	anchored := func(path string) string {
+// resolvePaths resolves the relative paths from the configuration file against folder.
+func (c *Config) resolvePaths(folder string) {
+	resolve := func(path string) string {
 		if whole, err := filepath.Abs(filepath.Join(folder, path)); err == nil && strings.HasPrefix(path, ".") {
 			return whole
 		}
@@ -65,12 +68,12 @@ func (c *Config) anchor(folder string) {
 	}
 	for _, path := range c.paths() {
 		if _, elsewhere := c.origin.sources[path.key]; !elsewhere {
-			*path.at = anchored(*path.at)
+			*path.value = resolve(*path.value)
 		}
 	}
 	for i := range c.Proxies {
 		if socket, is := strings.CutPrefix(c.Proxies[i].Listen, socketPrefix); is {
-			c.Proxies[i].Listen = socketPrefix + anchored(socket)
+			c.Proxies[i].Listen = socketPrefix + resolve(socket)
 		}
 	}
 }

@@ -11,28 +11,28 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// ProxyLogin is whom a proxy lets in. The list is closed.
+// ProxyLogin selects how a proxy authenticates its clients.
 type ProxyLogin string
 
-// The logins.
+// The values of ProxyLogin.
 const (
-	LoginNone      ProxyLogin = ""          // whoever reaches it
-	LoginConnector ProxyLogin = "connector" // who sends the user name and password that connector/ shows in Vault
+	LoginNone      ProxyLogin = ""          // clients need no login
+	LoginConnector ProxyLogin = "connector" // clients send the user name and password from connector/NAME
 )
 
-// DefaultProxyListen is where a proxy listens that was told nothing else.
+// DefaultProxyListen is the default address of a proxy.
 const DefaultProxyListen = "127.0.0.1:9721"
 
 // Proxy lets programs that know only a user name and a password reach the server of one integration.
 type Proxy struct {
-	Name          string     `yaml:"name"`  // of the integration
-	Mount         string     `yaml:"mount"` // Load fills in the only mount
+	Name          string     `yaml:"name"`  // the integration's name
+	Mount         string     `yaml:"mount"` // optional if only one mount is configured
 	Listen        string     `yaml:"listen"`
 	Login         ProxyLogin `yaml:"login"`
 	WebConfigFile string     `yaml:"web_config_file"`
 	ServerCACert  string     `yaml:"server_ca_cert"` // further authorities for the server's certificate
-	PublicURL     string     `yaml:"public_url"`     // the address in links; empty: the one that the request names
-	MaxInFlight   int        `yaml:"max_in_flight"`  // 0: the default of package client
+	PublicURL     string     `yaml:"public_url"`     // the address in links; defaults to the request's host
+	MaxInFlight   int        `yaml:"max_in_flight"`  // 0 selects the default of package client
 }
 
 const maxInFlight = 256
@@ -66,25 +66,31 @@ func (p Proxy) Warning() string {
 
 func (p *Proxy) setDefaults() { p.Listen = DefaultProxyListen }
 
-// Check lists what is wrong with one proxy, a line for each.
+// Check returns an error that lists every fault of the proxy's settings.
 func (p Proxy) Check() error { return invalid(p.faults("")...) }
 
-// integrationName is the names that the engine gives; others would lead to another path of Vault.
+// integrationName matches valid integration names. Other names could address a different Vault path.
 var integrationName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 func (p Proxy) faults(section string) []Fault {
 	var faults []Fault
 	if !integrationName.MatchString(p.Name) {
-		faults = append(faults, Fault{Key: join(section, "name"), follows: p.Name == "", Text: "must be the name of an integration, such as gl-prod"})
+		faults = append(faults, Fault{Key: join(section, "name"), secondary: p.Name == "", Text: "must be the name of an integration, such as gl-prod"})
 	}
 	switch {
 	case p.Mount == "":
-		faults = append(faults, Fault{Key: join(section, "mount"), follows: true, Text: "is missing, but several mounts are configured: set the mount of the integration"})
+		faults = append(faults, Fault{
+			Key: join(section, "mount"), secondary: true,
+			Text: "is missing, but several mounts are configured: set the mount of the integration",
+		})
 	case !isPath(p.Mount):
 		faults = append(faults, Fault{Key: join(section, "mount"), Text: wrongPath})
 	}
 	if !isHostPort(p.Listen) && !isSocket(p.Listen) {
-		faults = append(faults, Fault{Key: join(section, "listen"), Text: "must be host:port, such as " + DefaultProxyListen + ", or unix: with the path of a socket"})
+		faults = append(faults, Fault{
+			Key:  join(section, "listen"),
+			Text: "must be host:port, such as " + DefaultProxyListen + ", or unix: with the path of a socket",
+		})
 	}
 	if logins := []ProxyLogin{LoginConnector}; p.Login != LoginNone && !slices.Contains(logins, p.Login) {
 		faults = append(faults, Fault{Key: join(section, "login"), Text: oneOf(p.Login, logins) + ", or omitted to require no login"})
@@ -98,7 +104,6 @@ func (p Proxy) faults(section string) []Fault {
 	return faults
 }
 
-// socketPrefix is before the path of a socket.
 const socketPrefix = "unix:"
 
 func isSocket(text string) bool {

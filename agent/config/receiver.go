@@ -6,14 +6,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// ReceiverType is how somebody is told. The list is closed.
+// ReceiverType is the kind of service that receives notifications.
 type ReceiverType string
 
-// The types.
+// The supported receiver types.
 const (
 	ReceiverWebhook      ReceiverType = "webhook" // CloudEvents, signed as Standard Webhooks
 	ReceiverSlack        ReceiverType = "slack"
-	ReceiverTeams        ReceiverType = "teams"        // a workflow's address
+	ReceiverTeams        ReceiverType = "teams"        // the webhook of a Teams workflow
 	ReceiverPagerDuty    ReceiverType = "pagerduty"    // Events v2
 	ReceiverAlertmanager ReceiverType = "alertmanager" // API v2
 )
@@ -23,66 +23,65 @@ func ReceiverTypes() []ReceiverType {
 	return []ReceiverType{ReceiverWebhook, ReceiverSlack, ReceiverTeams, ReceiverPagerDuty, ReceiverAlertmanager}
 }
 
-// PagerDutyURL is where PagerDuty takes events, unless the account is in another region.
+// PagerDutyURL is the default endpoint for PagerDuty events. Other regions have their own.
 const PagerDutyURL = "https://events.pagerduty.com/v2/enqueue"
 
-// MinRepeat is the shortest repeat interval but never: a person reads what is repeated.
+// MinRepeat is the shortest non-zero repeat interval.
 const MinRepeat = time.Minute
 
-// Severities lists what min_severity may be, the least first.
+// Severities returns the values of min_severity in ascending order.
 func Severities() []account.Severity {
 	return []account.Severity{account.SeverityOK, account.SeverityUnknown, account.SeverityWarning, account.SeverityCritical}
 }
 
-// Receiver is somebody who is told when a credential changes.
+// Receiver configures one destination for notifications.
 type Receiver struct {
-	Name string       `yaml:"name"` // unique; a label of metrics, and what state_dir remembers it by
+	Name string       `yaml:"name"` // unique; identifies the receiver in metrics and in state_dir
 	Type ReceiverType `yaml:"type"`
-	// URL holds no credentials: one that does is in the file that URLFile names. Of PagerDuty Load fills it in.
+	// URL must not contain credentials; use URLFile for those. For PagerDuty it defaults to PagerDutyURL.
 	URL            string `yaml:"url"`
 	URLFile        string `yaml:"url_file"`
-	SecretFile     string `yaml:"secret_file"`      // of a webhook: what signs it
-	RoutingKeyFile string `yaml:"routing_key_file"` // of PagerDuty
+	SecretFile     string `yaml:"secret_file"`      // the signing secret of a webhook
+	RoutingKeyFile string `yaml:"routing_key_file"` // PagerDuty's integration key
 
-	MinSeverity account.Severity `yaml:"min_severity"` // of Severities: what is less is not told
-	// RepeatInterval is after how long the same trouble is told again; zero: never.
+	MinSeverity account.Severity `yaml:"min_severity"` // less severe problems are not sent
+	// RepeatInterval is the time between reminders of an open problem. Zero disables them.
 	RepeatInterval time.Duration `yaml:"repeat_interval"`
 	QuietHours     []QuietHours  `yaml:"quiet_hours"`
-	SendResolved   bool          `yaml:"send_resolved"` // tell as well when it is over
+	SendResolved   bool          `yaml:"send_resolved"` // also notify when a problem ends
 }
 
-// setDefaults is what holds for a receiver that does not say otherwise.
 func (r *Receiver) setDefaults() {
 	r.MinSeverity, r.RepeatInterval, r.SendResolved = account.SeverityWarning, 24*time.Hour, true
 }
 
-// demand is whether a type of receiver takes a key.
-type demand int
+// keyRule says whether a key is forbidden, optional or required.
+type keyRule int
 
 const (
-	refused demand = iota
+	forbidden keyRule = iota
 	optional
 	required
 )
 
-// wants is what a type of receiver takes of the keys that not every type does.
-type wants struct {
-	url        demand // required: url or url_file
-	urlFile    bool   // the address is a secret itself: url_file only
-	secret     demand
-	routingKey demand
+// typeRules holds the rules for the keys that depend on the receiver's type.
+type typeRules struct {
+	url        keyRule // applies to url and url_file together
+	urlFile    bool    // the URL is a secret, so only url_file is allowed
+	secret     keyRule
+	routingKey keyRule
 }
 
-func (t ReceiverType) wants() (wants, bool) {
+func (t ReceiverType) rules() (typeRules, bool) {
 	switch t {
 	case ReceiverWebhook:
-		return wants{url: required, secret: required}, true
+		return typeRules{url: required, secret: required}, true
 	case ReceiverSlack, ReceiverTeams:
-		return wants{url: required, urlFile: true}, true
+		return typeRules{url: required, urlFile: true}, true
 	case ReceiverPagerDuty:
-		return wants{url: optional, routingKey: required}, true
+		return typeRules{url: optional, routingKey: required}, true
 	case ReceiverAlertmanager:
-		return wants{url: required}, true
+		return typeRules{url: required}, true
 	}
-	return wants{}, false
+	return typeRules{}, false
 }

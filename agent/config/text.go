@@ -9,11 +9,9 @@ import (
 	"golang.org/x/text/transform"
 )
 
-// mark is the byte-order mark as UTF-8 has it.
-const mark = "\uFEFF"
+const byteOrderMark = "\uFEFF"
 
-// Text is what stands in a file of text, however an editor or a shell saved it: without byte-order marks, which are no part of
-// it, also where files were put together, and in UTF-8 where it was UTF-16. What is neither stays as it is.
+// Text converts UTF-16 to UTF-8 and removes byte-order marks, including those inside concatenated files. Other input is unchanged.
 func Text(raw []byte) []byte {
 	decoder := unicode.BOMOverride(transform.Nop)
 	if order, wide := unmarkedUTF16(raw); wide {
@@ -23,10 +21,10 @@ func Text(raw []byte) []byte {
 	if err != nil {
 		return raw
 	}
-	return bytes.ReplaceAll(text, []byte("\n"+mark), []byte("\n"))
+	return bytes.ReplaceAll(text, []byte("\n"+byteOrderMark), []byte("\n"))
 }
 
-// unmarkedUTF16 says whether a text is UTF-16 without a mark: every other byte is zero then, for who writes ASCII.
+// unmarkedUTF16 detects ASCII text in UTF-16 without a byte-order mark, where every second byte is zero.
 func unmarkedUTF16(raw []byte) (order unicode.Endianness, wide bool) {
 	if len(raw) < 2 || len(raw)%2 != 0 {
 		return order, false
@@ -46,9 +44,9 @@ func unmarkedUTF16(raw []byte) (order unicode.Endianness, wide bool) {
 	return order, false
 }
 
-// plainText is the text of a configuration file, or the fault that it is none. A space that is not to be broken looks like any
-// other, and comes along when something is copied from a page.
-func plainText(file string, raw []byte) (text []byte, wrong []Fault) {
+// plainText decodes a configuration file, or returns a fault if it is not text. It replaces no-break spaces, which are invisible
+// and often copied from web pages.
+func plainText(file string, raw []byte) (text []byte, problem []Fault) {
 	text = bytes.ReplaceAll(Text(raw), []byte("\u00A0"), []byte(" "))
 	line := 0
 	for part := range bytes.Lines(text) {

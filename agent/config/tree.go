@@ -13,8 +13,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// tree reads YAML into a configuration by its yaml tags. It goes by the parsed tree, because the library's own decoder
-// repeats in its errors what it could not read.
+// tree decodes YAML nodes into a Config. It replaces the library's decoder, whose errors quote values that may be secrets.
 type tree struct {
 	origin *origin
 	faults []Fault
@@ -22,16 +21,16 @@ type tree struct {
 
 func (c *Config) readTree(node *yaml.Node) []Fault {
 	t := &tree{origin: c.origin}
-	if t.plain(node); len(t.faults) == 0 {
+	if t.rejectIndirection(node); len(t.faults) == 0 {
 		t.section("", node, reflect.ValueOf(c).Elem())
 	}
 	return t.faults
 }
 
-// maxFaults is how many faults of a file's form are listed: nobody reads more at a time.
+// maxFaults limits the number of syntax faults that are reported.
 const maxFaults = 200
 
-// maxList is the most that a list may hold.
+// maxList limits the number of entries in a list.
 const maxList = 1000
 
 func (t *tree) fault(node *yaml.Node, key, format string, args ...any) {
@@ -39,8 +38,8 @@ func (t *tree) fault(node *yaml.Node, key, format string, args ...any) {
 	t.faults = append(t.faults, Fault{Place: place, Key: key, Text: fmt.Sprintf(format, args...)})
 }
 
-// plain refuses what makes a file mean something else than what stands there: anchors, aliases and tags.
-func (t *tree) plain(node *yaml.Node) {
+// rejectIndirection reports anchors, aliases and tags, which hide the real value of a key.
+func (t *tree) rejectIndirection(node *yaml.Node) {
 	switch {
 	case node.Kind == yaml.AliasNode, node.Anchor != "":
 		t.fault(node, "", "anchors (&) and aliases (*) are not allowed: write the value itself, in quotes if it begins with & or *")
@@ -51,7 +50,7 @@ func (t *tree) plain(node *yaml.Node) {
 	}
 	for _, child := range node.Content {
 		if len(t.faults) < maxFaults {
-			t.plain(child)
+			t.rejectIndirection(child)
 		}
 	}
 }
@@ -156,10 +155,10 @@ func (t *tree) list(key string, node *yaml.Node, into reflect.Value) {
 	}
 }
 
-// durationText is what is taken of time.Duration's text: no sign, no unit that nobody waits in.
+// durationText matches the accepted durations: unsigned, and in units from ms to h.
 var durationText = regexp.MustCompile(`^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$`)
 
-// readDuration reads 60s, 1h30m and the like, and 0.
+// readDuration parses a duration such as "60s", "1h30m" or "0".
 func readDuration(text string) (time.Duration, error) {
 	if text == "0" {
 		return 0, nil

@@ -15,38 +15,38 @@ import (
 	"github.com/prometheus/exporter-toolkit/web"
 )
 
-// Validate lists every fault, a line for each: what Check finds, and what is wrong with the files that are named. It is
-// for the command validate, run as the agent's user; a daemon goes by Check, for a token may come later than it does.
+// Validate is like Check, but also checks the files that the configuration names, so it must run as the agent's user. The daemon
+// uses Check at startup, because a token file may be created later.
 func (c Config) Validate() error {
 	faults := c.faults()
 	var ofFiles []Fault
 	for _, path := range c.paths() {
-		if *path.at == "" {
+		if *path.value == "" {
 			continue
 		}
-		if wrong := c.wrongFile(path.key, *path.at); wrong != "" {
-			ofFiles = append(ofFiles, Fault{Place: c.origin.place(path.key), Key: path.key, Text: wrong})
+		if problem := c.fileProblem(path.key, *path.value); problem != "" {
+			ofFiles = append(ofFiles, Fault{Place: c.origin.place(path.key), Key: path.key, Text: problem})
 		}
 	}
-	// A path that is none is not missing as well.
+	// Do not report an invalid path as a missing file too.
 	return invalid(append(faults, without(ofFiles, faults)...)...)
 }
 
-// without is the faults of the first list whose key has none in the second.
+// without removes the faults whose key already has a fault in known.
 func without(faults, known []Fault) []Fault {
 	return slices.DeleteFunc(faults, func(f Fault) bool {
 		return slices.ContainsFunc(known, func(k Fault) bool { return k.Key == f.Key })
 	})
 }
 
-// wrongFile says what is wrong with a file, if anything. It never shows the path: it may be a secret that was pasted.
-func (c Config) wrongFile(key, path string) string {
+// fileProblem describes why a file is unusable, or returns "". It never quotes the path, which may be a pasted secret.
+func (c Config) fileProblem(key, path string) string {
 	if key == "state_dir" {
-		return wrongFolder(path)
+		return folderProblem(path)
 	}
-	content, wrong := readSome(path)
+	content, problem := readRegular(path)
 	if content == nil {
-		return wrong
+		return problem
 	}
 	if strings.HasPrefix(key, "proxies[") {
 		_, key, _ = strings.Cut(key, ".")
@@ -61,7 +61,7 @@ func (c Config) wrongFile(key, path string) string {
 			return "has no PEM certificate: name the file with the authority of the server's certificate"
 		}
 	case "vault.auth.client_key":
-		certificate, _ := readSome(c.Vault.Auth.ClientCert) // what is wrong with that is said of its own key
+		certificate, _ := readRegular(c.Vault.Auth.ClientCert) // problems are reported under client_cert
 		if _, err := tls.X509KeyPair(pemText(certificate), pemText(content)); err != nil && certificate != nil {
 			return "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
 		}
@@ -73,16 +73,16 @@ func (c Config) wrongFile(key, path string) string {
 	return ""
 }
 
-// maxFile is as much of a file as is looked at, in bytes: more than any list of authorities has.
+// maxFile limits the bytes that are read from a file. It is larger than any CA bundle.
 const maxFile = 4 << 20
 
-// readSome reads a file, or says what is wrong with it. What is neither file nor folder, such as a pipe, is not read, for
-// it could be read once only: then there is neither content nor fault.
-func readSome(path string) (content []byte, wrong string) {
+// readRegular returns the content of a file, or a description of the problem. For pipes and other special files it returns neither,
+// because they can be read only once.
+func readRegular(path string) (content []byte, problem string) {
 	info, err := os.Stat(path)
 	switch {
 	case err != nil:
-		return nil, cause(err)
+		return nil, describeFileError(err)
 	case info.IsDir():
 		return nil, "is a folder: name a file in it"
 	case !info.Mode().IsRegular():
@@ -90,21 +90,21 @@ func readSome(path string) (content []byte, wrong string) {
 	}
 	file, err := os.Open(path) //nolint:gosec // the operator names the file
 	if err != nil {
-		return nil, cause(err)
+		return nil, describeFileError(err)
 	}
 	defer file.Close() //nolint:errcheck // it was only read
 	content, err = io.ReadAll(io.LimitReader(file, maxFile))
 	switch {
 	case err != nil:
-		return nil, cause(err)
+		return nil, describeFileError(err)
 	case trimLines(content) == "":
 		return nil, "is an empty file: add its content, or correct the path"
 	}
 	return content, ""
 }
 
-// wrongFolder judges the folder for what is kept. The agent makes it where only the last name is missing.
-func wrongFolder(path string) string {
+// folderProblem describes why state_dir is unusable, or returns "". The folder may be missing if its parent exists.
+func folderProblem(path string) string {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		info, err = os.Stat(filepath.Dir(path))
@@ -113,15 +113,15 @@ func wrongFolder(path string) string {
 	case errors.Is(err, fs.ErrNotExist):
 		return "neither the folder nor its parent exists: create it, or correct the path"
 	case err != nil:
-		return cause(err)
+		return describeFileError(err)
 	case !info.IsDir():
 		return "is not a folder: name a folder that only the agent uses"
 	}
 	return ""
 }
 
-// cause is why a file can't be had, without its path.
-func cause(err error) string {
+// describeFileError describes err without the file's path.
+func describeFileError(err error) string {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return "the file does not exist: create it, or correct the path"
@@ -137,7 +137,7 @@ func cause(err error) string {
 
 var quotedText = regexp.MustCompile("`[^`]*`|'[^']*'|\"[^\"]*\"")
 
-// masked is somebody else's error on one line, without what it quotes: that may be a password's hash or a key.
+// masked returns err as one line without its quoted parts, which may be password hashes or keys.
 func masked(err error) string {
 	return strings.Join(strings.Fields(quotedText.ReplaceAllString(err.Error(), "(not shown)")), " ")
 }

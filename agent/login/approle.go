@@ -12,16 +12,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// approleLogin logs in with a role id and a secret id.
-//
-// A wrapped secret id can be unwrapped once. What came out is kept in memory, for logging in again; it is unwrapped anew
-// when the file holds another wrapping token.
+// approleLogin logs in with a role ID and a secret ID. A wrapped secret ID can be unwrapped only once, so it is cached until the
+// file holds another wrapping token.
 type approleLogin struct {
 	mount string
 	auth  config.Auth
 
-	wrapping  secret.Value // the token that was unwrapped
-	unwrapped secret.Value // the secret id that came out
+	wrapping  secret.Value // the last wrapping token
+	unwrapped secret.Value // the secret ID that it contained
 }
 
 var _ api.AuthMethod = (*approleLogin)(nil)
@@ -44,11 +42,11 @@ func (a *approleLogin) Login(ctx context.Context, client *api.Client) (*api.Secr
 	if err != nil {
 		return nil, fmt.Errorf("prepare the login: %w", err)
 	}
-	answer, err := login.Login(ctx, client)
-	return answer, scrubbed(err, secretID)
+	response, err := login.Login(ctx, client)
+	return response, scrubbed(err, secretID)
 }
 
-// secretID reads the secret id, and unwraps it where it is wrapped.
+// secretID reads the secret ID and unwraps it if necessary.
 func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret.Value, error) {
 	read, err := readFile(a.auth.SecretIDFile)
 	if err != nil || !a.auth.SecretIDWrapped {
@@ -57,26 +55,25 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	if read.Equal(a.wrapping) {
 		return a.unwrapped, nil
 	}
-	// Unwrap leaves its argument in a client that has no token.
+	// Unwrap sets the wrapping token as the client's token if the client has none.
 	defer client.ClearToken()
-	answer, err := client.Logical().UnwrapWithContext(ctx, read.Reveal())
+	response, err := client.Logical().UnwrapWithContext(ctx, read.Reveal())
 	if err != nil {
-		return secret.Value{}, a.notUnwrapped(scrubbed(err, read))
+		return secret.Value{}, a.unwrapFailure(scrubbed(err, read))
 	}
-	if answer == nil {
-		return secret.Value{}, a.notUnwrapped(nil)
+	if response == nil {
+		return secret.Value{}, a.unwrapFailure(nil)
 	}
-	text, _ := answer.Data["secret_id"].(string)
+	text, _ := response.Data["secret_id"].(string)
 	if text = strings.TrimSpace(text); text == "" {
-		return secret.Value{}, a.notUnwrapped(nil)
+		return secret.Value{}, a.unwrapFailure(nil)
 	}
 	a.wrapping, a.unwrapped = read, secret.New(text)
 	return a.unwrapped, nil
 }
 
-// notUnwrapped says what to do about a wrapping token that gave no secret id. That somebody else has used it is what
-// wrapping is there to show.
-func (a *approleLogin) notUnwrapped(err error) error {
+// unwrapFailure returns the error for a wrapping token that yielded no secret ID. A token that was already used may be stolen.
+func (a *approleLogin) unwrapFailure(err error) error {
 	if unavailable := Unavailable(err); unavailable != nil {
 		return unavailable
 	}

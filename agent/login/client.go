@@ -12,24 +12,22 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// requestTimeout bounds a request of the session itself: logins, renewals and look-ups are small, and Vault's own limit for
-// what stands behind them (a Kubernetes API server) is 30 seconds.
+// requestTimeout limits a login, renewal or lookup. Vault itself waits up to 30 seconds for a Kubernetes API server.
 const requestTimeout = 40 * time.Second
 
-// leaveTimeout bounds giving a token back: whoever waits for the command's answer has it by then.
-const leaveTimeout = 5 * time.Second
+// revokeTimeout limits the revocation of a token at the end of a command.
+const revokeTimeout = 5 * time.Second
 
-// newClient is a client as the configuration and the environment say: the whole VAULT_* family counts, and the
-// configuration wins. It has no token, whatever the environment holds, sends no request twice, and takes no answer of
-// unbounded size. The function hangUp closes its idle connections. The wrap goes around its transport; nil means none.
-func newClient(cfg config.Vault, wrap func(http.RoundTripper) http.RoundTripper) (client *api.Client, hangUp func(), err error) {
+// newClient returns a Vault client without a token and without retries, and a function that closes its idle connections. Settings
+// in cfg override the environment. If wrap is not nil, it wraps the client's transport.
+func newClient(cfg config.Vault, wrap func(http.RoundTripper) http.RoundTripper) (client *api.Client, closeIdle func(), err error) {
 	settings := api.DefaultConfig()
 	if settings.Error != nil {
 		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", settings.Error)
 	}
 	settings.MaxRetries = 0
 	if cfg.Address != "" {
-		settings.Address, settings.AgentAddress = cfg.Address, "" // VAULT_AGENT_ADDR would win over the address
+		settings.Address, settings.AgentAddress = cfg.Address, "" // VAULT_AGENT_ADDR would override the address
 	}
 	if cfg.CACert != "" {
 		roots, err := config.ReadPEM(cfg.CACert)
@@ -45,14 +43,14 @@ func newClient(cfg config.Vault, wrap func(http.RoundTripper) http.RoundTripper)
 		return nil, nil, errors.New("the Vault client's transport cannot be configured")
 	}
 	if cfg.Auth.Method == config.MethodCert {
-		transport.TLSClientConfig.GetClientCertificate = fromFiles(cfg.Auth.ClientCert, cfg.Auth.ClientKey)
+		transport.TLSClientConfig.GetClientCertificate = certificateLoader(cfg.Auth.ClientCert, cfg.Auth.ClientKey)
 	}
 	client, err = api.NewClient(settings)
 	if err != nil {
 		return nil, nil, fmt.Errorf("create the Vault client: %w", err)
 	}
-	// Only now: the API's client insists on a plain transport while it is built.
-	settings.HttpClient.Transport = bounded{next: wrapped(transport, wrap), limit: maxAnswer}
+	// Wrap the transport last, because api.NewClient requires an *http.Transport.
+	settings.HttpClient.Transport = limitedTransport{next: wrapped(transport, wrap), limit: maxResponseBytes}
 	client.ClearToken()
 	client.SetWrappingLookupFunc(func(string, string) string { return "" }) // VAULT_WRAP_TTL would wrap every answer
 	if cfg.Namespace != "" {
@@ -68,8 +66,8 @@ func wrapped(transport http.RoundTripper, wrap func(http.RoundTripper) http.Roun
 	return wrap(transport)
 }
 
-// fromFiles reads the client's certificate at every handshake, because short-lived ones are replaced in their files.
-func fromFiles(certificate, key string) func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
+// certificateLoader returns a callback that reads the client certificate at every handshake, because it may have been replaced.
+func certificateLoader(certificate, key string) func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 	return func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		pair, err := config.ReadKeyPair(certificate, key)
 		if err != nil {

@@ -1,6 +1,6 @@
-// Package login keeps the agent's session with Vault: it logs in by the configured method, renews the token for as long
-// as Vault lets it, and logs in again when it ends.
+// Package login maintains the agent's session with Vault. It logs in with the configured method, renews the token as long as Vault
+// allows, and logs in again when the token expires.
 //
-// It reads no path but those of the login itself, and never judges what the engine answers. Its one invariant: logins are
-// rare. A 403 on a path leads to a look at the token first, and a token that lives is kept, whatever it may not do.
+// The package uses only Vault's auth paths, and logs in as rarely as it can. After a 403 it looks the token up first, and keeps a
+// token that is still valid.
 package login

@@ -16,18 +16,18 @@ func NewOver(cfg config.Vault, logger hclog.Logger, transport http.RoundTripper)
 }
 
 // MaxAnswer is the bound of an answer.
-const MaxAnswer = maxAnswer
+const MaxAnswer = maxResponseBytes
 
 // Wait is how long a login waits after failures.
-var Wait = wait
+var Wait = backoff
 
 // The named times.
 const (
 	MaxWait        = maxWait
-	MaxRefusedWait = sameAgain + sameAgain/4 // with the most that is drawn
+	MaxRefusedWait = sameSecretDelay + sameSecretDelay/4 // with the most that is drawn
 	PollEvery      = pollEvery
-	LookEvery      = lookEvery
-	BlindEvery     = blindEvery
+	LookEvery      = minLookupInterval
+	BlindEvery     = minReloginInterval
 )
 
 // Facts are what is known of a token and of how it came.
@@ -40,9 +40,9 @@ type Facts struct {
 func (f Facts) token(now time.Time) (token, method) {
 	held := token{value: secret.New("hvs.some"), renewable: f.Renewable, lifetime: f.Lifetime}
 	if f.Left != 0 {
-		held.end, held.ends = now.Add(f.Left), true
+		held.expiry, held.expires = now.Add(f.Left), true
 	}
-	return held, method{given: f.Given, kept: f.Kept}
+	return held, method{external: f.Given, renewedElsewhere: f.Kept}
 }
 
 // Next is what is to be done about a token, and in how long.
@@ -59,7 +59,7 @@ func Next(now time.Time, facts Facts, draw float64) (todo string, in time.Durati
 func Renewed(now time.Time, facts Facts, seconds int) Facts {
 	held, _ := facts.token(now)
 	held = held.renewed(now, seconds)
-	facts.Left, facts.Renewable = held.end.Sub(now), held.renewable
+	facts.Left, facts.Renewable = held.expiry.Sub(now), held.renewable
 	return facts
 }
 
@@ -67,8 +67,8 @@ func Renewed(now time.Time, facts Facts, seconds int) Facts {
 func Looked(now time.Time, facts Facts, seconds int) Facts {
 	held, _ := facts.token(now)
 	facts.Left = 0
-	if held = held.looked(now, seconds); held.ends {
-		facts.Left = held.end.Sub(now)
+	if held = held.withTTL(now, seconds); held.expires {
+		facts.Left = held.expiry.Sub(now)
 	}
 	return facts
 }

@@ -16,75 +16,75 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// Reason is why there is no token, or no answer, of Vault.
+// Reason classifies a Failure.
 type Reason string
 
-// The reasons.
+// Reasons for a Failure.
 const (
-	// Unreachable is no answer of Vault's at all, or one that says: not now.
+	// Unreachable means that Vault did not answer, or answered with a temporary error.
 	Unreachable Reason = "unreachable"
-	// Sealed is a Vault that waits to be unsealed.
+	// Sealed means that Vault is sealed.
 	Sealed Reason = "sealed"
-	// Standby is a node that is not the active one and reaches none.
+	// Standby means that the node is a standby and cannot reach an active node.
 	Standby Reason = "standby"
-	// Refused is Vault's no to what was shown to it.
+	// Refused means that Vault rejected the credentials.
 	Refused Reason = "refused"
-	// Unready is that there is nothing to show to Vault: a file is missing or empty.
+	// Unready means that there are no credentials to send, for example because a file is missing.
 	Unready Reason = "unready"
 )
 
 // Reasons lists every reason.
 func Reasons() []Reason { return []Reason{Unreachable, Sealed, Standby, Refused, Unready} }
 
-// Failure is a login or another request that did not come about.
-type Failure struct { //nolint:errname // it is what a Reason is the reason of
+// Failure is the error of a login or another request to Vault.
+type Failure struct { //nolint:errname // the name already says that it is an error
 	Reason Reason
-	Text   string // one sentence for people, with what to do next
+	Text   string // one sentence for the user, with the next step
 	cause  error
-	until  time.Time // no login is tried before; zero: that is for wait to say
+	until  time.Time // earliest time of the next login, or zero for the usual backoff
 }
 
-// Error is the sentence.
+// Error returns f.Text.
 func (f *Failure) Error() string { return f.Text }
 
-// Unwrap is what lay under it.
+// Unwrap returns the underlying error.
 func (f *Failure) Unwrap() error { return f.cause }
 
-// Statuses by which Vault Enterprise says what kind of standby a node is (as documented for sys/health).
+// Status codes of Vault Enterprise's standby nodes, as documented for sys/health.
 const (
 	statusDRSecondary        = 472
 	statusPerformanceStandby = 473
 )
 
-// Unavailable is what an error says of Vault as a whole; nil when it speaks of the one request only.
+// Unavailable returns a Failure if err shows that Vault is unavailable, or nil if err concerns only one request.
 func Unavailable(err error) *Failure {
-	var answer *api.ResponseError
+	var response *api.ResponseError
 	switch {
 	case err == nil:
 		return nil
-	case errors.As(err, &answer):
-		return unavailableAnswer(answer)
+	case errors.As(err, &response):
+		return responseFailure(response)
 	case isTransport(err):
-		return unanswered(err)
+		return transportFailure(err)
 	}
 	return nil
 }
 
-// isBareDenial says whether Vault answered nothing but "permission denied". To a login that is its answer while the role is
-// locked, and where no auth method is mounted; it looks at no secret id then.
-func isBareDenial(answer *api.ResponseError) bool {
-	return answer != nil && answer.StatusCode == http.StatusForbidden && Words(answer) == "permission denied"
+// isBareDenial reports whether the response is only "permission denied". Vault answers a login that way, without checking the
+// secret ID, if the role is locked or the auth method is not mounted.
+func isBareDenial(response *api.ResponseError) bool {
+	return response != nil && response.StatusCode == http.StatusForbidden && Words(response) == "permission denied"
 }
 
-// countsToLockout says whether Vault counts a failure as a refused secret id. It does not count an unwrapping, nor a login
-// from an address that the role does not allow.
+// countsToLockout reports whether Vault counts the failure towards a role's lockout. It does not count a failed unwrap, or a login
+// from an address that the role forbids.
 func countsToLockout(failure *Failure) bool {
-	var answer *api.ResponseError
-	return failure.Reason == Refused && errors.As(failure.cause, &answer) && strings.HasSuffix(answer.URL, "/login") &&
-		!isBareDenial(answer) && !strings.Contains(Words(answer), "CIDR restrictions")
+	var response *api.ResponseError
+	return failure.Reason == Refused && errors.As(failure.cause, &response) && strings.HasSuffix(response.URL, "/login") &&
+		!isBareDenial(response) && !strings.Contains(Words(response), "CIDR restrictions")
 }
 
-// isTransport says whether an error came instead of an answer, or in the middle of one.
+// isTransport reports whether err means that no complete response arrived.
 func isTransport(err error) bool {
 	var request *url.Error
 	var network net.Error
@@ -92,41 +92,42 @@ func isTransport(err error) bool {
 		errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// NotVault is said of an answer that no Vault gives.
+// NotVault is the message for a response that cannot come from Vault.
 const NotVault = "the server that answered is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
 
-// unavailableAnswer reads an answer that is not a 2xx.
-func unavailableAnswer(answer *api.ResponseError) *Failure {
-	words := Words(answer)
+// responseFailure implements Unavailable for an error response.
+func responseFailure(response *api.ResponseError) *Failure {
+	message := Words(response)
 	fail := func(reason Reason, format string, values ...any) *Failure {
-		return &Failure{Reason: reason, Text: fmt.Sprintf(format, values...), cause: answer}
+		return &Failure{Reason: reason, Text: fmt.Sprintf(format, values...), cause: response}
 	}
 	switch {
-	case strings.Contains(words, "Vault is sealed"):
+	case strings.Contains(message, "Vault is sealed"):
 		return fail(Sealed, "Vault is sealed: unseal it, and the agent continues by itself")
-	case isStandby(answer.StatusCode, words):
+	case isStandby(response.StatusCode, message):
 		return fail(Standby, "this Vault node is a standby that cannot reach an active node: check the cluster, or set vault.address to a load balancer for its nodes")
-	case answer.StatusCode == http.StatusTooManyRequests:
+	case response.StatusCode == http.StatusTooManyRequests:
 		return fail(Unreachable, "the agent exceeded a rate limit quota of Vault: increase the quota, or the agent's interval")
-	case answer.StatusCode == http.StatusPreconditionFailed:
+	case response.StatusCode == http.StatusPreconditionFailed:
 		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: the agent tries again in its next interval")
-	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, answer.StatusCode):
-		return fail(Unreachable, "Vault, or a proxy in front of it, answered %d: check that Vault is running and has an active node (vault status)%s", answer.StatusCode, quoted(words))
-	case answer.RawError:
-		return fail(Unreachable, "%s (it answered %d)", NotVault, answer.StatusCode)
+	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, response.StatusCode):
+		return fail(Unreachable, "Vault, or a proxy in front of it, answered %d: check that Vault is running and has an active node (vault status)%s",
+			response.StatusCode, quoted(message))
+	case response.RawError:
+		return fail(Unreachable, "%s (it answered %d)", NotVault, response.StatusCode)
 	}
 	return nil
 }
 
-// isStandby knows a standby's ways to say so, in the words of Vault 1.21.
-func isStandby(status int, words string) bool {
+// isStandby reports whether a response comes from a standby node. The messages are those of Vault 1.21.
+func isStandby(status int, message string) bool {
 	return status == statusDRSecondary || status == statusPerformanceStandby ||
-		strings.Contains(words, "Vault is in standby mode") || strings.Contains(words, "active cluster node not found")
+		strings.Contains(message, "Vault is in standby mode") || strings.Contains(message, "active cluster node not found")
 }
 
-// unanswered reads an error that came instead of an answer.
-func unanswered(err error) *Failure {
-	cause := bare(err)
+// transportFailure implements Unavailable for a network error.
+func transportFailure(err error) *Failure {
+	cause := withoutURL(err)
 	text := "cannot connect to Vault (" + oneLine(cause.Error()) + "): check that it is running, and check vault.address (or VAULT_ADDR)"
 	var network net.Error
 	switch {
@@ -142,8 +143,8 @@ func unanswered(err error) *Failure {
 	return &Failure{Reason: Unreachable, Text: text, cause: err}
 }
 
-// bare is the error without the URL around it, which the agent's user knows, and which may hold a name and a password.
-func bare(err error) error {
+// withoutURL strips the URL from err, because the URL may contain a password.
+func withoutURL(err error) error {
 	var wrapped *url.Error
 	if errors.As(err, &wrapped) {
 		return wrapped.Err
@@ -151,40 +152,39 @@ func bare(err error) error {
 	return err
 }
 
-// wordsLimit is how much of Vault's words is repeated, in bytes: a sentence or two, and no page.
-const wordsLimit = 400
+// maxMessageBytes limits text that is quoted from Vault.
+const maxMessageBytes = 400
 
-// Words is what Vault said in an answer that is not a 2xx, in one line; empty when it is not Vault's JSON, for then it is
-// some proxy's page.
-func Words(answer *api.ResponseError) string {
-	if answer.RawError {
+// Words returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
+func Words(response *api.ResponseError) string {
+	if response.RawError {
 		return ""
 	}
-	var said []string
-	for line := range strings.Lines(strings.Join(answer.Errors, "\n")) {
+	var messages []string
+	for line := range strings.Lines(strings.Join(response.Errors, "\n")) {
 		// Several errors come as a list under a heading, "2 errors occurred:".
 		line = strings.TrimPrefix(strings.TrimSpace(line), "* ")
 		if line != "" && !strings.HasSuffix(line, "occurred:") {
-			said = append(said, line)
+			messages = append(messages, line)
 		}
 	}
-	return oneLine(strings.Join(said, "; "))
+	return oneLine(strings.Join(messages, "; "))
 }
 
-// oneLine makes one line of text that came from elsewhere, without control characters and of bounded length.
+// oneLine joins the lines of untrusted text, removes control characters and truncates the result.
 func oneLine(text string) string {
 	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	line := strings.Join(fields, " ")
-	if len(line) > wordsLimit {
-		line = strings.ToValidUTF8(line[:wordsLimit], "") + "…"
+	if len(line) > maxMessageBytes {
+		line = strings.ToValidUTF8(line[:maxMessageBytes], "") + "…"
 	}
 	return line
 }
 
-// quoted adds Vault's words to a sentence, where there are any.
-func quoted(words string) string {
-	if words == "" {
+// quoted formats Vault's message as the suffix of a sentence. It returns "" for an empty message.
+func quoted(message string) string {
+	if message == "" {
 		return ""
 	}
-	return " (message: " + words + ")"
+	return " (message: " + message + ")"
 }

@@ -2,69 +2,67 @@ package login
 
 import "time"
 
-// step is what time asks to be done about a token.
+// step is the next scheduled action for a token.
 type step string
 
 const (
-	stepNone  step = "none"  // it has no end that is known
-	stepRenew step = "renew" // it is ours to renew
-	stepLogIn step = "login" // it cannot be renewed, and there is a way to another
-	stepLook  step = "look"  // somebody else renews it: ask how long it lasts now
-	stepEnd   step = "end"   // all that is left is to use it up
+	stepNone   step = "none"  // the token has no known expiry
+	stepRenew  step = "renew" // the agent renews the token
+	stepLogIn  step = "login" // a new login replaces a token that is not renewable
+	stepLookup step = "look"  // look up the TTL, because another program renews the token
+	stepEnd    step = "end"   // use the token until it expires
 )
 
-// When these come, in parts of the time that is left.
+// The times of the steps, as fractions of the remaining TTL.
 const (
-	// Half to two thirds of the time are over when a token is renewed: what is left is for a Vault that is away meanwhile.
+	// Renewal leaves at least a third of the TTL, to survive an outage of Vault.
 	renewFrom, renewTo = 0.5, 2.0 / 3
-	// A token that cannot be renewed is used for longer, for a login costs more than a renewal.
+	// A login costs more than a renewal, so it comes later.
 	logInFrom, logInTo = 0.8, 0.9
-	// lookAt follows a renewal by Vault Agent, which does it at two thirds, before its old end could raise an alarm.
-	lookAt = 0.5
+	// lookupAt is early enough to see Vault Agent's renewal, at two thirds of the TTL, before the old expiry raises an alert.
+	lookupAt = 0.5
 )
 
-// spent is the part of its first lifetime below which a renewal no longer gives what it gave: the token has reached the
-// most that Vault allows.
-const spent = 0.5
+// minRenewalRatio detects the max TTL: a token has reached it when a renewal grants less than this fraction of its first TTL.
+const minRenewalRatio = 0.5
 
-// next is what is to be done about a token, and when. Draw is from 0 to 1 and spreads what many agents do.
-func (t token) next(now time.Time, m method, draw float64) (step, time.Time) {
-	left := t.end.Sub(now)
+// next returns the next step and its time. The value of random, between 0 and 1, spreads the load of many agents.
+func (t token) next(now time.Time, m method, random float64) (step, time.Time) {
+	left := t.expiry.Sub(now)
 	part := func(from, to float64) time.Time {
-		return now.Add(time.Duration(float64(left) * (from + (to-from)*draw)))
+		return now.Add(time.Duration(float64(left) * (from + (to-from)*random)))
 	}
 	switch {
-	case !t.ends:
+	case !t.expires:
 		return stepNone, time.Time{}
-	case t.keptElsewhere(m):
-		return stepLook, now.Add(max(time.Duration(float64(left)*lookAt), lookEvery))
+	case t.renewedElsewhere(m):
+		return stepLookup, now.Add(max(time.Duration(float64(left)*lookupAt), minLookupInterval))
 	case t.renewable:
 		return stepRenew, part(renewFrom, renewTo)
-	case m.given:
-		return stepEnd, t.end
+	case m.external:
+		return stepEnd, t.expiry
 	}
 	return stepLogIn, part(logInFrom, logInTo)
 }
 
-// keptElsewhere says whether somebody else renews the token.
-func (t token) keptElsewhere(m method) bool { return m.kept || t.value.IsZero() }
+// renewedElsewhere reports whether another program renews the token.
+func (t token) renewedElsewhere(m method) bool { return m.renewedElsewhere || t.value.IsZero() }
 
-// renewed is the token after a renewal that gave it so many seconds.
+// renewed returns the token after a renewal that granted a TTL of seconds.
 func (t token) renewed(now time.Time, seconds int) token {
 	if seconds > 0 {
-		t.end = now.Add(time.Duration(seconds) * time.Second)
+		t.expiry = now.Add(time.Duration(seconds) * time.Second)
 	}
-	if float64(seconds) < spent*float64(t.lifetime) {
+	if float64(seconds) < minRenewalRatio*float64(t.lifetime) {
 		t.renewable = false
 	}
 	return t
 }
 
-// looked is the token after a look at it: some other's renewals show there. Less than a second left reads as no end; it is
-// none for a token that had one.
-func (t token) looked(now time.Time, seconds int) token {
+// withTTL returns the token with the TTL from a lookup. It ignores zero, which Vault also reports in a token's last second.
+func (t token) withTTL(now time.Time, seconds int) token {
 	if seconds > 0 {
-		t.end, t.ends = end(now, seconds)
+		t.expiry, t.expires = expiryAfter(now, seconds)
 	}
 	return t
 }

@@ -12,67 +12,65 @@ import (
 	"time"
 )
 
-// Vault's user lockout, as it is unless somebody tuned it: of AppRole it counts the refused secret ids of a role, whoever
-// shows them. Five in a row lock the role for a quarter of an hour, for all who use it. A row ends with a login that
-// succeeds, or with a quarter of an hour without a refusal.
+// The defaults of Vault's user lockout. Five consecutive refused secret IDs, from any client, lock an AppRole role for 15 minutes.
+// A successful login, or 15 minutes without a refusal, resets the count.
 const (
 	lockoutThreshold = 5
 	lockoutReset     = 15 * time.Minute
 )
 
-// How often the agent may be refused.
+// The agent's own limits on refused logins.
 const (
-	// rowPause surely ends a row: a minute more than Vault asks for, because its clock is another one.
-	rowPause = lockoutReset + time.Minute
-	// mostInARow is how many different secret ids the agent shows in one row. The rest is for others of the role.
-	mostInARow = 3
-	// sameAgain is how long a secret id that was refused is not shown again. So up to four agents with the same outdated one
-	// never lock their role: two of five refusals are then of one agent, and somewhere between those was a rowPause.
-	sameAgain = (lockoutThreshold - 1) * rowPause
+	// resetDelay is long enough to reset Vault's count, with a minute for clock differences.
+	resetDelay = lockoutReset + time.Minute
+	// maxRefusals is how many different secret IDs the agent tries in a row. The remaining attempts are left to other clients.
+	maxRefusals = 3
+	// sameSecretDelay is the wait before a refused secret ID is sent again. Up to four agents with the same outdated ID cannot lock
+	// their role: two of any five refusals come from one agent, so one of the gaps between them is at least resetDelay.
+	sameSecretDelay = (lockoutThreshold - 1) * resetDelay
 )
 
-// refusals are the logins that Vault refused in a row.
+// refusals counts consecutive refused logins.
 type refusals struct {
 	InARow int       `json:"in_a_row"`
 	Last   time.Time `json:"last_time"`
-	Shown  string    `json:"shown"` // a mark of what was shown last
+	Hash   string    `json:"shown"` // shortHash of the last refused credentials
 }
 
-// with is the row after one more refusal.
-func (r refusals) with(now time.Time, shown string) refusals {
-	if now.Sub(r.Last) >= rowPause {
+// with returns r with one more refusal.
+func (r refusals) with(now time.Time, hash string) refusals {
+	if now.Sub(r.Last) >= resetDelay {
 		r.InARow = 0
 	}
-	return refusals{InARow: r.InARow + 1, Last: now, Shown: shown}
+	return refusals{InARow: r.InARow + 1, Last: now, Hash: hash}
 }
 
-// next is from when on something may be shown to Vault.
-func (r refusals) next(now time.Time, shown string) time.Time {
+// next returns the earliest time for a login with the credentials that have this hash.
+func (r refusals) next(now time.Time, hash string) time.Time {
 	switch {
-	case r.InARow == 0, r.Last.After(now): // the clock was set back since: nothing can be told from it
+	case r.InARow == 0, r.Last.After(now): // a time in the future means that the clock was set back
 		return now
-	case r.Shown == shown:
-		return r.Last.Add(sameAgain)
-	case r.InARow >= mostInARow:
-		return r.Last.Add(rowPause)
+	case r.Hash == hash:
+		return r.Last.Add(sameSecretDelay)
+	case r.InARow >= maxRefusals:
+		return r.Last.Add(resetDelay)
 	}
 	return now
 }
 
-// mark tells one secret from the next. It is two bytes of a hash, so that nobody can tell by it what was shown.
-func mark(shown [sha256.Size]byte) string { return hex.EncodeToString(shown[:2]) }
+// shortHash returns two bytes of a hash: enough to notice a new secret, but too few to identify it.
+func shortHash(hash [sha256.Size]byte) string { return hex.EncodeToString(hash[:2]) }
 
-// ledger keeps the refusals of one role. In a file they outlive the process: one that is started again and again, by a
-// supervisor or a monitoring system, would else lock the role by itself.
+// ledger stores the refusals of one role. It uses a file, because a process that is restarted often would otherwise lock the role.
 type ledger struct {
-	file string   // empty: there is none
-	row  refusals // where there is no file
+	file     string   // optional
+	inMemory refusals // used if file is empty
 }
 
-// read is what is kept. A file that a person deleted, or that cannot be read, holds nothing back.
+// read returns the stored refusals. A missing or unreadable file counts as no refusals.
 func (l *ledger) read() refusals {
 	if l.file == "" {
-		return l.row
+		return l.inMemory
 	}
 	var kept refusals
 	raw, err := os.ReadFile(l.file)
@@ -82,27 +80,27 @@ func (l *ledger) read() refusals {
 	return kept
 }
 
-// keep replaces what is kept. Where no file can be written, it is kept for this process.
-func (l *ledger) keep(row refusals) error {
-	l.row = row
+// save stores the refusals. If the file cannot be written, they are kept in memory from then on.
+func (l *ledger) save(refused refusals) error {
+	l.inMemory = refused
 	if l.file == "" {
 		return nil
 	}
-	err := l.write(row)
+	err := l.write(refused)
 	if err != nil {
 		l.file = ""
 	}
 	return err
 }
 
-func (l *ledger) write(row refusals) error {
-	if row.InARow == 0 {
+func (l *ledger) write(refused refusals) error {
+	if refused.InARow == 0 {
 		if err := os.Remove(l.file); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil
 	}
-	raw, err := json.Marshal(row)
+	raw, err := json.Marshal(refused)
 	if err != nil {
 		return err
 	}
@@ -123,32 +121,31 @@ func (l *ledger) write(row refusals) error {
 	return nil
 }
 
-// Remember keeps in a folder which logins Vault refused, for the sessions that come after this one. It is only needed where
-// Vault locks a role after refusals.
+// Remember stores refused logins in dir for later sessions. It does nothing for auth methods without a lockout.
 func (s *Session) Remember(dir string) {
 	if dir == "" || s.method.role == "" {
 		return
 	}
-	whose := sha256.Sum256([]byte(s.client.Address() + "\n" + s.client.Namespace() + "\n" + s.method.role))
-	s.refused.file = filepath.Join(dir, "refused-login-"+hex.EncodeToString(whose[:8])+".json")
+	roleHash := sha256.Sum256([]byte(s.client.Address() + "\n" + s.client.Namespace() + "\n" + s.method.role))
+	s.refused.file = filepath.Join(dir, "refused-login-"+hex.EncodeToString(roleHash[:8])+".json")
 }
 
-// heldBack is why a login is not tried now; nil when it may be.
-func (s *Session) heldBack(now time.Time, shown string) *Failure {
+// checkLockout returns a Failure if a login now could lock the role, or nil if it is allowed.
+func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 	if s.method.role == "" {
 		return nil
 	}
-	row := s.refused.read()
-	until := row.next(now, shown)
+	refused := s.refused.read()
+	until := refused.next(now, hash)
 	if !until.After(now) {
 		return nil
 	}
 	clock := func(at time.Time) string { return at.UTC().Format(time.RFC3339) }
 	text := fmt.Sprintf("Vault rejected %d logins in a row with the method %s, the last at %s. Five lock the role for all its users, so the agent waits until %s before the next one: %s",
-		row.InARow, s.method.name, clock(row.Last), clock(until), s.method.hint)
-	if row.Shown == shown {
+		refused.InARow, s.method.name, clock(refused.Last), clock(until), s.method.hint)
+	if refused.Hash == hash {
 		text = fmt.Sprintf("Vault rejected this login with the method %s at %s. Failed logins lock the role for all its users, so the agent does not repeat it before %s: %s",
-			s.method.name, clock(row.Last), clock(until), s.method.hint)
+			s.method.name, clock(refused.Last), clock(until), s.method.hint)
 	}
 	if s.refused.file != "" {
 		text += "; to try again now, delete " + s.refused.file + " and restart the agent"
@@ -156,16 +153,16 @@ func (s *Session) heldBack(now time.Time, shown string) *Failure {
 	return &Failure{Reason: Refused, Text: text, until: until}
 }
 
-// count adds a login that Vault refused to the row, and notes from when on the same may be tried again.
-func (s *Session) count(failure *Failure, now time.Time, shown string) {
-	row := s.refused.read().with(now, shown)
-	failure.until = row.next(now, shown)
-	s.keepRefusals(row)
+// recordRefusal counts a refused login and sets the earliest time for a retry in failure.
+func (s *Session) recordRefusal(failure *Failure, now time.Time, hash string) {
+	refused := s.refused.read().with(now, hash)
+	failure.until = refused.next(now, hash)
+	s.saveRefusals(refused)
 }
 
-// keepRefusals keeps a row. That no file can be written is no reason not to log in.
-func (s *Session) keepRefusals(row refusals) {
-	if err := s.refused.keep(row); err != nil {
+// saveRefusals stores the refusals. An error is only logged, because it must not prevent logins.
+func (s *Session) saveRefusals(refused refusals) {
+	if err := s.refused.save(refused); err != nil {
 		s.log.Debug("failed logins are not remembered after a restart", "error", err)
 	}
 }

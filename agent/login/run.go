@@ -8,115 +8,113 @@ import (
 	"time"
 )
 
-// ending is why a token is given up.
-type ending string
+// endReason says why the session stops using a token.
+type endReason string
 
 const (
-	endStopped  ending = "the agent stops"
-	endRenewal  ending = "it cannot be renewed any more"
-	endTime     ending = "it has expired"
-	endGone     ending = "Vault has revoked it"
-	endDoubt    ending = "Vault denies its requests and its lookup"
-	endReplaced ending = "its file has a new token"
+	endStopped  endReason = "the agent stops"
+	endRenewal  endReason = "it cannot be renewed any more"
+	endExpired  endReason = "it has expired"
+	endRevoked  endReason = "Vault has revoked it"
+	endDenied   endReason = "Vault denies its requests and its lookup"
+	endReplaced endReason = "its file has a new token"
 )
 
-// Run keeps a token until the context ends: it logs in, renews, and logs in again. It starts with the token of Login, where
-// there is one. A token that still lives is used on until there is another. What changes is logged once.
+// Run renews the token and logs in again as needed, until ctx ends. It starts with the token from Login, if there is one. A valid
+// token stays in use until it has a replacement. Each change is logged once.
 func (s *Session) Run(ctx context.Context) {
-	defer s.hangUp()
-	failures, said := 0, ""
-	here := s.held() != nil
+	defer s.closeIdle()
+	failures, lastError := 0, ""
+	loggedIn := s.currentToken() != nil
 	for ctx.Err() == nil {
-		shown := s.shown()
-		if !here {
+		hash := s.hashFiles()
+		if !loggedIn {
 			if err := s.Login(ctx); err != nil {
 				failures++
-				said = s.complain(ctx, err, said)
-				s.pause(ctx, untilNext(time.Now(), err, failures, draw()), shown)
+				lastError = s.logFailure(ctx, err, lastError)
+				s.pause(ctx, retryDelay(time.Now(), err, failures, randomFraction()), hash)
 				continue
 			}
 		}
-		here, said = false, ""
-		s.announce()
+		loggedIn, lastError = false, ""
+		s.logLogin()
 		began := time.Now()
-		why := s.hold(ctx)
+		why := s.watch(ctx)
 		if why == endStopped {
 			return
 		}
 		s.log.Info("the Vault token is no longer used", "reason", string(why))
-		if why == endGone {
+		if why == endRevoked {
 			s.drop()
 		}
-		if time.Since(began) >= settled {
+		if time.Since(began) >= minTokenLife {
 			failures = 0
 			continue
 		}
 		failures++
-		s.pause(ctx, wait(Unreachable, failures, draw()), shown)
+		s.pause(ctx, backoff(Unreachable, failures, randomFraction()), hash)
 	}
 }
 
-// draw is the random part of a wait.
-func draw() float64 {
-	return rand.Float64() //nolint:gosec // G404: it spreads logins and keeps no secret
+func randomFraction() float64 {
+	return rand.Float64() //nolint:gosec // jitter needs no cryptographic randomness
 }
 
-// untilNext is how long to wait after a login that came to nothing, as one of so many in a row.
-func untilNext(now time.Time, err error, failures int, draw float64) time.Duration {
+// retryDelay returns the wait after a failed login.
+func retryDelay(now time.Time, err error, failures int, random float64) time.Duration {
 	var failure *Failure
 	switch {
 	case !errors.As(err, &failure):
-		return wait(Unreachable, failures, draw)
+		return backoff(Unreachable, failures, random)
 	case failure.until.After(now):
-		return time.Duration(float64(failure.until.Sub(now)) * (1 + spread*draw))
+		return time.Duration(float64(failure.until.Sub(now)) * (1 + jitter*random))
 	}
-	return wait(failure.Reason, failures, draw)
+	return backoff(failure.Reason, failures, random)
 }
 
-// complain logs why a login failed, unless that was said before, and gives what was said last.
-func (s *Session) complain(ctx context.Context, err error, said string) string {
+// logFailure logs err unless its text equals lastError, and returns the text.
+func (s *Session) logFailure(ctx context.Context, err error, lastError string) string {
 	text := err.Error()
-	if ctx.Err() == nil && text != said {
+	if ctx.Err() == nil && text != lastError {
 		s.log.Warn("cannot log in to Vault", "error", text)
 	}
 	return text
 }
 
-// announce logs that there is a token, and until when.
-func (s *Session) announce() {
-	held := s.held()
-	facts := []any{"method", string(s.method.name), "renewed", held.renewable && !held.keptElsewhere(s.method)}
-	if held.ends {
-		facts = append(facts, "expires", held.end.UTC().Format(time.RFC3339))
+func (s *Session) logLogin() {
+	current := s.currentToken()
+	args := []any{"method", string(s.method.name), "renewed", current.renewable && !current.renewedElsewhere(s.method)}
+	if current.expires {
+		args = append(args, "expires", current.expiry.UTC().Format(time.RFC3339))
 	}
-	s.log.Info("logged in to Vault", facts...)
+	s.log.Info("logged in to Vault", args...)
 }
 
-// pause waits before the next login, and no longer once a file that was shown to Vault has changed.
-func (s *Session) pause(ctx context.Context, long time.Duration, shown [sha256.Size]byte) {
-	over := time.NewTimer(long)
-	defer over.Stop()
+// pause waits for delay, or until a credential file changes.
+func (s *Session) pause(ctx context.Context, delay time.Duration, hash [sha256.Size]byte) {
+	timer := time.NewTimer(delay)
+	defer timer.Stop()
 	poll := time.NewTicker(pollEvery)
 	defer poll.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case <-over.C:
+		case <-timer.C:
 			return
 		case <-poll.C:
-			if s.shown() != shown {
+			if s.hashFiles() != hash {
 				return
 			}
 		}
 	}
 }
 
-// shown is a fingerprint of the files that are shown to Vault. One that cannot be read counts as empty.
-func (s *Session) shown() [sha256.Size]byte {
+// hashFiles returns a hash of the credential files. An unreadable file counts as empty.
+func (s *Session) hashFiles() [sha256.Size]byte {
 	all := sha256.New()
 	for _, path := range s.method.files {
-		read, _ := readFile(path) // the login that reads it says why not
+		read, _ := readFile(path) // the login reports the error
 		sum := sha256.Sum256([]byte(read.Reveal()))
 		all.Write(sum[:])
 	}

@@ -17,44 +17,42 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Session is the agent's standing with Vault. Its methods may be called from several goroutines, Login and Run from one.
+// Session is a login to Vault. Login and Run must be called from one goroutine; the other methods are safe for concurrent use.
 //
-// It has two clients. The one that Client gives carries the token. The other one carries none: it logs in, renews and looks
-// tokens up, over connections of its own, so that a certificate that was replaced is shown at the next login and a renewal
-// shows the one that the login did.
+// Logins, renewals and lookups use a second client with its own connections, which each login closes first. So a login presents the
+// newest client certificate, and a renewal presents the same one as its login.
 type Session struct {
-	log      hclog.Logger
-	method   method
-	client   *api.Client
-	bare     *api.Client   // carries no token
-	hangUp   func()        // closes the connections of bare
-	rejected chan struct{} // holds one: more than one 403 asks for nothing more
-	blind    time.Time     // the last login that was made on a doubt only
-	refused  ledger        // the logins that Vault counts against the role
+	log         hclog.Logger
+	method      method
+	client      *api.Client
+	authClient  *api.Client   // has no token
+	closeIdle   func()        // closes the idle connections of authClient
+	rejected    chan struct{} // signals a 403; several signals are merged
+	lastRelogin time.Time     // time of the last login caused by a denied lookup
+	refused     ledger        // refusals that count towards the role's lockout
 
 	mu      sync.Mutex
 	token   *token
-	failure error // why there is no token that works
+	failure error // why there is no valid token
 }
 
-// token is what Vault gave at a login.
+// token is a Vault token with its lifetime.
 type token struct {
-	value     secret.Value // zero: a Vault Agent or Vault Proxy adds its own to each request
+	value     secret.Value // zero if a Vault Agent or Vault Proxy adds its own token
 	renewable bool
-	lifetime  int // in seconds, at the login; 0: it never ends, or did not say
-	end       time.Time
-	ends      bool
+	lifetime  int // TTL in seconds at the login, or 0 if unlimited or unknown
+	expiry    time.Time
+	expires   bool
 }
 
-// errNoLogin is that nobody has logged in yet.
 var errNoLogin = &Failure{Reason: Unready, Text: "the agent has not logged in to Vault yet: wait, or check its log"}
 
-// New builds the session; it asks nobody yet.
+// New returns a session that has not logged in yet. It does not use the network.
 func New(cfg config.Vault, logger hclog.Logger) (*Session, error) {
 	return newSession(cfg, logger, nil)
 }
 
-// newSession is New, with something around the transport to Vault.
+// newSession is like New, but lets tests wrap the transport.
 func newSession(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripper) http.RoundTripper) (*Session, error) {
 	chosen, err := newMethod(cfg.Auth)
 	if err != nil {
@@ -65,40 +63,39 @@ func newSession(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripp
 	if err != nil {
 		return nil, err
 	}
-	bare, hangUp, err := newClient(cfg, wrap)
+	authClient, closeIdle, err := newClient(cfg, wrap)
 	if err != nil {
 		return nil, err
 	}
 	return &Session{
-		log: logger, method: chosen, client: client, bare: bare, hangUp: hangUp,
+		log: logger, method: chosen, client: client, authClient: authClient, closeIdle: closeIdle,
 		rejected: make(chan struct{}, 1), failure: errNoLogin,
 	}, nil
 }
 
-// Client is a client with the present token, or why there is none that works.
+// Client returns a client with the current token, or an error if there is no valid token.
 func (s *Session) Client() (*api.Client, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.token == nil || s.failure != nil && s.token.over(time.Now()) {
+	if s.token == nil || s.failure != nil && s.token.expired(time.Now()) {
 		return nil, s.failure
 	}
 	return s.client, nil
 }
 
-// over says whether a token has ended by its own clock.
-func (t *token) over(now time.Time) bool { return t.ends && !now.Before(t.end) }
+func (t *token) expired(now time.Time) bool { return t.expires && !now.Before(t.expiry) }
 
-// Expiry is when the present token ends, where that is known.
+// Expiry returns the expiry time of the current token, if it is known.
 func (s *Session) Expiry() (at time.Time, known bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.token == nil {
 		return time.Time{}, false
 	}
-	return s.token.end, s.token.ends
+	return s.token.expiry, s.token.expires
 }
 
-// Rejected hears that Vault answered 403 with the present token. Run then looks whether the token still lives.
+// Rejected tells the session that Vault answered 403. Run then checks whether the token is still valid.
 func (s *Session) Rejected() {
 	select {
 	case s.rejected <- struct{}{}:
@@ -108,39 +105,39 @@ func (s *Session) Rejected() {
 
 // Login logs in once. Its error is a *Failure.
 func (s *Session) Login(ctx context.Context) error {
-	shown := mark(s.shown())
-	if failure := s.heldBack(time.Now(), shown); failure != nil {
+	hash := shortHash(s.hashFiles())
+	if failure := s.checkLockout(time.Now(), hash); failure != nil {
 		return s.fail(failure)
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	s.hangUp()
-	answer, err := s.method.Login(ctx, s.bare)
+	s.closeIdle()
+	response, err := s.method.Login(ctx, s.authClient)
 	now := time.Now()
 	switch {
 	case err != nil:
-		failure := s.failed(err)
+		failure := s.toFailure(err)
 		if s.method.role != "" && countsToLockout(failure) {
-			s.count(failure, now, shown)
+			s.recordRefusal(failure, now, hash)
 		}
 		return s.fail(failure)
-	case answer == nil || answer.Auth == nil || answer.Auth.ClientToken == "" && !s.method.given:
+	case response == nil || response.Auth == nil || response.Auth.ClientToken == "" && !s.method.external:
 		return s.fail(&Failure{Reason: Refused, Text: "Vault answered the login without a token: check that the mount has the auth method " +
 			string(s.method.name) + ", and that it does not require MFA, which the agent does not support"})
 	}
 	if s.method.role != "" {
-		s.keepRefusals(refusals{}) // Vault forgets them, too
+		s.saveRefusals(refusals{}) // Vault resets its count too
 	}
-	held := &token{value: secret.New(answer.Auth.ClientToken), renewable: answer.Auth.Renewable, lifetime: answer.Auth.LeaseDuration}
-	held.end, held.ends = end(now, held.lifetime)
+	current := &token{value: secret.New(response.Auth.ClientToken), renewable: response.Auth.Renewable, lifetime: response.Auth.LeaseDuration}
+	current.expiry, current.expires = expiryAfter(now, current.lifetime)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.token, s.failure = held, nil
-	s.client.SetToken(held.value.Reveal())
+	s.token, s.failure = current, nil
+	s.client.SetToken(current.value.Reveal())
 	return nil
 }
 
-// fail keeps why there is no login, and gives it back.
+// fail records failure for Client, and returns it.
 func (s *Session) fail(failure *Failure) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -148,22 +145,22 @@ func (s *Session) fail(failure *Failure) error {
 	return failure
 }
 
-// Leave gives back the token of a login, so that a command that runs every minute leaves none behind. A token that somebody
-// else made stays. That Vault does not take it back, as it never does from a batch token, is no fault: it ends by itself.
+// Leave revokes the token from Login, so that frequent commands leave no tokens behind. It never revokes a token that was supplied
+// to the agent. Errors are only logged: batch tokens cannot be revoked, and expire by themselves.
 func (s *Session) Leave(ctx context.Context) {
-	held := s.held()
-	if held == nil || s.method.given {
+	current := s.currentToken()
+	if current == nil || s.method.external {
 		return
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), leaveTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revokeTimeout)
 	defer cancel()
 	if err := s.client.Auth().Token().RevokeSelfWithContext(ctx, ""); err != nil {
-		s.log.Debug("the token was not revoked", "error", s.failed(err))
+		s.log.Debug("the token was not revoked", "error", s.toFailure(err))
 	}
 }
 
-// failed says in one sentence why a login came to nothing.
-func (s *Session) failed(err error) *Failure {
+// toFailure converts the error of a login to a Failure with advice.
+func (s *Session) toFailure(err error) *Failure {
 	var known *Failure
 	if errors.As(err, &known) {
 		return known
@@ -178,36 +175,35 @@ func (s *Session) failed(err error) *Failure {
 	if errors.Is(err, ErrTooLarge) {
 		return &Failure{Reason: Unreachable, Text: ErrTooLarge.Error(), cause: err}
 	}
-	words := oneLine(err.Error())
-	var answer *api.ResponseError
-	if errors.As(err, &answer) {
-		words = strings.TrimSpace(fmt.Sprintf("%d %s", answer.StatusCode, Words(answer)))
+	message := oneLine(err.Error())
+	var response *api.ResponseError
+	if errors.As(err, &response) {
+		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, Words(response)))
 	}
 	refused, hint := "Vault rejected the login with the method "+string(s.method.name), s.method.hint
-	if s.method.given {
+	if s.method.external {
 		refused = "Vault rejected the token"
 	}
-	if s.method.role != "" && isBareDenial(answer) {
+	if s.method.role != "" && isBareDenial(response) {
 		hint = s.method.lockedHint
 	}
-	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, words, hint), cause: err}
+	return &Failure{Reason: Refused, Text: fmt.Sprintf("%s (%s): %s", refused, message, hint), cause: err}
 }
 
-// keep takes over what a renewal or a look said of the token.
-func (s *Session) keep(known token) {
+func (s *Session) setToken(known token) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.token = &known
 }
 
-// held is the present token. It is never changed, only replaced.
-func (s *Session) held() *token {
+// currentToken returns the token, which the caller must not modify.
+func (s *Session) currentToken() *token {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.token
 }
 
-// drop forgets a token that Vault does not know any more.
+// drop discards a token that Vault no longer accepts.
 func (s *Session) drop() {
 	s.mu.Lock()
 	defer s.mu.Unlock()

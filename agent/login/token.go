@@ -13,10 +13,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// tokenLogin takes a token that exists. Its login is to ask Vault about it.
+// tokenLogin uses an existing token. Its Login only looks the token up.
 type tokenLogin struct {
-	file    string // where it is read from, at every login
-	command *commandToken
+	file    string // read again at every login
+	command *cliToken
 }
 
 var _ api.AuthMethod = (*tokenLogin)(nil)
@@ -28,12 +28,12 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 		return nil, err
 	}
 	found, err := lookUp(ctx, client, token)
-	var answer *api.ResponseError
+	var response *api.ResponseError
 	switch {
 	case err == nil:
-	case token.IsZero() && Unavailable(err) == nil && errors.As(err, &answer):
-		return nil, t.command.none(err)
-	case token.IsZero() || !mayNotLook(err): // one whose policies do not even let it look at itself is taken as it is
+	case token.IsZero() && Unavailable(err) == nil && errors.As(err, &response):
+		return nil, t.command.missing(err)
+	case token.IsZero() || !lookupDenied(err): // a token that may not look itself up is accepted unchecked
 		return nil, err
 	}
 	return &api.Secret{Auth: &api.SecretAuth{
@@ -48,59 +48,58 @@ func (t *tokenLogin) read(ctx context.Context) (secret.Value, error) {
 	return readFile(t.file)
 }
 
-// selfLook is what a token says of itself.
-type selfLook struct {
-	TTL       int  `json:"ttl"` // seconds left; 0 is for ever
+// tokenInfo is the response of lookup-self.
+type tokenInfo struct {
+	TTL       int  `json:"ttl"` // seconds left, or 0 if the token never expires
 	Renewable bool `json:"renewable"`
 }
 
-// lookUp asks Vault about a token. It uses and leaves a client that has none.
-func lookUp(ctx context.Context, client *api.Client, token secret.Value) (selfLook, error) {
+// lookUp calls lookup-self with token, and clears the client's token afterwards.
+func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenInfo, error) {
 	client.SetToken(token.Reveal())
 	defer client.ClearToken()
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	said, err := client.Auth().Token().LookupSelfWithContext(ctx)
+	response, err := client.Auth().Token().LookupSelfWithContext(ctx)
 	if err != nil {
-		return selfLook{}, scrubbed(err, token)
+		return tokenInfo{}, scrubbed(err, token)
 	}
-	if said == nil {
-		return selfLook{}, errors.New("vault's token lookup returned no data")
+	if response == nil {
+		return tokenInfo{}, errors.New("vault's token lookup returned no data")
 	}
-	raw, err := json.Marshal(map[string]any{"ttl": said.Data["ttl"], "renewable": said.Data["renewable"]})
+	raw, err := json.Marshal(map[string]any{"ttl": response.Data["ttl"], "renewable": response.Data["renewable"]})
 	if err != nil {
-		return selfLook{}, errors.New("vault's token lookup returned invalid data")
+		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
 	}
-	var look selfLook
-	if err := json.Unmarshal(raw, &look); err != nil {
-		return selfLook{}, errors.New("vault's token lookup returned invalid data")
+	var info tokenInfo
+	if err := json.Unmarshal(raw, &info); err != nil {
+		return tokenInfo{}, errors.New("vault's token lookup returned invalid data")
 	}
-	return look, nil
+	return info, nil
 }
 
-// tokenGone says whether Vault does not know the token: it ended or was revoked. Vault has said so since 1.11 beside its
-// "permission denied".
+// tokenGone reports whether the token has expired or was revoked. Since 1.11, Vault adds that to its "permission denied".
 func tokenGone(err error) bool {
-	answer, denied := denial(err)
-	return denied && (strings.Contains(Words(answer), "invalid token") || strings.Contains(Words(answer), "bad token"))
+	response, denied := denial(err)
+	return denied && (strings.Contains(Words(response), "invalid token") || strings.Contains(Words(response), "bad token"))
 }
 
-// mayNotLook says whether Vault refuses to speak of the token, and does not say that the token is unknown.
-func mayNotLook(err error) bool {
+// lookupDenied reports whether Vault denied a lookup without calling the token invalid.
+func lookupDenied(err error) bool {
 	_, denied := denial(err)
 	return denied && !tokenGone(err)
 }
 
 func denial(err error) (*api.ResponseError, bool) {
-	var answer *api.ResponseError
-	if errors.As(err, &answer) && answer.StatusCode == http.StatusForbidden {
-		return answer, true
+	var response *api.ResponseError
+	if errors.As(err, &response) && response.StatusCode == http.StatusForbidden {
+		return response, true
 	}
 	return nil, false
 }
 
-// end is when a token ends of which so many seconds are left; not known when it never does, or did not say.
-func end(now time.Time, seconds int) (at time.Time, known bool) {
+// expiryAfter converts a TTL to an expiry time. A TTL of zero has no known expiry.
+func expiryAfter(now time.Time, seconds int) (at time.Time, known bool) {
 	if seconds <= 0 {
 		return time.Time{}, false
 	}

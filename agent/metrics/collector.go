@@ -11,39 +11,39 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Source is what the metrics are made of; the daemon is one.
+// Source provides the data for the metrics.
 type Source interface {
 	Snapshot() estate.Snapshot
 	ReloadedOK() bool
 	TokenExpiry() (at time.Time, known bool)
 	Notifications() []Notification
 	Waiting() []Waiting
-	Stored() bool // what receivers were told
+	Stored() bool // reports whether the record of sent notifications is on disk
 }
 
-// Waiting is what one receiver has not taken yet.
+// Waiting describes the pending messages of one receiver.
 type Waiting struct {
 	Receiver string
 	Count    int
-	Since    time.Time // of the oldest; zero: none waits
+	Since    time.Time // time of the oldest message, or zero if there is none
 }
 
-// Notification counts what became of the messages to one receiver.
+// Notification counts the messages to one receiver that had one result.
 type Notification struct {
 	Receiver string
 	Result   string
 	Count    int64 // since the agent started
 }
 
-// Version is what was built.
+// Version identifies the build.
 type Version struct {
 	Version string
 	Commit  string
 }
 
-// New gives the collector of everything the agent shows.
+// New returns the collector for the daemon's metrics.
 func New(source Source, version Version) prometheus.Collector {
-	// In the order in which a scrape is answered: what comes sorted costs no sorting, 130,000 series of it.
+	// Emit the states in sorted order, so that the registry need not reorder up to 130,000 series.
 	return &collector{source: source, version: version, descs: newDescs(), states: slices.Sorted(slices.Values(account.States()))}
 }
 
@@ -54,42 +54,42 @@ type collector struct {
 	states  []account.State
 }
 
-// Describe names every metric, also those that have no series at the moment.
+// Describe implements prometheus.Collector. It includes metrics that currently have no series.
 func (c *collector) Describe(into chan<- *prometheus.Desc) {
 	for _, d := range c.descs.all() {
 		into <- d
 	}
 }
 
-// Collect makes every series anew, from one snapshot.
+// Collect implements prometheus.Collector. It computes all series from one snapshot.
 func (c *collector) Collect(into chan<- prometheus.Metric) {
 	now := time.Now()
 	s := scrape{collector: c, into: into, now: now}
 	mounts := labels{}
 	for _, mount := range c.source.Snapshot().Mounts {
-		if label, fresh := mounts.add(mount.Path); fresh {
+		if label, isNew := mounts.add(mount.Path); isNew {
 			s.mount(label, mount)
 		}
 	}
 	s.notifications(c.source.Notifications())
 	receivers, waiting := labels{}, c.source.Waiting()
-	for _, waits := range waiting {
-		if name, fresh := receivers.add(waits.Receiver); fresh {
-			s.gauge(c.descs.pending, float64(waits.Count), name)
-			s.timestamp(c.descs.pendingSince, &waits.Since, name)
+	for _, backlog := range waiting {
+		if name, isNew := receivers.add(backlog.Receiver); isNew {
+			s.gauge(c.descs.pending, float64(backlog.Count), name)
+			s.timestamp(c.descs.pendingSince, &backlog.Since, name)
 		}
 	}
 	if len(waiting) > 0 {
-		s.gauge(c.descs.stored, number(c.source.Stored()))
+		s.gauge(c.descs.stored, boolValue(c.source.Stored()))
 	}
 	if at, known := c.source.TokenExpiry(); known {
 		s.timestamp(c.descs.tokenExpiry, &at)
 	}
-	s.gauge(c.descs.reloaded, number(c.source.ReloadedOK()))
-	s.gauge(c.descs.build, 1, valid(c.version.Version), valid(c.version.Commit), runtime.Version())
+	s.gauge(c.descs.reloaded, boolValue(c.source.ReloadedOK()))
+	s.gauge(c.descs.build, 1, validLabel(c.version.Version), validLabel(c.version.Commit), runtime.Version())
 }
 
-// scrape is one answer to Prometheus.
+// scrape holds the state of one call of Collect.
 type scrape struct {
 	*collector
 	into chan<- prometheus.Metric
@@ -97,29 +97,29 @@ type scrape struct {
 }
 
 func (s scrape) mount(label string, mount estate.Mount) {
-	s.gauge(s.descs.sourceUp, number(mount.Up), label)
+	s.gauge(s.descs.sourceUp, boolValue(mount.Up), label)
 	if lag, known := sweepLag(mount, s.now); known {
 		s.gauge(s.descs.sweepLag, lag.Seconds(), label)
 	}
 	names := labels{}
 	for _, status := range mount.Statuses {
-		if name, fresh := names.add(status.Name); fresh {
+		if name, isNew := names.add(status.Name); isNew {
 			s.credential(label, name, status)
 		}
 	}
 	directories := labels{}
 	for _, directory := range mount.Directories {
-		if name, fresh := directories.add(directory.Name); fresh {
+		if name, isNew := directories.add(directory.Name); isNew {
 			for _, state := range estate.DirectoryStates() {
-				s.gauge(s.descs.directory, number(directory.Standing() == state), label, name, string(state))
+				s.gauge(s.descs.directory, boolValue(directory.Standing() == state), label, name, string(state))
 			}
 		}
 	}
-	s.move(label, mount)
+	s.tokenMigration(label, mount)
 }
 
-// move shows how far the mount is on its way from passwords to tokens. An engine without tokens says nothing of it.
-func (s scrape) move(label string, mount estate.Mount) {
+// tokenMigration emits the metrics on signers and on the move from passwords to tokens. Older engines do not report them.
+func (s scrape) tokenMigration(label string, mount estate.Mount) {
 	if mount.Access != nil {
 		for _, access := range account.Accesses() {
 			s.gauge(s.descs.access, float64(mount.Access[access]), label, string(access))
@@ -128,12 +128,12 @@ func (s scrape) move(label string, mount estate.Mount) {
 	s.timestamp(s.descs.passwordEnd, mount.PasswordEnd, label)
 	signers, severities := labels{}, mount.SignerSeverities(s.now)
 	for _, signer := range mount.Signers {
-		name, fresh := signers.add(signer.Name)
-		if !fresh {
+		name, isNew := signers.add(signer.Name)
+		if !isNew {
 			continue
 		}
 		for _, state := range account.SignerStates() {
-			s.gauge(s.descs.signer, number(signer.State == state), label, name, string(state))
+			s.gauge(s.descs.signer, boolValue(signer.State == state), label, name, string(state))
 		}
 		s.gauge(s.descs.signerSeverity, 1, label, name, string(severities[signer.Name]))
 		s.timestamp(s.descs.signerExpiry, signer.CertificateEnds(), label, name)
@@ -143,13 +143,13 @@ func (s scrape) move(label string, mount estate.Mount) {
 
 func (s scrape) credential(mount, name string, status estate.Status) {
 	for _, state := range s.states {
-		s.gauge(s.descs.state, number(status.State == state), mount, name, string(state))
+		s.gauge(s.descs.state, boolValue(status.State == state), mount, name, string(state))
 	}
 	if status.Reason != "" {
-		s.gauge(s.descs.reason, 1, mount, name, valid(string(status.Reason)))
+		s.gauge(s.descs.reason, 1, mount, name, validLabel(string(status.Reason)))
 	}
 	if status.Severity != "" {
-		s.gauge(s.descs.severity, 1, mount, name, valid(string(status.Severity)))
+		s.gauge(s.descs.severity, 1, mount, name, validLabel(string(status.Severity)))
 	}
 	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
 	s.timestamp(s.descs.lastCheck, status.LastCheck, mount, name)
@@ -160,11 +160,11 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 	if status.Access != account.AccessToken {
 		s.timestamp(s.descs.passwordRead, status.Usage.LastRead, mount, name)
 	}
-	s.gauge(s.descs.held, number(held(status, s.now)), mount, name)
+	s.gauge(s.descs.held, boolValue(held(status, s.now)), mount, name)
 	modules := labels{}
 	for code, module := range status.Modules {
-		if label, fresh := modules.add(code); fresh {
-			s.gauge(s.descs.module, number(module.Accessible()), mount, name, label)
+		if label, isNew := modules.add(code); isNew {
+			s.gauge(s.descs.module, boolValue(module.Accessible()), mount, name, label)
 		}
 	}
 }
@@ -173,14 +173,14 @@ func (s scrape) notifications(all []Notification) {
 	type series struct{ receiver, result string }
 	counts := map[series]int64{}
 	for _, n := range all {
-		counts[series{valid(n.Receiver), valid(n.Result)}] += n.Count
+		counts[series{validLabel(n.Receiver), validLabel(n.Result)}] += n.Count
 	}
-	for of, count := range counts {
-		s.into <- prometheus.MustNewConstMetric(s.descs.notifications, prometheus.CounterValue, float64(count), of.receiver, of.result)
+	for key, count := range counts {
+		s.into <- prometheus.MustNewConstMetric(s.descs.notifications, prometheus.CounterValue, float64(count), key.receiver, key.result)
 	}
 }
 
-// timestamp shows a time that is known.
+// timestamp emits a time, unless it is nil or zero.
 func (s scrape) timestamp(d *prometheus.Desc, at *time.Time, labelValues ...string) {
 	if at != nil && !at.IsZero() {
 		s.gauge(d, float64(at.Unix()), labelValues...)
@@ -191,7 +191,7 @@ func (s scrape) gauge(d *prometheus.Desc, value float64, labelValues ...string) 
 	s.into <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, value, labelValues...)
 }
 
-func number(is bool) float64 {
+func boolValue(is bool) float64 {
 	if is {
 		return 1
 	}

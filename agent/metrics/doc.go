@@ -1,5 +1,4 @@
-// Package metrics shows what the agent knows to Prometheus.
+// Package metrics exports the agent's data to Prometheus.
 //
-// Every scrape is made from one snapshot, so that what is gone has no series. It asks nobody and counts nothing of its own.
-// Its one invariant: a time that is not known has no series, and is never zero.
+// Each scrape is computed from one snapshot, so deleted integrations have no series. Unknown times are omitted, not reported as zero.
 package metrics

@@ -4,5 +4,5 @@ package metrics
 var (
 	SweepLag = sweepLag
 	Held     = held
-	Valid    = valid
+	Valid    = validLabel
 )

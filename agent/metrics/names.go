@@ -2,14 +2,13 @@ package metrics
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// prefix is before every name.
 const prefix = "oracle_financials_"
 
 func desc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc(prefix+name, help, labels, nil)
 }
 
-// descs is every metric of the agent. Labels are closed lists and names that an operator chose: no user, URL or message.
+// descs describes the daemon's metrics. Label values are fixed words or entry names, never user names, URLs or messages.
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
 
@@ -55,7 +54,8 @@ func newDescs() descs {
 		signer: desc("signer_state",
 			"1 for the current state of the signer, 0 for all others. All are 0 if the agent does not know the state.", "mount", "signer", "state"),
 		signerSeverity: desc("signer_severity",
-			"1 for the signer's severity, which is critical if an integration is critical because of it. Other severities have no series.", "mount", "signer", "severity"),
+			"1 for the signer's severity, which is critical if an integration is critical because of it. Other severities have no series.",
+			"mount", "signer", "severity"),
 		signerExpiry: desc("signer_certificate_expiry_timestamp_seconds",
 			"Expiry time of the signer's current certificate. No series before the identity domain trusts a certificate.", "mount", "signer"),
 		signerDue: desc("signer_certificate_due_timestamp_seconds",
@@ -81,7 +81,6 @@ func newDescs() descs {
 	}
 }
 
-// all lists every one of them.
 func (d descs) all() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,

@@ -2,7 +2,7 @@ package metrics
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// NewProxyRequests counts what became of the requests that proxies were sent.
+// NewProxyRequests returns a counter of proxy requests by result.
 func NewProxyRequests() *prometheus.CounterVec {
 	return prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: prefix + "proxy_requests_total",

@@ -11,73 +11,73 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// tell tells one trouble.
-func (p *pass) tell(i Incident) {
-	e := p.begun(i, baseOf(i, p.now))
-	p.next.Entries[i.Key] = e
+// announce adds the message for a new or changed incident.
+func (p *planner) announce(i Incident) {
+	e := p.openEntry(i, baseID(i, p.now))
+	p.ledger.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Trouble, e.ID, p.now))
 }
 
-// begun is the entry of a trouble that is told.
-func (p *pass) begun(i Incident, base string) Entry {
-	before := p.next.Entries[i.Key]
-	e := before.again(i.facts(), p.now).told(i.facts(), p.now).named(base)
-	e.Facts, e.State, e.Reason, e.Severity, e.Title, e.Mount, e.Name, e.URL = i.facts(), i.State, i.Reason, i.Severity, i.Title, i.Mount, i.Name, i.URL
+// openEntry returns the ledger entry for an incident that is being announced.
+func (p *planner) openEntry(i Incident, base string) Entry {
+	before := p.ledger.Entries[i.Key]
+	e := before.countFlap(i.fingerprint(), p.now).markSent(i.fingerprint(), p.now).withNewID(base)
+	e.Fingerprint, e.State, e.Reason, e.Severity, e.Title, e.Mount, e.Name, e.URL = i.fingerprint(), i.State, i.Reason, i.Severity, i.Title, i.Mount, i.Name, i.URL
 	e.Since = i.Since
 	if e.Since.IsZero() {
 		e.Since = p.now
 	}
-	e.Over, e.Repeats, e.Group, e.Own, e.Members, e.Day = false, 0, "", false, nil, ""
-	if was := before.asTold(); before.alone() && was.Kind == receiver.Trouble && was != e.asTold() { // another severity is another alert
-		e.Ended = before.ends(was, p.now)
+	e.Resolved, e.Repeats, e.Group, e.Own, e.Members, e.Day = false, 0, "", false, nil, ""
+	if was := before.alert(); before.hasOwnAlert() && was.Kind == receiver.Trouble && was != e.alert() { // a new severity ends the previous alert
+		e.Ended = before.withEnding(was, p.now)
 	}
-	e.Ended = e.recentlyEnded(p.now, e.asTold())
+	e.Ended = e.recentlyEnded(p.now, e.alert())
 	return e
 }
 
-// tellTogether tells many of one kind in one message, which has an end of its own.
-func (p *pass) tellTogether(all []Incident) {
-	group := together(all)
-	before, known := p.next.Entries[group.Key]
-	switch stands := known && !before.Over; {
-	case before.restless(group.facts(), group.Severity, p.now):
-		return // they came and went together a moment ago
-	case stands && len(p.left(group.Key, before)) == 0: // it flaps, and that it was over has not been told
+// announceGroup announces similar incidents in one message. The group is later resolved as a whole.
+func (p *planner) announceGroup(all []Incident) {
+	group := mergeIncidents(all)
+	before, known := p.ledger.Entries[group.Key]
+	switch open := known && !before.Resolved; {
+	case before.inCooldown(group.fingerprint(), group.Severity, p.now):
+		return // the same group was announced a moment ago
+	case open && len(p.remaining(group.Key, before)) == 0: // the group is flapping, and its end has not been sent
 		before.Members, before.Gone = keysOf(group.Members), time.Time{}
-		p.next.Entries[group.Key] = before
+		p.ledger.Entries[group.Key] = before
 		p.join(group.Key, all)
 		return
-	case stands: // others, beside those of whom that one stands
+	case open: // the open group has other members, so start a second one
 		group.Key = fmt.Sprintf("%s/%d", group.Key, p.now.Unix())
 	}
-	e := p.begun(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
+	e := p.openEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
 	e.Members = keysOf(group.Members)
-	p.next.Entries[group.Key] = e
+	p.ledger.Entries[group.Key] = e
 	p.join(group.Key, all)
 	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, p.now))
 }
 
-// join notes of each that a group's message speaks for it.
-func (p *pass) join(group string, all []Incident) {
+// join records that the group's message covers the incidents.
+func (p *planner) join(group string, all []Incident) {
 	for _, i := range all {
-		own := p.next.Entries[i.Key].alone()
-		member := p.begun(i, baseOf(i, p.now))
+		own := p.ledger.Entries[i.Key].hasOwnAlert()
+		member := p.openEntry(i, baseID(i, p.now))
 		member.Group, member.Own = group, own
-		p.next.Entries[i.Key] = member
+		p.ledger.Entries[i.Key] = member
 	}
 }
 
-// together makes one trouble of many.
-func together(all []Incident) Incident {
+// mergeIncidents combines similar incidents into one group incident.
+func mergeIncidents(all []Incident) Incident {
 	first := all[0]
 	group := Incident{
 		State: first.State, Reason: first.Reason, Severity: first.Severity, Mount: first.Mount, URL: first.URL, Since: first.Since,
-		Key:   keyOf("together", first.Mount, hostOf(first.URL), first.facts()),
-		Title: manyTitle(first.URL, len(all), first.State),
+		Key:   keyOf("together", first.Mount, hostOf(first.URL), first.fingerprint()),
+		Title: groupTitle(first.URL, len(all), first.State),
 		Text:  first.Text,
 	}
 	if first.State == string(account.StateOK) {
-		group.Title = manyTitle(first.URL, len(all), first.Reason)
+		group.Title = groupTitle(first.URL, len(all), first.Reason)
 	}
 	for _, i := range all {
 		group.Members = append(group.Members, memberOf(i))
@@ -88,33 +88,33 @@ func together(all []Incident) Incident {
 	return group
 }
 
-// repeat tells a trouble once more.
-func (p *pass) repeat(i Incident) {
-	e := p.next.Entries[i.Key]
+// repeat adds a reminder for an open incident.
+func (p *planner) repeat(i Incident) {
+	e := p.ledger.Entries[i.Key]
 	e.Repeats++
 	e.At, e.Title = p.now, i.Title
-	p.next.Entries[i.Key] = e
+	p.ledger.Entries[i.Key] = e
 	p.messages = append(p.messages, messageOf(i, receiver.Reminder, e.reminderID(), p.now))
 }
 
-// repeatGroup tells once more who is left of a group.
-func (p *pass) repeatGroup(key string, e Entry, left []string) {
+// repeatGroup adds a reminder for the remaining members of a group.
+func (p *planner) repeatGroup(key string, e Entry, left []string) {
 	e.Repeats++
 	e.At = p.now
-	p.next.Entries[key] = e
-	p.messages = append(p.messages, messageOf(p.groupNow(key, e, left), receiver.Reminder, e.reminderID(), p.now))
+	p.ledger.Entries[key] = e
+	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, e.reminderID(), p.now))
 }
 
-// groupNow is the trouble of those who are left of a group.
-func (p *pass) groupNow(key string, e Entry, left []string) Incident {
+// groupIncident returns the incident for the remaining members of a group.
+func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 	group := Incident{
 		Key: key, State: e.State, Severity: e.Severity, Mount: e.Mount, URL: e.URL, Since: e.Since,
-		Reason: e.Reason, Title: manyTitle(e.URL, len(left), strings.ToLower(e.word())),
+		Reason: e.Reason, Title: groupTitle(e.URL, len(left), strings.ToLower(e.label())),
 	}
 	for _, member := range left {
 		i, known := p.current[member]
-		if !known { // in a group of those that cannot be asked, for now
-			i = Incident{Key: member, Name: p.next.Entries[member].Name, State: p.next.Entries[member].State}
+		if !known { // for example, the member's pod is unreachable at the moment
+			i = Incident{Key: member, Name: p.ledger.Entries[member].Name, State: p.ledger.Entries[member].State}
 		}
 		group.Members = append(group.Members, memberOf(i))
 		group.Text, group.Reason = cmp.Or(group.Text, i.Text), cmp.Or(group.Reason, i.Reason)
@@ -122,26 +122,26 @@ func (p *pass) groupNow(key string, e Entry, left []string) Incident {
 	return group
 }
 
-// resolved tells that a trouble is over.
-func (p *pass) resolved(key string, e Entry) receiver.Message {
+// resolved returns the message for the end of an incident.
+func (p *planner) resolved(key string, e Entry) receiver.Message {
 	return receiver.Message{
 		ID: e.ID + "/resolved", Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
-		Title: e.Title, Text: p.endWords(key, e), Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
-		MemberCount: len(e.Members), Was: e.asTold(),
+		Title: e.Title, Text: p.resolvedText(key, e), Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
+		MemberCount: len(e.Members), Was: e.alert(),
 	}
 }
 
-// ended tells once more that something is over, as of when it was.
-func (p *pass) ended(key string, e Entry, ending Ending) receiver.Message {
+// ended returns a repeat of a resolved message, with the original end time.
+func (p *planner) ended(key string, e Entry, ending Ending) receiver.Message {
 	m := p.resolved(key, e)
-	m.Was, m.Time = ending.Told, ending.At
-	if !e.Over {
+	m.Was, m.Time = ending.AlertClass, ending.At
+	if !e.Resolved {
 		m.Text = fmt.Sprintf("The severity is %s now.", e.Severity)
 	}
 	return m
 }
 
-func (p *pass) endWords(key string, e Entry) string {
+func (p *planner) resolvedText(key string, e Entry) string {
 	state, exists := p.seen.States[key]
 	switch {
 	case !p.seen.Mounts[e.Mount]:
@@ -155,36 +155,36 @@ func (p *pass) endWords(key string, e Entry) string {
 	case e.Name != "" && !exists:
 		return "It was deleted."
 	case e.Name != "" && state != string(account.StateOK):
-		return fmt.Sprintf("The state is %s now, about which this receiver gets no notifications. The problem (%s) began at %s.", plain(state), strings.ToLower(e.word()), stamp(e.Since))
+		return fmt.Sprintf("The state is %s now, about which this receiver gets no notifications. The problem (%s) began at %s.",
+			withSpaces(state), strings.ToLower(e.label()), stamp(e.Since))
 	case e.Name != "":
-		return fmt.Sprintf("The state is ok now. The problem (%s) began at %s.", strings.ToLower(e.word()), stamp(e.Since))
+		return fmt.Sprintf("The state is ok now. The problem (%s) began at %s.", strings.ToLower(e.label()), stamp(e.Since))
 	case e.State == StateSourceDown:
 		return "The mount can be read again."
 	case e.State == StateSweepLate:
 		return "The overdue checks and rotations have run."
 	}
-	return fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", strings.ToLower(e.word()), stamp(e.Since))
+	return fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", strings.ToLower(e.label()), stamp(e.Since))
 }
 
-// word is what the trouble was: the state, or, where the state is ok and something is wrong beside it, the reason.
-func (e Entry) word() string {
+// label names the problem by its state, or by its reason if the state is ok.
+func (e Entry) label() string {
 	if e.State == string(account.StateOK) && e.Reason != "" {
-		return capital(plain(e.Reason))
+		return capital(withSpaces(e.Reason))
 	}
-	return capital(plain(e.State))
+	return capital(withSpaces(e.State))
 }
 
 func capital(text string) string {
 	return strings.ToUpper(text[:min(1, len(text))]) + text[min(1, len(text)):]
 }
 
-// reminderID is the id of the last reminder.
+// reminderID returns the message ID of the latest reminder.
 func (e Entry) reminderID() string { return fmt.Sprintf("%s/r%d", e.ID, e.Repeats) }
 
-// baseOf is what the id of a trouble's message is made of: of an integration the change as the engine numbers it, so that
-// two agents give it the same one, and since when it holds, because an integration that is deleted and created again is
-// numbered from the beginning.
-func baseOf(i Incident, now time.Time) string {
+// baseID returns the stem of an incident's message IDs. For an integration it contains the engine's event number, so that two
+// agents produce the same ID. It also contains the start time, because a recreated integration reuses event numbers.
+func baseID(i Incident, now time.Time) string {
 	switch {
 	case i.Event == "":
 		return fmt.Sprintf("%s/%d", i.Key, now.Unix())
@@ -217,32 +217,31 @@ func keysOf(members []Member) []string {
 	return keys
 }
 
-func manyTitle(server string, n int, state string) string {
-	return fmt.Sprintf("%s: %d %s", hostOf(server), n, plain(state))
+func groupTitle(server string, n int, state string) string {
+	return fmt.Sprintf("%s: %d %s", hostOf(server), n, withSpaces(state))
 }
 
-func plain(word string) string { return strings.ReplaceAll(word, "_", " ") }
+func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") }
 
-// Open is what a receiver was told and is not over, for one that wants it again and again, and what ended a short while ago. The
-// ids are those of the messages that told it.
-func Open(told Ledger, seen Picture, now time.Time) []receiver.Message {
-	p := &pass{seen: seen, now: now, next: told, current: map[string]Incident{}}
+// Open returns the messages to resend to a receiver.Refresher: open and recently resolved incidents, with their original IDs.
+func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
+	p := &planner{seen: seen, now: now, ledger: ledger, current: map[string]Incident{}}
 	for _, i := range seen.Incidents {
 		p.current[i.Key] = i
 	}
 	var open []receiver.Message
-	for _, key := range sortedKeys(told.Entries) {
-		e := told.Entries[key]
-		for _, ending := range e.recentlyEnded(now, receiver.Told{}) {
+	for _, key := range sortedKeys(ledger.Entries) {
+		e := ledger.Entries[key]
+		for _, ending := range e.recentlyEnded(now, receiver.AlertClass{}) {
 			open = append(open, p.ended(key, e, ending))
 		}
-		i, there := p.current[key]
+		i, active := p.current[key]
 		switch {
-		case e.Over, e.Group != "", e.Day != "": // a date is told, and does not stand
+		case e.Resolved, e.Group != "", e.Day != "": // expiry reminders are sent only once
 			continue
 		case len(e.Members) > 0:
-			i = p.groupNow(key, e, p.left(key, e))
-		case !there:
+			i = p.groupIncident(key, e, p.remaining(key, e))
+		case !active:
 			i = Incident{
 				Key: key, State: e.State, Severity: e.Severity, Title: e.Title, Mount: e.Mount, Name: e.Name, URL: e.URL, Since: e.Since,
 			}

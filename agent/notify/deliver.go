@@ -2,6 +2,7 @@ package notify
 
 import (
 	"context"
+	"maps"
 	"reflect"
 	"time"
 
@@ -10,15 +11,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// sendLimit is how long one message may take; receivers have shorter limits of their own.
-const sendLimit = 40 * time.Second
+// sendTimeout limits one delivery. Receivers have shorter timeouts of their own.
+const sendTimeout = 40 * time.Second
 
-// Run tells until ctx ends, and returns when everything it started has ended, but for a write that hangs.
+// Run sends notifications until ctx ends. It then waits for its goroutines, except for a disk write that hangs.
 func (n *Notifier) Run(ctx context.Context) {
-	writing, enough := context.WithCancel(context.WithoutCancel(ctx))
+	writing, stopWriting := context.WithCancel(context.WithoutCancel(ctx))
 	written := make(chan struct{})
 	go func() {
-		n.writes(writing)
+		n.writeLoop(writing)
 		close(written)
 	}()
 	running := map[string]delivery{}
@@ -32,19 +33,19 @@ func (n *Notifier) Run(ctx context.Context) {
 	for _, d := range running {
 		<-d.ended
 	}
-	enough() // what was delivered last is stored now
-	pause(context.WithoutCancel(ctx), written, storeLimit)
+	stopWriting() // triggers the final write
+	pause(context.WithoutCancel(ctx), written, storeTimeout)
 }
 
-// delivery is the goroutine that sends one receiver what waits for it.
+// delivery is the goroutine that sends the pending messages of one receiver.
 type delivery struct {
 	settings config.Receiver
 	end      context.CancelFunc
 	ended    chan struct{}
 }
 
-// changeDeliveries ends the deliveries to who is not in force any more, and begins those to who is new. Who stays as it was is
-// not disturbed: a message on its way is not sent twice, and what it asked for holds on.
+// changeDeliveries stops and starts goroutines to match the receivers of g. The goroutine of an unchanged receiver keeps running,
+// so that a message in flight is not sent twice and Retry-After still applies.
 func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, g *generation) {
 	stays := map[string]bool{}
 	for _, to := range g.to {
@@ -78,7 +79,7 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 	}
 }
 
-// watch looks for what is new, for as long as a list of receivers is in force.
+// watch calls Look periodically until g is replaced.
 func (n *Notifier) watch(ctx context.Context, g *generation) {
 	ticker := time.NewTicker(n.options.Every)
 	defer ticker.Stop()
@@ -86,7 +87,7 @@ func (n *Notifier) watch(ctx context.Context, g *generation) {
 		n.Look(time.Now())
 		select {
 		case <-ticker.C:
-		case <-g.over:
+		case <-g.replaced:
 			return
 		case <-ctx.Done():
 			return
@@ -94,15 +95,15 @@ func (n *Notifier) watch(ctx context.Context, g *generation) {
 	}
 }
 
-// deliver sends one receiver what waits for it, one message after the other. Nobody else waits for that.
+// deliver sends the pending messages of one receiver, one at a time, until ctx ends.
 func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 	name := to.Settings.Name
 	var q queue
-	again := newRefresh(to, time.Now())
+	resend := newRefresh(to, time.Now())
 	for ctx.Err() == nil {
 		now := time.Now()
 		pending := n.pending(name)
-		q = q.of(pending)
+		q = q.prune(pending)
 		m, found, wait := q.next(pending, now)
 		switch {
 		case found:
@@ -112,19 +113,19 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 			}
 			err := n.send(ctx, to, m)
 			if ctx.Err() != nil && err != nil {
-				return // it is not the receiver's fault, and the message still waits
+				return // cancellation is not a failure; the message stays pending
 			}
-			q = n.settle(name, q, m, err)
+			q = n.recordDelivery(name, q, m, err)
 			continue
-		case again.due(now):
-			n.refresh(ctx, &again, pending) // and then it is looked for what came meanwhile
+		case resend.due(now):
+			n.refresh(ctx, &resend, pending) // sends one batch, so that new messages can go in between
 			continue
 		}
-		pause(ctx, wake, again.soonest(wait, now))
+		pause(ctx, wake, resend.soonest(wait, now))
 	}
 }
 
-// pause waits for so long, or until there is something new; zero: only for that.
+// pause waits until wake fires, ctx ends or wait has passed. A wait of zero means no time limit.
 func pause(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 	var over <-chan time.Time
 	if wait > 0 {
@@ -140,32 +141,32 @@ func pause(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 }
 
 func (n *Notifier) send(ctx context.Context, to To, m receiver.Message) error {
-	ctx, cancel := context.WithTimeout(ctx, sendLimit)
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
 	return to.Receiver.Send(ctx, m)
 }
 
-// settle takes over what became of a message.
-func (n *Notifier) settle(name string, q queue, m receiver.Message, err error) queue {
+// recordDelivery counts and logs the result of a delivery, and returns the updated queue.
+func (n *Notifier) recordDelivery(name string, q queue, m receiver.Message, err error) queue {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	q, news := q.after(m.ID, err, time.Now(), draw())
+	q, shouldLog := q.after(m.ID, err, time.Now(), randomFraction())
 	log := n.options.Log.With("receiver", name)
 	if err != nil {
 		n.count(name, Failed, 1)
-		if news {
+		if shouldLog {
 			log.Warn("notification not delivered, the agent tries again", "id", m.ID, "error", err)
 		}
 		return q
 	}
 	n.count(name, Delivered, 1)
-	if news {
+	if shouldLog {
 		log.Info("notifications are delivered again")
 	}
 	if box, known := n.state.Receivers[name]; known {
-		n.state = n.state.only(namesOf(n.state))
+		n.state.Receivers = maps.Clone(n.state.Receivers)
 		n.state.Receivers[name] = box.without(m.ID)
-		n.want(false)
+		n.requestWrite(false)
 	}
 	return q
 }
@@ -173,18 +174,10 @@ func (n *Notifier) settle(name string, q queue, m receiver.Message, err error) q
 func (n *Notifier) pending(name string) []receiver.Message {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.state.Receivers[name].Pending // never changed in place
+	return n.state.Receivers[name].Pending // safe to share, because the slice is never modified
 }
 
-func namesOf(s State) []string {
-	var names []string
-	for name := range s.Receivers {
-		names = append(names, name)
-	}
-	return names
-}
-
-// TestMessage is what tries whether messages arrive.
+// TestMessage returns the message that "notify test" sends.
 func TestMessage(now time.Time) receiver.Message {
 	id := "test/" + now.UTC().Format(time.RFC3339Nano)
 	return receiver.Message{

@@ -11,31 +11,30 @@ import (
 	"time"
 )
 
-// Disk keeps one text. What is written replaces what was there, whole or not at all, also across a loss of power.
+// Disk stores one file. Write replaces it atomically and durably.
 type Disk interface {
-	Read() ([]byte, error) // an error that is fs.ErrNotExist: nothing was ever written
+	Read() ([]byte, error) // returns fs.ErrNotExist before the first write
 	Write(data []byte) error
-	// SetAside takes away what cannot be read, and says under which name a person finds it.
+	// SetAside renames an unreadable file and returns its new name.
 	SetAside() (name string, err error)
 }
 
 const (
-	fileName = "notifications.json"
-	tempEnd  = ".tmp" // of a file beside it that is being written
-	badName  = fileName + ".bad"
+	fileName   = "notifications.json"
+	tempSuffix = ".tmp"
+	badName    = fileName + ".bad"
 )
 
-// maxBad bounds how many files that cannot be read are kept; the last one is then replaced by the next.
+// maxBad limits the number of unreadable files that are kept. After that the newest one is overwritten.
 const maxBad = 10
 
-// tempLasts is from when on a file beside it is what a kill left: nobody writes for so long.
-const tempLasts = time.Minute
+// staleTempAge is the age at which a temporary file must have been left by a killed process.
+const staleTempAge = time.Minute
 
-// folderMode is of a folder that is made: what receivers were told is nobody else's.
+// folderMode keeps the record of notifications private.
 const folderMode = 0o700
 
-// Dir is a disk in a folder, which is made where it is missing. One agent has it for itself: of two, each writes over what
-// the other told, but whole.
+// Dir is a Disk in a folder, which is created if necessary. Agents that share a folder overwrite each other's state.
 type Dir string
 
 var _ Disk = Dir("")
@@ -48,7 +47,7 @@ func (d Dir) Read() ([]byte, error) {
 // Write implements Disk.
 func (d Dir) Write(data []byte) error {
 	d.clean(time.Now())
-	temp, err := d.temp()
+	temp, err := d.createTemp()
 	if err != nil {
 		return err
 	}
@@ -62,9 +61,9 @@ func (d Dir) Write(data []byte) error {
 	return d.sync()
 }
 
-// temp is a file beside the one that it is to replace, with a name that nobody else has.
-func (d Dir) temp() (*os.File, error) {
-	const pattern = fileName + ".*" + tempEnd
+// createTemp creates a temporary file in the folder, and the folder itself if it is missing.
+func (d Dir) createTemp() (*os.File, error) {
+	const pattern = fileName + ".*" + tempSuffix
 	temp, err := os.CreateTemp(string(d), pattern)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err = os.MkdirAll(string(d), folderMode); err == nil {
@@ -74,14 +73,14 @@ func (d Dir) temp() (*os.File, error) {
 	return temp, err
 }
 
-// clean removes what kills have left of files that were being written. That it cannot is no reason not to write.
+// clean removes stale temporary files. It ignores errors, because they must not prevent a write.
 func (d Dir) clean(now time.Time) {
-	beside, _ := os.ReadDir(string(d))
-	for _, entry := range beside {
-		if name := entry.Name(); !strings.HasPrefix(name, fileName+".") || !strings.HasSuffix(name, tempEnd) {
+	entries, _ := os.ReadDir(string(d))
+	for _, entry := range entries {
+		if name := entry.Name(); !strings.HasPrefix(name, fileName+".") || !strings.HasSuffix(name, tempSuffix) {
 			continue
 		}
-		if info, err := entry.Info(); err == nil && now.Sub(info.ModTime()) > tempLasts {
+		if info, err := entry.Info(); err == nil && now.Sub(info.ModTime()) > staleTempAge {
 			_ = os.Remove(d.path(entry.Name()))
 		}
 	}
@@ -106,7 +105,7 @@ func exists(path string) bool {
 
 func (d Dir) path(name string) string { return filepath.Join(string(d), name) }
 
-// sync makes a rename last. On Windows a folder cannot be synced, and a rename lasts by itself as far as it does.
+// sync makes a rename durable. Windows cannot sync a folder.
 func (d Dir) sync() error {
 	if runtime.GOOS == "windows" {
 		return nil
@@ -118,7 +117,7 @@ func (d Dir) sync() error {
 	return errors.Join(folder.Sync(), folder.Close())
 }
 
-// writeSynced writes a file and closes it, whatever comes of it.
+// writeSynced writes and syncs data. It always closes the file.
 func writeSynced(file *os.File, data []byte) error {
 	_, err := file.Write(data)
 	if err == nil {
@@ -127,7 +126,7 @@ func writeSynced(file *os.File, data []byte) error {
 	return errors.Join(err, file.Close())
 }
 
-// Nowhere is the disk of an agent without a state_dir: what receivers were told is forgotten at its end.
+// Nowhere is a Disk that stores nothing, for an agent without a state_dir.
 type Nowhere struct{}
 
 var _ Disk = Nowhere{}
@@ -141,9 +140,9 @@ func (Nowhere) Write([]byte) error { return nil }
 // SetAside implements Disk.
 func (Nowhere) SetAside() (string, error) { return "", nil }
 
-// load reads what is stored. The sentence is for people, and empty where all is well; then, too, the state is usable. Aside:
-// what is stored could not be set aside, and is to be before anything is written over it.
-func load(disk Disk) (state State, said string, aside bool) {
+// load reads the stored state. If the file is unusable, load renames it and returns an empty state with a warning for the log. If
+// the rename fails too, mustRename is true.
+func load(disk Disk) (state State, warning string, mustRename bool) {
 	data, err := disk.Read()
 	if errors.Is(err, fs.ErrNotExist) {
 		return State{}, "", false
@@ -159,22 +158,23 @@ func load(disk Disk) (state State, said string, aside bool) {
 	if failed != nil {
 		return State{}, fmt.Sprintf("the record of sent notifications cannot be %s (%v) or renamed: check state_dir: %v", what, err, failed), true
 	}
-	return State{}, fmt.Sprintf("the record of sent notifications cannot be %s (%v): it was renamed to %s, and all open problems are sent again", what, err, name), false
+	return State{}, fmt.Sprintf("the record of sent notifications cannot be %s (%v): it was renamed to %s, and all open problems are sent again",
+		what, err, name), false
 }
 
-// keeping is a disk that sets aside what cannot be read before it first writes over it.
-type keeping struct {
+// preservingDisk is a Disk that renames an unreadable file before overwriting it.
+type preservingDisk struct {
 	Disk
-	aside bool // that is still to be done
+	mustRename bool
 }
 
 // Write implements Disk.
-func (k *keeping) Write(data []byte) error {
-	if k.aside {
-		if _, err := k.SetAside(); err != nil && !errors.Is(err, fs.ErrNotExist) {
+func (d *preservingDisk) Write(data []byte) error {
+	if d.mustRename {
+		if _, err := d.SetAside(); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("rename the unreadable record: %w", err)
 		}
-		k.aside = false
+		d.mustRename = false
 	}
-	return k.Disk.Write(data)
+	return d.Disk.Write(data)
 }

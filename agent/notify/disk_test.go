@@ -18,7 +18,7 @@ import (
 func TestWhatWasToldIsReadBackAsItWas(t *testing.T) {
 	t.Parallel()
 	messages, told := play(t, everything(), []step{{0, estateOf(one("gl", locked, 2), one("ok", ok, 1, expires(start.Add(2*day)))), []string{"trouble m/gl/2", "expiry m/ok/expiry/2026-03-04/3"}}})
-	want := notify.State{Receivers: map[string]notify.Box{"a": {Told: told, Pending: messages}}}
+	want := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: told, Pending: messages}}}
 	data, err := want.Encode()
 	if err != nil {
 		t.Fatal(err)

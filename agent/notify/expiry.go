@@ -10,93 +10,93 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// stillDue says whether a password's expiry is still the date that was told, and ahead.
-func (p *pass) stillDue(key, day string) bool {
+// stillDue reports whether the password still expires on day, and has not expired yet.
+func (p *planner) stillDue(key, day string) bool {
 	at, found := slices.BinarySearchFunc(p.seen.Expiries, key, func(e Expiring, key string) int { return strings.Compare(e.Key, key) })
 	return found && p.seen.Expiries[at].day() == day
 }
 
-// expiries tells of dates that come near: each threshold once per date, and of several that were missed the last.
-func (p *pass) expiries() {
-	if p.quiet || weight(account.SeverityWarning) < weight(p.to.MinSeverity) {
+// expiries adds expiry reminders, once for each date and threshold. If several thresholds were missed, only the last is sent.
+func (p *planner) expiries() {
+	if p.quiet || severityRank(account.SeverityWarning) < severityRank(p.to.MinSeverity) {
 		return
 	}
-	together := map[string][]Expiring{}
+	groups := map[string][]Expiring{}
 	var order []string
 	for _, e := range p.seen.Expiries {
-		told := p.next.Expiries[e.Key]
-		if told.Day == e.day() && told.Threshold <= e.Threshold || p.elsewhere(e) {
+		last := p.ledger.Expiries[e.Key]
+		if last.Day == e.day() && last.Threshold <= e.Threshold || p.postponed(e) {
 			continue
 		}
-		p.next.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
-		if p.saidToday(e.Key) {
+		p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
+		if p.announcedToday(e.Key) {
 			continue
 		}
-		of := strings.Join([]string{e.Mount, hostOf(e.URL), e.day(), fmt.Sprint(e.Threshold)}, "\n")
-		if together[of] == nil {
-			order = append(order, of)
+		due := strings.Join([]string{e.Mount, hostOf(e.URL), e.day(), fmt.Sprint(e.Threshold)}, "\n")
+		if groups[due] == nil {
+			order = append(order, due)
 		}
-		together[of] = append(together[of], e)
+		groups[due] = append(groups[due], e)
 	}
-	for _, of := range order {
-		if all := together[of]; len(all) > GroupAbove {
-			p.expireTogether(all)
+	for _, due := range order {
+		if all := groups[due]; len(all) > GroupAbove {
+			p.remindExpiryGroup(all)
 			continue
 		}
-		for _, e := range together[of] {
-			p.expire(e)
+		for _, e := range groups[due] {
+			p.remindExpiry(e)
 		}
 	}
 }
 
-// elsewhere says whether something graver is wrong with it, beside which a date is no news: it is critical, or its pod cannot
-// be asked and the date is not close. The date is told when that is over.
-func (p *pass) elsewhere(of Expiring) bool {
-	_, covered := p.seen.Covered[of.Key]
-	i, troubled := p.current[of.Key]
-	grave := func(severity account.Severity, state string) bool {
+// postponed reports whether an expiry reminder should wait for a worse problem to end. It waits during a critical incident, and
+// while the pod is unreachable unless the date is close.
+func (p *planner) postponed(due Expiring) bool {
+	_, covered := p.seen.Covered[due.Key]
+	i, troubled := p.current[due.Key]
+	critical := func(severity account.Severity, state string) bool {
 		return severity == account.SeverityCritical && state != string(account.StateExpiring)
 	}
-	e := p.next.Entries[of.Key] // what was told, and is not yet said to be over
-	return troubled && grave(i.Severity, i.State) || !e.Over && grave(e.Severity, e.State) || covered && of.Threshold > closeDays
+	e := p.ledger.Entries[due.Key] // the receiver may still regard an incident as open
+	return troubled && critical(i.Severity, i.State) || !e.Resolved && critical(e.Severity, e.State) || covered && due.Threshold > urgentDays
 }
 
-// closeDays is from how many days on a date is told although the pod cannot be asked.
-const closeDays = 3
+// urgentDays is the threshold from which an expiry is announced even if the pod is unreachable.
+const urgentDays = 3
 
-// saidToday says whether a change was told within the day, by itself: that showed the date.
-func (p *pass) saidToday(key string) bool {
-	e, known := p.next.Entries[key]
-	return known && e.alone() && e.Group == "" && e.Day == "" && passed(e.Changed, p.now) < account.Day
+// announcedToday reports whether key had its own message within the last day. That message already showed the expiry date.
+func (p *planner) announcedToday(key string) bool {
+	e, known := p.ledger.Entries[key]
+	return known && e.hasOwnAlert() && e.Group == "" && e.Day == "" && elapsed(e.Changed, p.now) < account.Day
 }
 
-// expire reminds of one. Where nothing else is wrong the reminder is a trouble of its own, over when the date is another.
-func (p *pass) expire(of Expiring) {
+// remindExpiry adds the reminder for one password. Without an open incident, it opens one that ends when the date changes.
+func (p *planner) remindExpiry(due Expiring) {
 	m := receiver.Message{
-		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", of.Mount, of.Name, of.day(), of.Threshold), Key: of.Key, Kind: receiver.Expiry,
-		Severity: account.SeverityWarning, State: StateExpiry, Title: fmt.Sprintf("%s: password expires %s", of.Name, inDays(of.Threshold)),
-		Text: "The password expires on " + stamp(of.At) + ". Before that date, rotate it, or set a new one in Fusion and write it to integrations/" + of.Name + ".",
-		Time: p.now, Since: p.now, Mount: of.Mount, Name: of.Name, ServerURL: of.URL, Expiry: &of.At,
+		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
+		Severity: account.SeverityWarning, State: StateExpiry, Title: fmt.Sprintf("%s: password expires %s", due.Name, inDays(due.Threshold)),
+		Text: "The password expires on " + stamp(due.At) + ". Before that date, rotate it, or set a new one in Fusion and write it to integrations/" + due.Name + ".",
+		Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL, Expiry: &due.At,
 	}
-	e, known := p.next.Entries[of.Key]
-	if i, troubled := p.current[of.Key]; troubled {
+	e, known := p.ledger.Entries[due.Key]
+	if i, troubled := p.current[due.Key]; troubled {
 		m.State, m.Reason, m.Severity, m.Since = i.State, i.Reason, i.Severity, i.Since
-		if i.Text != "" && i.State == string(account.StateExpiring) { // that says when, and what to do
+		if i.Text != "" && i.State == string(account.StateExpiring) { // the engine's message has the date and the next step
 			m.Text = i.Text
 		}
 	}
-	if !known || e.Over || e.Day != "" {
-		e = opened(e, m, of.day(), p.now)
-		p.next.Entries[of.Key], m.ID = e, e.ID
+	if !known || e.Resolved || e.Day != "" {
+		e = expiryEntry(e, m, due.day(), p.now)
+		p.ledger.Entries[due.Key], m.ID = e, e.ID
 	} else if e.Group != "" {
 		e.Own = true
-		p.next.Entries[of.Key] = e
+		p.ledger.Entries[due.Key] = e
 	}
 	p.messages = append(p.messages, m)
 }
 
-// expireTogether reminds of many on one server that expire on the same day.
-func (p *pass) expireTogether(all []Expiring) {
+// remindExpiryGroup adds one reminder for many passwords of a pod that expire on the same day.
+func (p *planner) remindExpiryGroup(all []Expiring) {
 	first := all[0]
 	m := receiver.Message{
 		Key:  keyOf("expiry", first.Mount, hostOf(first.URL), first.day()),
@@ -112,16 +112,16 @@ func (p *pass) expireTogether(all []Expiring) {
 		m.Members = append(m.Members, receiver.Member{Name: e.Name, State: p.seen.States[e.Key]})
 	}
 	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
-	e := opened(p.next.Entries[m.Key], m, first.day(), p.now)
+	e := expiryEntry(p.ledger.Entries[m.Key], m, first.day(), p.now)
 	e.Members = keys
-	p.next.Entries[m.Key], m.ID = e, e.ID
+	p.ledger.Entries[m.Key], m.ID = e, e.ID
 	p.messages = append(p.messages, m)
 }
 
-// opened is the entry that a reminder makes.
-func opened(before Entry, m receiver.Message, day string, now time.Time) Entry {
-	e := before.told(StateExpiry+"/"+day, now).named(m.ID)
-	e.Over, e.Repeats, e.Group, e.Own, e.Facts, e.Day = false, 0, "", false, StateExpiry+"/"+day, day
+// expiryEntry returns the ledger entry that an expiry reminder opens.
+func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) Entry {
+	e := before.markSent(StateExpiry+"/"+day, now).withNewID(m.ID)
+	e.Resolved, e.Repeats, e.Group, e.Own, e.Fingerprint, e.Day = false, 0, "", false, StateExpiry+"/"+day, day
 	e.State, e.Severity, e.Title, e.Mount, e.Name, e.URL, e.Since = m.State, m.Severity, m.Title, m.Mount, m.Name, m.ServerURL, now
 	return e
 }

@@ -21,7 +21,7 @@ func (q queue) After(id string, err error, now time.Time, draw float64) (queue, 
 }
 
 // With gives Box.with to tests.
-func (b Box) With(messages ...receiver.Message) (next Box, replaced, lost int) {
+func (b Outbox) With(messages ...receiver.Message) (next Outbox, replaced, lost int) {
 	return b.with(messages)
 }
 

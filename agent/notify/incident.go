@@ -7,31 +7,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// What a trouble is when it is not an integration's: the State of its messages, next to the states of integrations,
-// directories and signers.
+// Message states that the agent adds to those of integrations, directories and signers.
 const (
 	StateSourceDown = "source_down" // a mount cannot be read
-	StateSweepLate  = "sweep_late"  // a mount's own clock is behind
-	StateExpiry     = "expiry"      // a password ends soon, and nothing else is wrong
+	StateSweepLate  = "sweep_late"  // a mount's scheduled work is overdue
+	StateExpiry     = "expiry"      // a password expires soon, and nothing else is wrong
 )
 
-// Incident is one thing that is wrong now, whoever is told of it.
+// Incident is a current problem. It does not depend on the receiver.
 type Incident struct {
-	Key      string // what it is about; the same for as long as it is about that
-	Event    string // names the change that led here; empty where the engine numbers none
+	Key      string // identifies the affected entry, pod or mount
+	Event    string // the engine's event number, if there is one
 	State    string
 	Reason   string
 	Severity account.Severity
 	Title    string
 	Text     string
-	Since    time.Time // zero: not known
+	Since    time.Time // zero if unknown
 	Mount    string
-	Name     string // empty of a group and of a mount
-	URL      string // of the server
+	Name     string // empty for a group or a mount
+	URL      string // address of the pod or identity domain
 	Expiry   *time.Time
-	Members  []Member // of a group, by name
-	// Alike: many of the same kind that begin together are told together.
-	Alike bool
+	Members  []Member // set for a group, sorted by name
+	// Groupable allows one message for many similar incidents that begin together.
+	Groupable bool
 }
 
 // Member is an integration, directory or signer in a group.
@@ -40,52 +39,51 @@ type Member struct {
 	receiver.Member
 }
 
-// group says whether it is one trouble of several integrations.
-func (i Incident) group() bool { return len(i.Members) > 0 }
+func (i Incident) isGroup() bool { return len(i.Members) > 0 }
 
-// facts is what makes it another trouble when it changes. Who belongs to a group, and why each of them fails, is not part
-// of it: they come and go while a pod is down.
-func (i Incident) facts() string {
-	if i.group() {
+// fingerprint returns a string that changes when the incident needs a new message. It omits a group's members and their reasons,
+// because those change often while a pod is down.
+func (i Incident) fingerprint() string {
+	if i.isGroup() {
 		return i.State + "/" + string(i.Severity)
 	}
 	return i.State + "/" + i.Reason + "/" + string(i.Severity)
 }
 
-// counted says whether reminders by the date take the place of those by the clock.
-func (i Incident) counted() bool {
+// hasExpiryReminders reports whether expiry reminders replace the periodic reminders for this incident.
+func (i Incident) hasExpiryReminders() bool {
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil
 }
 
-// Expiring is a password that ends soon.
+// Expiring is a password that expires soon.
 type Expiring struct {
 	Key       string
 	At        time.Time
-	Threshold int // in days: the smallest of Thresholds that it has come to
+	Threshold int // the smallest of Thresholds that has been reached, in days
 	Mount     string
 	Name      string
 	URL       string
 }
 
-// day names the date: one that is known to the second by another way is the same date.
+// day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
 func (e Expiring) day() string { return e.At.UTC().Format(time.DateOnly) }
 
-// Picture is what there is to tell now.
-type Picture struct {
-	Incidents []Incident // by key
-	Expiries  []Expiring // by key
-	// Covered are the keys of those whose own trouble stands still because they are in a group: nothing is known of it.
+// Findings is the result of Look.
+type Findings struct {
+	Incidents []Incident // sorted by key
+	Expiries  []Expiring // sorted by key
+	// Covered maps an entry's key to the pod or signer incident that hides its state. The entry's own incident stays open.
 	Covered map[string]string
-	// Unread are mounts of which nothing is known yet: what was told of them stands.
+	// Unread is the set of mounts that have not been read yet. Their incidents stay open.
 	Unread map[string]bool
-	// Mounts are those that are watched.
+	// Mounts is the set of configured mounts.
 	Mounts map[string]bool
 	// States are the states of all integrations, directories and signers that exist, by key.
 	States map[string]string
 }
 
-// weight orders severities. One that this agent does not know counts as unknown.
-func weight(severity account.Severity) int {
+// severityRank orders severities. An unrecognized severity ranks as SeverityUnknown.
+func severityRank(severity account.Severity) int {
 	switch severity {
 	case account.SeverityOK:
 		return 0

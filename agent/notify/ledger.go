@@ -10,90 +10,90 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// Ledger is what one receiver was told. It is a value: Next gives another, and never changes the one it was given.
+// Ledger records the messages for one receiver. It is immutable: Next returns an updated copy.
 type Ledger struct {
-	Entries  map[string]Entry    `json:"entries,omitempty"`  // by key
-	Expiries map[string]Reminded `json:"expiries,omitempty"` // by key
+	Entries  map[string]Entry    `json:"entries,omitempty"`  // by incident key
+	Expiries map[string]Reminded `json:"expiries,omitempty"` // by incident key
 }
 
-// Entry is what a receiver was last told of one key.
+// Entry records the latest messages about one incident key.
 type Entry struct {
-	ID       string           `json:"id"`             // of the last message that was no reminder and no resolved
-	Base     string           `json:"base"`           // what that id is made of
-	Turn     int              `json:"turn,omitempty"` // how often the same base had been used before
-	Facts    string           `json:"facts"`          // what it said
-	State    string           `json:"state"`
-	Reason   string           `json:"reason,omitempty"`
-	Severity account.Severity `json:"severity"`
-	Title    string           `json:"title"`
-	Mount    string           `json:"mount"`
-	Name     string           `json:"name,omitempty"`
-	URL      string           `json:"url,omitempty"`
-	Since    time.Time        `json:"since,omitzero"`
-	At       time.Time        `json:"at"`      // when anything was last told
-	Changed  time.Time        `json:"changed"` // when something new was last told
-	Repeats  int              `json:"repeats,omitempty"`
-	Over     bool             `json:"over,omitempty"` // it has been told that it is over
-	// Gone is since when the trouble is away without that being told.
+	ID          string           `json:"id"`             // ID of the message that opened the incident
+	Base        string           `json:"base"`           // the stem of ID; see baseID
+	Turn        int              `json:"turn,omitempty"` // number of earlier messages with the same Base
+	Fingerprint string           `json:"facts"`          // see Incident.fingerprint
+	State       string           `json:"state"`
+	Reason      string           `json:"reason,omitempty"`
+	Severity    account.Severity `json:"severity"`
+	Title       string           `json:"title"`
+	Mount       string           `json:"mount"`
+	Name        string           `json:"name,omitempty"`
+	URL         string           `json:"url,omitempty"`
+	Since       time.Time        `json:"since,omitzero"`
+	At          time.Time        `json:"at"`      // time of the last message, including reminders
+	Changed     time.Time        `json:"changed"` // time of the last message that reported a change
+	Repeats     int              `json:"repeats,omitempty"`
+	Resolved    bool             `json:"over,omitempty"`
+	// Gone is when the incident disappeared. It is set only while the resolved message is delayed.
 	Gone time.Time `json:"gone,omitzero"`
-	// Flaps is how often in a row it was told again within a day.
+	// Flaps counts how often in a row the same incident was announced again within a day.
 	Flaps int `json:"flaps,omitempty"`
-	// Recent is when each thing was last told, within a day: what goes to and fro is not told each time.
+	// Recent holds the time at which each fingerprint was announced during the last day. It is used to suppress flapping.
 	Recent map[string]time.Time `json:"recent,omitempty"`
-	// Group is the key of the message that told it together with others; that one's end is told, and not its own.
+	// Group is the key of the group that announced this incident. The group's resolved message covers its members.
 	Group string `json:"group,omitempty"`
-	// Own: one of its own key was told before or beside the group's, and wants an end of its own.
+	// Own means that this group member also had its own message, so it needs its own resolved message.
 	Own bool `json:"own,omitempty"`
-	// Members are the keys that a group began with; of a group that was made for one message only.
+	// Members are the keys of the initial members of a group of similar incidents.
 	Members []string `json:"members,omitempty"`
-	// Day is the date that a reminder spoke of, where nothing but that made the entry.
+	// Day is the expiry date, if an expiry reminder opened the entry.
 	Day string `json:"day,omitempty"`
-	// Ended is what was told of the key and is over since, so that who missed the end hears it again.
+	// Ended lists recently ended alerts, which are resent in case the receiver missed them.
 	Ended []Ending `json:"ended,omitempty"`
 }
 
-// Ending is that something which was told is over.
+// Ending records when an alert ended.
 type Ending struct {
-	receiver.Told
+	receiver.AlertClass
 	At time.Time `json:"at"`
 }
 
-// asTold is how the entry was last told, for who knows an alert by that.
-func (e Entry) asTold() receiver.Told {
+// alert returns the kind and severity with which the entry was last announced.
+func (e Entry) alert() receiver.AlertClass {
 	if e.Day != "" {
-		return receiver.Told{Kind: receiver.Expiry, Severity: e.Severity}
+		return receiver.AlertClass{Kind: receiver.Expiry, Severity: e.Severity}
 	}
-	return receiver.Told{Kind: receiver.Trouble, Severity: e.Severity}
+	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
 }
 
-// ends is the endings of the key that may still be missed, and a further one.
-func (e Entry) ends(what receiver.Told, now time.Time) []Ending {
-	return append(e.recentlyEnded(now, what), Ending{Told: what, At: now})
+// withEnding returns the recent endings plus a new one for alert.
+func (e Entry) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
+	return append(e.recentlyEnded(now, alert), Ending{AlertClass: alert, At: now})
 }
 
-// recentlyEnded is the endings that may still be missed, but for one that is told anew.
-func (e Entry) recentlyEnded(now time.Time, but receiver.Told) []Ending {
+// recentlyEnded returns the endings that must still be resent. It omits any ending that matches except.
+func (e Entry) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending {
 	var recent []Ending
 	for _, ending := range e.Ended {
-		if ending.Told != but && passed(ending.At, now) < receiver.EndsFor {
+		if ending.AlertClass != except && elapsed(ending.At, now) < receiver.EndsFor {
 			recent = append(recent, ending)
 		}
 	}
 	return recent
 }
 
-// Reminded is the last reminder of an expiry.
+// Reminded records the last expiry reminder for a password.
 type Reminded struct {
 	Day       string `json:"day"`
-	Threshold int    `json:"threshold"` // the smallest told
+	Threshold int    `json:"threshold"` // the smallest threshold sent so far
 	Mount     string `json:"mount"`
 }
 
-// over is the key in Recent of the end of a trouble.
-const over = "over"
+// resolvedFingerprint is the key in Entry.Recent for a resolved message.
+const resolvedFingerprint = "over"
 
-// copied is a ledger that may be changed.
-func (l Ledger) copied() Ledger {
+// clone returns a copy with non-nil maps that the caller may modify.
+func (l Ledger) clone() Ledger {
 	next := Ledger{Entries: maps.Clone(l.Entries), Expiries: maps.Clone(l.Expiries)}
 	if next.Entries == nil {
 		next.Entries = map[string]Entry{}
@@ -104,11 +104,11 @@ func (l Ledger) copied() Ledger {
 	return next
 }
 
-// told is the entry after something new was told.
-func (e Entry) told(what string, now time.Time) Entry {
-	recent := map[string]time.Time{what: now}
+// markSent returns the entry after a message with this fingerprint.
+func (e Entry) markSent(fingerprint string, now time.Time) Entry {
+	recent := map[string]time.Time{fingerprint: now}
 	for fact, at := range e.Recent {
-		if fact != what && passed(at, now) < account.Day {
+		if fact != fingerprint && elapsed(at, now) < account.Day {
 			recent[fact] = at
 		}
 	}
@@ -116,13 +116,13 @@ func (e Entry) told(what string, now time.Time) Entry {
 	return e
 }
 
-// alone says whether a message of its own key stands.
-func (e Entry) alone() bool { return e.ID != "" && !e.Over && (e.Group == "" || e.Own) }
+// hasOwnAlert reports whether an alert is open under the entry's own key, and not only under a group's.
+func (e Entry) hasOwnAlert() bool { return e.ID != "" && !e.Resolved && (e.Group == "" || e.Own) }
 
-// again counts that something is told which had been told within the day.
-func (e Entry) again(what string, now time.Time) Entry {
-	at, told := e.Recent[what]
-	if told && passed(at, now) < account.Day {
+// countFlap increments Flaps if the fingerprint was announced within the last day, and resets it otherwise.
+func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
+	at, sent := e.Recent[fingerprint]
+	if sent && elapsed(at, now) < account.Day {
 		e.Flaps++
 	} else {
 		e.Flaps = 0
@@ -130,22 +130,21 @@ func (e Entry) again(what string, now time.Time) Entry {
 	return e
 }
 
-// flaps says whether it has come and gone so often that its end has to last.
-func (e Entry) flaps() bool { return e.Flaps >= FlapsFrom }
+// flapping reports whether the incident has recurred so often that its resolved message is delayed.
+func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
 
-// restless says whether the same was told so recently that it has to last before it is told again.
-func (e Entry) restless(what string, severity account.Severity, now time.Time) bool {
-	at, told := e.Recent[what]
-	wait := Calm
-	if e.flaps() && severity != account.SeverityCritical {
-		wait = FlapCalm
+// inCooldown reports whether the fingerprint was announced too recently to be announced again.
+func (e Entry) inCooldown(fingerprint string, severity account.Severity, now time.Time) bool {
+	at, sent := e.Recent[fingerprint]
+	wait := Cooldown
+	if e.flapping() && severity != account.SeverityCritical {
+		wait = FlapCooldown
 	}
-	return told && passed(at, now) < wait
+	return sent && elapsed(at, now) < wait
 }
 
-// named gives the entry the id of a new message. One that has the same base as the last one needs another id, or whoever
-// drops repeats would drop it.
-func (e Entry) named(base string) Entry {
+// withNewID assigns the ID for a new message. A reused base gets a suffix, because receivers may drop duplicate IDs.
+func (e Entry) withNewID(base string) Entry {
 	if e.Base != base {
 		e.Base, e.Turn, e.ID = base, 0, base
 		return e
@@ -155,11 +154,11 @@ func (e Entry) named(base string) Entry {
 	return e
 }
 
-// clockSlack is how far a clock may be put back before what was told is taken for old rather than for to come.
+// clockSlack is how far a recorded time may lie in the future and still count as recent.
 const clockSlack = time.Hour
 
-// passed is how much time has passed since then. A time far ahead was written by a clock that was wrong.
-func passed(at, now time.Time) time.Duration {
+// elapsed returns the time since at. A time far in the future came from a wrong clock, and counts as very old.
+func elapsed(at, now time.Time) time.Duration {
 	gone := now.Sub(at)
 	if gone < -clockSlack {
 		return 1<<63 - 1

@@ -16,21 +16,20 @@ import (
 )
 
 const (
-	// SourceDownAfter is how long a mount cannot be read before that is a trouble: Vault hands over in less.
+	// SourceDownAfter is how long a mount may be unreadable without an incident. A failover of Vault takes less time.
 	SourceDownAfter = 5 * time.Minute
 
-	// SweepLateAfter is how long the longest overdue has waited when the engine's own clock counts as late. The alert rules
-	// have the same figure.
+	// SweepLateAfter is how long work may be overdue without an incident. The Prometheus rules use the same value.
 	SweepLateAfter = 15 * time.Minute
 )
 
-// Thresholds are the days before an expiry at which people are reminded, each once, the first ones first.
+// Thresholds returns the days before an expiry on which reminders are sent, in descending order.
 func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 
-// Outages are since when mounts cannot be read, as the agent saw it.
+// Outages maps each unreadable mount to the time at which the agent first found it unreadable.
 type Outages map[string]time.Time
 
-// After is the outages with what a snapshot shows.
+// After returns the outages updated from snapshot.
 func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 	next := Outages{}
 	for _, mount := range snapshot.Mounts {
@@ -45,25 +44,25 @@ func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 	return next
 }
 
-// Look sees what is wrong. What a mount that cannot be read last said still holds.
-func Look(snapshot estate.Snapshot, down Outages, now time.Time) Picture {
-	seen := Picture{Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}}
+// Look returns the incidents and upcoming expiries in snapshot. For an unreadable mount it uses the last known data.
+func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
+	seen := Findings{Covered: map[string]string{}, Unread: map[string]bool{}, Mounts: map[string]bool{}, States: map[string]string{}}
 	for _, mount := range snapshot.Mounts {
 		seen.Mounts[mount.Path] = true
 		if mount.Revision == "" {
 			seen.Unread[mount.Path] = true
 		}
-		seen.mount(mount, down, now)
+		seen.addMount(mount, down, now)
 		hosts := map[string][]Incident{}
-		troubled := seen.signers(mount, hosts, now)
+		troubled := seen.addSigners(mount, hosts, now)
 		for _, status := range mount.Statuses {
-			seen.integration(status, hosts, troubled, now)
+			seen.addIntegration(status, hosts, troubled, now)
 		}
 		for _, directory := range mount.Directories {
-			seen.directory(directory, hosts)
+			seen.addDirectory(directory, hosts)
 		}
 		for _, host := range slices.Sorted(maps.Keys(hosts)) {
-			seen.host(mount.Path, host, hosts[host])
+			seen.addHost(mount.Path, host, hosts[host])
 		}
 	}
 	slices.SortFunc(seen.Incidents, func(a, z Incident) int { return strings.Compare(a.Key, z.Key) })
@@ -71,12 +70,12 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Picture {
 	return seen
 }
 
-func (p *Picture) mount(mount estate.Mount, down Outages, now time.Time) {
+func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	lag := time.Duration(mount.Sweep.Lag) * time.Second
 	since, known := down[mount.Path]
 	switch {
 	case !mount.Up && known && now.Sub(since) >= SourceDownAfter:
-		p.Incidents = append(p.Incidents, Incident{
+		f.Incidents = append(f.Incidents, Incident{
 			Key: keyOf("source", mount.Path), State: StateSourceDown, Severity: account.SeverityCritical, Mount: mount.Path,
 			Title: mount.Path + ": cannot be read", Since: since,
 			Text: "The agent has no current data about its integrations. " + mount.Fault,
@@ -86,39 +85,39 @@ func (p *Picture) mount(mount estate.Mount, down Outages, now time.Time) {
 		if mount.SweepFault != "" {
 			text += " The agent cannot start a sweep: " + mount.SweepFault
 		}
-		p.Incidents = append(p.Incidents, Incident{
+		f.Incidents = append(f.Incidents, Incident{
 			Key: keyOf("sweep", mount.Path), State: StateSweepLate, Severity: account.SeverityWarning, Mount: mount.Path,
 			Title: mount.Path + ": checks are late", Since: now.Add(-lag), Text: text,
 		})
 	}
 }
 
-func (p *Picture) integration(status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
+func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
-	p.States[key] = string(status.State)
-	if threshold, near := nearest(status.Expiry, now); near && status.State != account.StatePaused {
-		p.Expiries = append(p.Expiries, Expiring{
+	f.States[key] = string(status.State)
+	if threshold, near := reachedThreshold(status.Expiry, now); near && status.State != account.StatePaused {
+		f.Expiries = append(f.Expiries, Expiring{
 			Key: key, At: *status.Expiry, Threshold: threshold, Mount: status.Mount, Name: status.Name, URL: status.ServerURL,
 		})
 	}
 	if status.Severity == account.SeverityOK {
 		return
 	}
-	if signer := status.SignersFault(); signers[signer] { // which is told by itself
-		if status.State != account.StateOK && status.State != account.StateExpiring { // nothing else is known of it
-			p.Covered[key] = keyOf("signer", status.Mount, signer)
+	if signer := status.SignersFault(); signers[signer] { // the signer has its own incident
+		if status.State != account.StateOK && status.State != account.StateExpiring { // the signer's fault hides the real state
+			f.Covered[key] = keyOf("signer", status.Mount, signer)
 		}
 		return
 	}
 	incident := Incident{
 		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
 		Severity: status.Severity, Title: titleOf(status.Name, string(status.State)), Text: status.Message,
-		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, Expiry: status.Expiry, Alike: true,
+		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, Expiry: status.Expiry, Groupable: true,
 	}
 	if status.Since != nil {
 		incident.Since = *status.Since
 	}
-	if status.State == account.StateOK { // it works, and something is wrong beside it
+	if status.State == account.StateOK { // the integration works, so the reason names the problem
 		incident.Title = titleOf(status.Name, string(status.Reason))
 	}
 	if status.Reason == account.ReasonForeignFailures && status.AttemptsLeft != nil {
@@ -129,14 +128,14 @@ func (p *Picture) integration(status estate.Status, hosts map[string][]Incident,
 		hosts[host] = append(hosts[host], incident)
 		return
 	}
-	p.Incidents = append(p.Incidents, incident)
+	f.Incidents = append(f.Incidents, incident)
 }
 
-// directory: that one cannot be asked is the same trouble as that its pod's integrations cannot.
-func (p *Picture) directory(directory estate.Directory, hosts map[string][]Incident) {
+// addDirectory adds a directory's incident. An unreachable directory joins the incident of its host.
+func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]Incident) {
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
-	p.States[key] = string(directory.State)
+	f.States[key] = string(directory.State)
 	standing := directory.Standing()
 	incident := Incident{
 		Key: key, State: string(standing), Severity: account.SeverityWarning, Title: titleOf(name, string(standing)),
@@ -148,7 +147,7 @@ func (p *Picture) directory(directory estate.Directory, hosts map[string][]Incid
 	switch standing {
 	case estate.DirectoryUnresolved:
 		incident.Severity = account.SeverityCritical
-	case estate.DirectoryRotationFailed: // of which the message, about its answers, says nothing
+	case estate.DirectoryRotationFailed: // directory.Message does not mention rotations
 		_, why, _ := strings.Cut(directory.RotationError, ": ")
 		incident.Text = "The directory works, but its own password was not rotated: " + why + "."
 	case account.DirectoryOK, account.DirectoryUnchecked:
@@ -159,11 +158,11 @@ func (p *Picture) directory(directory estate.Directory, hosts map[string][]Incid
 		hosts[host] = append(hosts[host], incident)
 		return
 	}
-	p.Incidents = append(p.Incidents, incident)
+	f.Incidents = append(f.Incidents, incident)
 }
 
-// host is the one trouble of everything on a server that cannot be asked.
-func (p *Picture) host(mount, host string, troubled []Incident) {
+// addHost adds one incident for all unreachable entries of a host.
+func (f *Findings) addHost(mount, host string, troubled []Incident) {
 	first := troubled[0]
 	group := Incident{
 		Key: keyOf("host", mount, host), State: string(account.StateUnreachable), Reason: first.Reason, Severity: first.Severity,
@@ -171,11 +170,11 @@ func (p *Picture) host(mount, host string, troubled []Incident) {
 	}
 	for _, member := range troubled {
 		group.Members = append(group.Members, memberOf(member))
-		p.Covered[member.Key] = group.Key
+		f.Covered[member.Key] = group.Key
 		if member.Reason != group.Reason {
 			group.Reason = ""
 		}
-		if weight(member.Severity) > weight(group.Severity) {
+		if severityRank(member.Severity) > severityRank(group.Severity) {
 			group.Severity = member.Severity
 		}
 		if group.Since.IsZero() || !member.Since.IsZero() && member.Since.Before(group.Since) {
@@ -185,15 +184,15 @@ func (p *Picture) host(mount, host string, troubled []Incident) {
 	if n := len(troubled); n > 1 {
 		group.Title = fmt.Sprintf("%s: %d unreachable", host, n)
 	}
-	p.Incidents = append(p.Incidents, group)
+	f.Incidents = append(f.Incidents, group)
 }
 
 func memberOf(i Incident) Member {
 	return Member{Key: i.Key, Member: receiver.Member{Name: i.Name, State: i.State, Reason: i.Reason}}
 }
 
-// nearest is the smallest threshold that an expiry has come to.
-func nearest(expiry *time.Time, now time.Time) (days int, near bool) {
+// reachedThreshold returns the smallest of Thresholds that a future expiry has reached.
+func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
 		return 0, false
 	}
@@ -205,14 +204,14 @@ func nearest(expiry *time.Time, now time.Time) (days int, near bool) {
 	return days, near
 }
 
-// keyOf keeps the kinds apart: a name has no slash in it.
+// keyOf builds an incident key. Keys are unique because names contain no slashes.
 func keyOf(kind, mount string, name ...string) string {
 	return strings.Join(append([]string{kind, mount}, name...), "/")
 }
 
 func titleOf(name, state string) string { return name + ": " + strings.ReplaceAll(state, "_", " ") }
 
-// hostOf is a server's name and port, and what was said where there is none.
+// hostOf returns the host and port of a URL, or the address itself if it has no host.
 func hostOf(address string) string {
 	parsed, err := url.Parse(address)
 	if err != nil {

@@ -8,9 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// signers sees what is wrong with the signers of a mount, and names those. A signer is one trouble, and not one for each
-// integration that gets no token because of it.
-func (p *Picture) signers(mount estate.Mount, hosts map[string][]Incident, now time.Time) (troubled map[string]bool) {
+// addSigners adds one incident for each failing signer and returns their names. That incident also covers the signer's integrations.
+func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, now time.Time) (troubled map[string]bool) {
 	troubled = map[string]bool{}
 	if len(mount.Signers) == 0 {
 		return troubled
@@ -25,7 +24,7 @@ func (p *Picture) signers(mount estate.Mount, hosts map[string][]Incident, now t
 	for _, signer := range mount.Signers {
 		key, name := keyOf("signer", signer.Mount, signer.Name), "signers/"+signer.Name
 		standing := signer.Standing(now)
-		p.States[key] = string(standing)
+		f.States[key] = string(standing)
 		severity := severities[signer.Name]
 		if severity == account.SeverityOK || standing == account.SignerUnproven && severity != account.SeverityCritical {
 			continue
@@ -41,7 +40,7 @@ func (p *Picture) signers(mount estate.Mount, hosts map[string][]Incident, now t
 			hosts[host] = append(hosts[host], incident)
 			continue
 		}
-		p.Incidents = append(p.Incidents, incident)
+		f.Incidents = append(f.Incidents, incident)
 	}
 	return troubled
 }

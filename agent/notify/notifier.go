@@ -16,72 +16,72 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// Result is what became of a message. The list is closed.
+// Result is the outcome of a message, as shown in metrics.
 type Result string
 
-// The results.
+// The values of Result.
 const (
-	Delivered Result = "delivered" // the receiver took it
-	Failed    Result = "failed"    // an attempt came to nothing; it is tried again
-	Dropped   Result = "dropped"   // it was never sent: a newer one says more, or too many waited
-	Unstored  Result = "unstored"  // it could not be stored before it was sent: a kill of the agent could lose it
+	Delivered Result = "delivered" // the receiver accepted the message
+	Failed    Result = "failed"    // an attempt failed and will be retried
+	Dropped   Result = "dropped"   // a newer message replaced it, or the queue was full
+	Unstored  Result = "unstored"  // it was sent without being stored, so a crash could have lost it
 )
 
 // Results lists every result.
 func Results() []Result { return []Result{Delivered, Failed, Dropped, Unstored} }
 
-// Count is how many messages to a receiver came to a result since the agent started.
+// Count is the number of a receiver's messages with one result since the agent started.
 type Count struct {
 	Receiver string
 	Result   Result
 	Count    int64
 }
 
-// LookEvery is how often it is looked for something to tell, unless Options say otherwise.
+// LookEvery is the default interval between checks for new notifications.
 const LookEvery = 10 * time.Second
 
-// To is somebody who is told.
+// To is a receiver with its configuration.
 type To struct {
 	Settings config.Receiver
 	Receiver receiver.Receiver
 }
 
-// Options is what a Notifier needs.
+// Options configures a Notifier. Source, Disk and Log are required.
 type Options struct {
 	Source func() estate.Snapshot
 	Disk   Disk
 	Log    hclog.Logger
-	Link   func(mount, name string) string // to the page of an integration; name empty: to all. Nil: no links
-	Every  time.Duration                   // zero: LookEvery
+	Link   func(mount, name string) string // optional; returns the URL of an integration's page, or of the overview if name is empty
+	Every  time.Duration                   // defaults to LookEvery
 }
 
-// Notifier tells receivers. It is safe for use by several goroutines.
+// Notifier sends notifications to receivers. It is safe for concurrent use.
 type Notifier struct {
 	options Options
 
-	looking sync.Mutex // held for a look; never within mu
-	down    Outages
+	lookMu sync.Mutex // serializes Look; must be locked before mu
+	down   Outages
 
-	mu         sync.Mutex // never held while something is computed, stored or sent
-	generation *generation
-	state      State
-	store      store
-	counts     map[string]map[Result]int64
-	open       map[string][]receiver.Message // by receiver: what stands, for one that wants it again and again
-	full       map[string]bool               // receivers for which too many messages wait
-	unrepeated map[string]unrepeated         // by receiver: what stands and could not be told again
+	mu              sync.Mutex // never held during planning or I/O
+	generation      *generation
+	state           State
+	store           store
+	counts          map[string]map[Result]int64
+	open            map[string][]receiver.Message // messages to resend to each Refresher
+	full            map[string]bool               // receivers whose queue has overflowed
+	refreshFailures map[string]refreshFailures    // failed refreshes, by receiver
 }
 
-// generation is one list of receivers, for as long as it is in force.
+// generation is the list of receivers from one configuration.
 type generation struct {
-	to   []To
-	wake map[string]chan struct{} // by receiver: something was put into its box
-	over chan struct{}
+	to       []To
+	wake     map[string]chan struct{} // signals new messages, by receiver
+	replaced chan struct{}
 }
 
-// newGeneration is a generation after another. The same name keeps its channel, since its delivery may go on.
+// newGeneration returns a generation that reuses the wake channels in before, because their goroutines may keep running.
 func newGeneration(to []To, before map[string]chan struct{}) *generation {
-	g := &generation{to: slices.Clone(to), wake: map[string]chan struct{}{}, over: make(chan struct{})}
+	g := &generation{to: slices.Clone(to), wake: map[string]chan struct{}{}, replaced: make(chan struct{})}
 	for _, one := range to {
 		name := one.Settings.Name
 		if g.wake[name] = before[name]; g.wake[name] == nil {
@@ -91,7 +91,7 @@ func newGeneration(to []To, before map[string]chan struct{}) *generation {
 	return g
 }
 
-// New reads what receivers were told before. That it cannot be read is logged, and no reason not to tell them anything.
+// New returns a Notifier with the stored state. If the state is unreadable, New logs that and starts with an empty one.
 func New(options Options, to []To) (*Notifier, error) {
 	if options.Source == nil || options.Disk == nil || options.Log == nil {
 		return nil, errors.New("a notifier needs a Source, a Disk and a Log")
@@ -100,30 +100,32 @@ func New(options Options, to []To) (*Notifier, error) {
 		options.Every = LookEvery
 	}
 	n := &Notifier{
-		options: options, generation: newGeneration(to, nil), counts: map[string]map[Result]int64{}, open: map[string][]receiver.Message{}, full: map[string]bool{}, unrepeated: map[string]unrepeated{}, down: Outages{}, store: newStore(),
+		options: options, generation: newGeneration(to, nil), counts: map[string]map[Result]int64{},
+		open: map[string][]receiver.Message{}, full: map[string]bool{}, refreshFailures: map[string]refreshFailures{},
+		down: Outages{}, store: newStore(),
 	}
-	state, said, aside := load(options.Disk)
-	n.options.Disk = &keeping{Disk: options.Disk, aside: aside}
-	if said != "" {
-		options.Log.Error("receivers may get notifications twice", "fault", said)
+	state, warning, mustRename := load(options.Disk)
+	n.options.Disk = &preservingDisk{Disk: options.Disk, mustRename: mustRename}
+	if warning != "" {
+		options.Log.Error("receivers may get notifications twice", "fault", warning)
 	}
 	n.state = state
 	if len(to) > 0 {
-		n.want(true) // a folder that may not be written to is said at the start, and not at the first trouble
+		n.requestWrite(true) // report an unwritable folder at startup, not at the first incident
 	}
 	return n, nil
 }
 
-// Use puts another list of receivers in force. What waits for one that stays goes on waiting for it; one whose settings are
-// the same is the same receiver, and its delivery goes on.
+// Use replaces the list of receivers. A receiver that keeps its name keeps its pending messages. If its settings are unchanged too,
+// its delivery is not interrupted.
 func (n *Notifier) Use(to []To) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	close(n.generation.over)
+	close(n.generation.replaced)
 	n.generation = newGeneration(to, n.generation.wake)
 }
 
-// Counts gives what became of messages, zeros included, by receiver.
+// Counts returns the message counts for every receiver and result, including zeros.
 func (n *Notifier) Counts() []Count {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -141,26 +143,26 @@ func (n *Notifier) Counts() []Count {
 	return all
 }
 
-// Fault is why what receivers were told cannot be stored, for people; empty where it can.
+// Fault describes why the state cannot be stored, or returns "" if it can.
 func (n *Notifier) Fault() string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.store.fault
 }
 
-// update is what one receiver is to be told at a look.
+// update is the result of one Look for one receiver.
 type update struct {
 	name    string
-	told    Ledger
+	ledger  Ledger
 	fresh   []receiver.Message
 	open    []receiver.Message
-	changed bool // it was told otherwise before
+	changed bool // the ledger has changed
 }
 
-// Look looks once for something to tell, and hands it over.
+// Look takes a snapshot and queues the new messages for every receiver.
 func (n *Notifier) Look(now time.Time) {
-	n.looking.Lock()
-	defer n.looking.Unlock()
+	n.lookMu.Lock()
+	defer n.lookMu.Unlock()
 	n.mu.Lock()
 	g, state := n.generation, n.state
 	n.mu.Unlock()
@@ -173,26 +175,26 @@ func (n *Notifier) Look(now time.Time) {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.generation == g { // or it is looked at once for those who are in force now
+	if n.generation == g { // otherwise Run calls Look again for the new receivers
 		n.enqueue(all, now)
 	}
 }
 
-// updateFor is what one receiver is to be told. Nobody else changes what is known of what it was told.
-func (n *Notifier) updateFor(to To, state State, seen Picture, now time.Time) update {
+// updateFor plans the messages for one receiver. It needs no lock, because only Look changes ledgers.
+func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) update {
 	box, known := state.Receivers[to.Settings.Name]
 	s := update{name: to.Settings.Name}
-	s.fresh, s.told = Next(box.Told, seen, to.Settings, now)
-	s.changed = !known || !reflect.DeepEqual(box.Told, s.told)
+	s.fresh, s.ledger = Next(box.Ledger, seen, to.Settings, now)
+	s.changed = !known || !reflect.DeepEqual(box.Ledger, s.ledger)
 	n.link(s.fresh)
 	if _, refreshes := to.Receiver.(receiver.Refresher); refreshes {
-		s.open = Open(s.told, seen, now)
+		s.open = Open(s.ledger, seen, now)
 		n.link(s.open)
 	}
 	return s
 }
 
-// enqueue puts into the boxes what is to be told, to be stored and sent.
+// enqueue adds the updates to the outboxes, and wakes the goroutines that store and send them.
 func (n *Notifier) enqueue(all []update, now time.Time) {
 	var names []string
 	for _, s := range all {
@@ -202,7 +204,7 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 	changed, urgent := n.store.fault != "" || len(next.Receivers) != len(n.state.Receivers), false
 	for _, s := range all {
 		box := next.Receivers[s.name]
-		box.Told = s.told
+		box.Ledger = s.ledger
 		box, replaced, lost := box.with(s.fresh)
 		n.count(s.name, Dropped, replaced+lost)
 		n.overflow(s.name, len(box.Pending), lost)
@@ -214,7 +216,7 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 		return
 	}
 	n.state = next
-	n.want(urgent)
+	n.requestWrite(urgent)
 	for _, s := range all {
 		n.store.add(s.name, s.fresh, now)
 		if len(s.fresh) > 0 {
@@ -223,7 +225,7 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 	}
 }
 
-// overflow logs that messages are lost: once until there is room again.
+// overflow logs discarded messages, once each time the queue becomes full.
 func (n *Notifier) overflow(name string, waiting, lost int) {
 	switch {
 	case lost > 0 && !n.full[name]:
@@ -235,7 +237,7 @@ func (n *Notifier) overflow(name string, waiting, lost int) {
 	}
 }
 
-// link adds where the page has more of it.
+// link adds the URL of the status page to each message.
 func (n *Notifier) link(messages []receiver.Message) {
 	if n.options.Link == nil {
 		return
@@ -259,4 +261,4 @@ func signal(wake chan<- struct{}) {
 	}
 }
 
-func draw() float64 { return rand.Float64() } //nolint:gosec // G404: spreading load needs no cryptographic randomness
+func randomFraction() float64 { return rand.Float64() } //nolint:gosec // G404: spreading load needs no cryptographic randomness

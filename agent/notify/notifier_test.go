@@ -427,7 +427,7 @@ func TestThatMessagesAreLostIsLoggedOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pending := crowd(notify.MaxPending, receiver.Trouble, account.SeverityWarning, "x")
-		data, err := notify.State{Receivers: map[string]notify.Box{"a": {Pending: pending}}}.Encode()
+		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Pending: pending}}}.Encode()
 		if err != nil {
 			t.Fatal(err)
 		}

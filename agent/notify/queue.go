@@ -10,80 +10,75 @@ import (
 )
 
 const (
-	// firstWait and maxWait bound how long a message waits that was not taken: long enough not to be a part of the receiver's
-	// trouble, and short enough that who was down for an hour hears of everything minutes later. All others wait for the first
-	// of them, or for what the receiver asks for, up to the second.
+	// firstWait and maxWait bound the backoff of a failed message. They spare a struggling receiver, and still deliver within minutes
+	// after an outage. Other messages wait for firstWait, or for Retry-After up to maxWait.
 	firstWait = 5 * time.Second
 	maxWait   = 5 * time.Minute
-	// failuresCounted is from how many failures on the wait is the longest.
-	failuresCounted = 7
-	// refusedWait is after how long a message is tried again that was refused for good: somebody may have mended the address
-	// or the secret.
+	// maxFailures is the number of failures at which the backoff reaches maxWait.
+	maxFailures = 7
+	// refusedWait is the retry delay after a permanent refusal. An operator may have corrected the address or secret by then.
 	refusedWait = time.Hour
-	// refusalsSaid is of how many refused messages at a time the log tells one by one: an address that is wrong refuses all.
-	refusalsSaid = 10
-	// maxAsked bounds what a receiver may ask for with Retry-After, for the message that it did not take.
-	maxAsked = time.Hour
-	// spread is the part of a wait that is drawn, so that agents do not come back together.
-	spread = 0.25
+	// maxLoggedRefusals limits the log entries for refused messages, because a wrong address makes all of them fail.
+	maxLoggedRefusals = 10
+	// maxRetryAfter caps a receiver's Retry-After for the failed message.
+	maxRetryAfter = time.Hour
+	// jitter is the random fraction of a delay. It keeps agents from retrying at the same time.
+	jitter = 0.25
 )
 
-// queue is what waits for one receiver, and how it goes with it. It is a value. It is not stored: a new start is a good
-// reason to try again.
+// queue is the retry state of one receiver. It is immutable and not stored, so a restart retries all messages.
 //
-// Each message has its own waits, because a receiver may be unable to take one and take all others. What was never tried
-// goes as soon as the receiver may be spoken to at all, whatever became of the rest.
+// Each message has its own backoff, because a receiver may reject one message and accept all others.
 type queue struct {
-	rest  time.Time          // until then nothing is sent
-	again time.Time          // until then nothing is sent that failed before: a receiver that is down is not asked for each of them
-	said  bool               // the log has it that messages fail, and not yet that one was taken since
-	held  map[string]setback // by id: what was not taken
+	nextSend  time.Time        // earliest time for any message
+	nextRetry time.Time        // earliest time for any retry, so that a receiver that is down is not called for each message
+	logged    bool             // a failure has been logged since the last success
+	retries   map[string]retry // failed messages, by ID
 }
 
-// setback is what is known of a message that was not taken.
-type setback struct {
-	failures int       // in a row, of those that may pass; none where it was refused for good
-	until    time.Time // when it may be tried again
-	// spared: its wait is not given up any more because another message was taken. That was done once and did not help, or the
-	// receiver said itself when it wants this one.
-	spared bool
-	said   bool // the log has it
+// retry is the backoff state of one failed message.
+type retry struct {
+	failures int       // consecutive transient failures; 0 after a permanent refusal
+	until    time.Time // earliest time of the next attempt
+	// keepDelay means that the success of another message no longer cancels this delay. It is set after one such early retry, or if
+	// the receiver sent Retry-After.
+	keepDelay bool
+	logged    bool
 }
 
-// before says whether it is the turn of this message and not of the other: what failed less often, then what waits longer.
-func (s setback) before(other setback) bool {
-	if s.failures != other.failures {
-		return s.failures < other.failures
+// before orders retries: fewer failures first, then the earlier due time.
+func (r retry) before(other retry) bool {
+	if r.failures != other.failures {
+		return r.failures < other.failures
 	}
-	return s.until.Before(other.until)
+	return r.until.Before(other.until)
 }
 
-// next is the message to send now, or how long to wait until there may be one; zero: until something comes. The messages of
-// one key stay in their order: an end that overtakes its trouble would leave it open for ever. What was never tried goes
-// first, so that nothing that fails keeps another from its turn.
+// next returns the message to send now, or else the time to wait, which is zero if nothing is pending. Messages with the same key
+// keep their order, because a resolved message that arrived first would leave the alert open. New messages go before retries.
 func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
 	var soonest time.Time
-	var best setback
+	var best retry
 	seen := map[string]bool{}
-	for _, waits := range pending {
-		if seen[waits.Key] {
+	for _, queued := range pending {
+		if seen[queued.Key] {
 			continue
 		}
-		seen[waits.Key] = true
-		held, tried := q.held[waits.ID]
-		at := q.rest
+		seen[queued.Key] = true
+		r, tried := q.retries[queued.ID]
+		at := q.nextSend
 		if tried {
-			at = latest(q.rest, q.again, held.until)
+			at = latest(q.nextSend, q.nextRetry, r.until)
 		}
 		switch {
 		case at.After(now):
 			if soonest.IsZero() || at.Before(soonest) {
 				soonest = at
 			}
-		case !tried, held.failures > 0 && held.until.IsZero(): // or the receiver was down, and is back: then in their order
-			return waits, true, 0
-		case !found || held.before(best):
-			m, found, best = waits, true, held
+		case !tried, r.failures > 0 && r.until.IsZero(): // after the receiver recovers, keep the original order
+			return queued, true, 0
+		case !found || r.before(best):
+			m, found, best = queued, true, r
 		}
 	}
 	if found || soonest.IsZero() {
@@ -92,98 +87,98 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 	return receiver.Message{}, false, soonest.Sub(now)
 }
 
-// after is the queue after a message was sent, and whether what came of it is worth a line in the log. Draw is from 0 to 1.
-func (q queue) after(id string, err error, now time.Time, draw float64) (next queue, news bool) {
-	before, tried := q.held[id]
+// after returns the queue after an attempt, and reports whether to log the result. The value of random is between 0 and 1.
+func (q queue) after(id string, err error, now time.Time, random float64) (next queue, shouldLog bool) {
+	before, tried := q.retries[id]
 	if err == nil {
-		return q.taken(id), q.said || before.said
+		return q.afterSuccess(id), q.logged || before.logged
 	}
 	next = q
-	if next.held = maps.Clone(q.held); next.held == nil {
-		next.held = map[string]setback{}
+	if next.retries = maps.Clone(q.retries); next.retries == nil {
+		next.retries = map[string]retry{}
 	}
 	var refused *receiver.Refused
-	var asked time.Duration
+	var retryAfter time.Duration
 	if errors.As(err, &refused) {
-		asked = min(refused.RetryAfter, maxAsked)
+		retryAfter = min(refused.RetryAfter, maxRetryAfter)
 	}
-	held := before
-	held.spared = before.spared || asked > 0
+	r := before
+	r.keepDelay = before.keepDelay || retryAfter > 0
 	if refused != nil && refused.Permanent {
-		held.failures, held.until = 0, now.Add(refusedWait)
-		news = !tried && q.logged() < refusalsSaid
+		r.failures, r.until = 0, now.Add(refusedWait)
+		shouldLog = !tried && q.loggedCount() < maxLoggedRefusals
 	} else {
-		held.failures = min(held.failures+1, failuresCounted)
-		held.until = now.Add(max(backoff(held.failures, draw), asked))
-		news = !tried && !q.said
-		next.said = q.said || news
+		r.failures = min(r.failures+1, maxFailures)
+		r.until = now.Add(max(backoff(r.failures, random), retryAfter))
+		shouldLog = !tried && !q.logged
+		next.logged = q.logged || shouldLog
 	}
-	held.said = held.said || news
-	next.held[id] = held
-	next.rest = now.Add(max(backoff(1, draw), min(asked, maxWait)))
-	if held.failures > 0 {
-		next.again = now.Add(backoff(next.leastFailures(), draw))
+	r.logged = r.logged || shouldLog
+	next.retries[id] = r
+	next.nextSend = now.Add(max(backoff(1, random), min(retryAfter, maxWait)))
+	if r.failures > 0 {
+		next.nextRetry = now.Add(backoff(next.leastFailures(), random))
 	}
-	return next, news
+	return next, shouldLog
 }
 
-// leastFailures is how often the message failed that failed least often, of those that may pass. Where it is much, the
-// receiver is down; where it is little, others say nothing about that one.
+// leastFailures returns the lowest failure count among messages with transient failures. A high value means that the receiver is
+// down, and not that it rejects a single message.
 func (q queue) leastFailures() int {
-	least := failuresCounted
-	for _, held := range q.held {
-		if held.failures > 0 {
-			least = min(least, held.failures)
+	least := maxFailures
+	for _, r := range q.retries {
+		if r.failures > 0 {
+			least = min(least, r.failures)
 		}
 	}
 	return least
 }
 
-// logged is of how many messages that wait the log has it that they were not taken.
-func (q queue) logged() (count int) {
-	for _, held := range q.held {
-		if held.said {
+// loggedCount returns the number of pending messages whose failure has been logged.
+func (q queue) loggedCount() (count int) {
+	for _, r := range q.retries {
+		if r.logged {
 			count++
 		}
 	}
 	return count
 }
 
-// taken is the queue after a message was taken: the receiver is there, and somebody may have mended what others failed for.
-func (q queue) taken(id string) queue {
-	next := queue{held: map[string]setback{}}
-	for other, held := range q.held {
+// afterSuccess returns the queue after a delivery. The receiver works again, so the other failed messages get one early retry.
+func (q queue) afterSuccess(id string) queue {
+	next := queue{retries: map[string]retry{}}
+	for other, r := range q.retries {
 		switch {
 		case other == id:
 			continue
-		case !held.spared:
-			held.spared, held.until = true, time.Time{}
+		case !r.keepDelay:
+			r.keepDelay, r.until = true, time.Time{}
 		}
-		next.held[other] = held
+		next.retries[other] = r
 	}
 	return next
 }
 
-// of forgets what does not wait any more.
-func (q queue) of(pending []receiver.Message) queue {
-	if len(q.held) == 0 {
+// prune drops the retry state of messages that are no longer pending.
+func (q queue) prune(pending []receiver.Message) queue {
+	if len(q.retries) == 0 {
 		return q
 	}
-	waits := map[string]bool{}
+	queued := map[string]bool{}
 	for _, m := range pending {
-		waits[m.ID] = true
+		queued[m.ID] = true
 	}
-	q.held = maps.Clone(q.held)
-	maps.DeleteFunc(q.held, func(id string, _ setback) bool { return !waits[id] })
+	q.retries = maps.Clone(q.retries)
+	maps.DeleteFunc(q.retries, func(id string, _ retry) bool { return !queued[id] })
 	return q
 }
 
 func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Time.Compare) }
 
-func backoff(failures int, draw float64) time.Duration {
+func backoff(failures int, random float64) time.Duration {
 	delay := firstWait
-	for n := 1; n < failures && delay < maxWait; n++ { // no shift: the failures of a week would overflow it
+	for n := 1; n < failures && delay < maxWait; n++ { // a shift could overflow
 		delay *= 2
 	}
-	return time.Duration(float64(min(delay, maxWait)) * (1 - spread*draw))
+	return time.Duration(float64(min(delay, maxWait)) * (1 - jitter*random))
 }

@@ -193,7 +193,7 @@ func TestOfOneKeyTheNewestWaitsAndItsEnd(t *testing.T) {
 		"a date and its end":             {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", end)}, []string{"1", "2"}, 0},
 		"a nearer date":                  {[]receiver.Message{msg("a", "1", receiver.Expiry)}, []receiver.Message{msg("a", "2", receiver.Expiry)}, []string{"2"}, 1},
 	} {
-		before := notify.Box{Pending: row.waits}
+		before := notify.Outbox{Pending: row.waits}
 		after, dropped, lost := before.With(row.adds...)
 		if diff := cmp.Diff(row.want, ids(after.Pending)); diff != "" || dropped != row.dropped || lost != 0 {
 			t.Errorf("%s: dropped %d (-want +got):\n%s", name, dropped, diff)
@@ -222,7 +222,7 @@ func TestTooManyThatWaitLoseTheOldestThatIsNotCritical(t *testing.T) {
 	over := append(crowd(100, receiver.Trouble, account.SeverityCritical, "over"), crowd(100, receiver.Resolved, account.SeverityOK, "over")...)
 	old := crowd(half, receiver.Trouble, account.SeverityCritical, "old")
 	lesser := crowd(half-300, receiver.Trouble, account.SeverityWarning, "lesser")
-	box := notify.Box{Pending: slices.Concat(ends, over, old, lesser)}
+	box := notify.Outbox{Pending: slices.Concat(ends, over, old, lesser)}
 	for name, row := range map[string]struct {
 		adds int
 		want []receiver.Message
@@ -245,7 +245,7 @@ func TestTooManyThatWaitLoseTheOldestThatIsNotCritical(t *testing.T) {
 		}
 	}
 	many := crowd(notify.MaxPending+7, receiver.Resolved, account.SeverityOK, "told")
-	if after, _, lost := (notify.Box{}).With(many...); lost != 0 || len(after.Pending) != len(many) {
+	if after, _, lost := (notify.Outbox{}).With(many...); lost != 0 || len(after.Pending) != len(many) {
 		t.Errorf("of ends alone %d are lost", lost)
 	}
 }

@@ -7,9 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// Quiet says whether a receiver is not to be disturbed now. It reads the clock on the wall: where that is put forward or
-// back, quiet hours are an hour shorter or longer, as people's nights are. A time zone that is not known is never quiet;
-// the configuration refuses one.
+// Quiet reports whether now is within the quiet hours. It uses local wall-clock time, so a daylight saving change makes the period
+// an hour shorter or longer. It ignores unknown time zones, which the configuration rejects.
 func Quiet(hours []config.QuietHours, now time.Time) bool {
 	return slices.ContainsFunc(hours, func(span config.QuietHours) bool {
 		zone, err := time.LoadLocation(span.TimeZone)

@@ -8,24 +8,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// refreshAtOnce bounds how much of what stands goes in one letter: what is new waits for no more than that.
-const refreshAtOnce = 200
+// refreshBatchSize limits the incidents in one request. A new message waits for at most one batch.
+const refreshBatchSize = 200
 
-// missesInARow is after how many letters in a row that an answer put off, one trouble in each, the rest is left for the next
-// round: the receiver takes none.
-const missesInARow = 10
+// maxMisses is the number of consecutive transient refusals after which the rest of a batch waits for the next round.
+const maxMisses = 10
 
-// refresh is how it goes with telling one receiver again and again what stands. Its rounds go to the end whatever fails, since
-// a trouble that is not told again is taken for over.
+// refresh is the state of resending open incidents to one receiver. A round continues after failures, because the receiver resolves
+// every incident that is not resent.
 type refresh struct {
-	to     receiver.Refresher // nil: the receiver does not want that
+	to     receiver.Refresher // nil if the receiver needs no refresh
 	name   string
-	at     time.Time // of the next round
-	round  []string  // the keys that are still to be told in this one
-	single int       // so many of them go one by one: together they were refused
-	failed int       // so many of this round were not taken
-	misses int       // so many letters in a row were not taken
-	said   bool      // and that is in the log, with nothing said since
+	at     time.Time // start of the next round
+	round  []string  // keys that remain in this round
+	single int       // number of keys to send one by one, because their batch was refused
+	failed int       // number of messages that failed in this round
+	misses int       // consecutive failed requests
+	logged bool      // a failure has been logged since the last successful round
 }
 
 func newRefresh(to To, now time.Time) refresh {
@@ -36,12 +35,12 @@ func newRefresh(to To, now time.Time) refresh {
 	return refresh{to: refresher, name: to.Settings.Name, at: now.Add(refresher.Every())}
 }
 
-// due says whether there is something to tell again.
+// due reports whether a round is running or should start.
 func (r *refresh) due(now time.Time) bool {
 	return r.to != nil && (len(r.round) > 0 || !r.at.After(now))
 }
 
-// soonest is how long to wait if there is no news; zero: for news only.
+// soonest returns the shorter of wait and the time until the next round. A wait of zero means no limit.
 func (r *refresh) soonest(wait time.Duration, now time.Time) time.Duration {
 	if r.to == nil {
 		return wait
@@ -52,9 +51,9 @@ func (r *refresh) soonest(wait time.Duration, now time.Time) time.Duration {
 	return wait
 }
 
-// take is the keys of the next letter.
+// take removes and returns the keys of the next batch.
 func (r *refresh) take() []string {
-	size := min(len(r.round), refreshAtOnce)
+	size := min(len(r.round), refreshBatchSize)
 	if r.single > 0 {
 		size = 1
 		r.single--
@@ -64,15 +63,15 @@ func (r *refresh) take() []string {
 	return keys
 }
 
-// refresh sends one letter of what stands, and begins a round where there is none. What waits to be told is told by itself.
+// refresh resends one batch of open incidents, and starts a new round if necessary. It skips keys that have a pending message.
 func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.Message) {
 	n.mu.Lock()
-	open := n.open[r.name] // never changed in place
+	open := n.open[r.name] // safe to share, because the slice is never modified
 	n.mu.Unlock()
 	if len(r.round) == 0 {
 		r.at, r.single, r.failed, r.misses = time.Now().Add(r.to.Every()), 0, 0, 0
 		for _, m := range open {
-			if last := len(r.round) - 1; last < 0 || r.round[last] != m.Key { // they come by key
+			if last := len(r.round) - 1; last < 0 || r.round[last] != m.Key { // open is sorted by key
 				r.round = append(r.round, m.Key)
 			}
 		}
@@ -81,10 +80,10 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 		return
 	}
 	keys := r.take()
-	standing := standingOf(keys, open, pending)
+	batch := messagesToRefresh(keys, open, pending)
 	var err error
-	if len(standing) > 0 {
-		err = n.tellAgain(ctx, r.to, standing)
+	if len(batch) > 0 {
+		err = n.sendRefresh(ctx, r.to, batch)
 	}
 	if ctx.Err() != nil {
 		return
@@ -96,23 +95,23 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	}
 	var refused *receiver.Refused
 	answered := errors.As(err, &refused)
-	if answered && len(standing) > 1 { // maybe one of them only
+	if answered && len(batch) > 1 { // one message may be the cause, so retry them one by one
 		r.round, r.single = append(append([]string(nil), keys...), r.round...), len(keys)
 		return
 	}
 	failed := 0
 	if err != nil {
-		failed = len(standing)
+		failed = len(batch)
 	}
-	if answered && !refused.Permanent && r.misses > missesInARow { // it is not one of them, it is the receiver
+	if answered && !refused.Permanent && r.misses > maxMisses { // the receiver refuses everything
 		failed += r.single
 		r.round, r.single = r.round[r.single:], 0
 	}
-	n.refreshed(r, failed, err)
+	n.recordRefresh(r, failed, err)
 }
 
-// standingOf is those of the keys that still stand, and of which nothing newer waits.
-func standingOf(keys []string, open, pending []receiver.Message) []receiver.Message {
+// messagesToRefresh returns the open messages for those keys that have no pending message.
+func messagesToRefresh(keys []string, open, pending []receiver.Message) []receiver.Message {
 	wanted := map[string]bool{}
 	for _, key := range keys {
 		wanted[key] = true
@@ -120,39 +119,39 @@ func standingOf(keys []string, open, pending []receiver.Message) []receiver.Mess
 	for _, m := range pending {
 		delete(wanted, m.Key)
 	}
-	var standing []receiver.Message
+	var batch []receiver.Message
 	for _, m := range open {
 		if wanted[m.Key] {
-			standing = append(standing, m)
+			batch = append(batch, m)
 		}
 	}
-	return standing
+	return batch
 }
 
-func (n *Notifier) tellAgain(ctx context.Context, to receiver.Refresher, standing []receiver.Message) error {
-	ctx, cancel := context.WithTimeout(ctx, sendLimit)
+func (n *Notifier) sendRefresh(ctx context.Context, to receiver.Refresher, batch []receiver.Message) error {
+	ctx, cancel := context.WithTimeout(ctx, sendTimeout)
 	defer cancel()
-	return to.Refresh(ctx, standing)
+	return to.Refresh(ctx, batch)
 }
 
-// refreshed takes over what became of a letter. The log has the first failure, and the first round without one.
-func (n *Notifier) refreshed(r *refresh, failed int, err error) {
+// recordRefresh records the result of a batch. It logs the first failure, and the first round that succeeds afterwards.
+func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 	log := n.options.Log.With("receiver", r.name)
 	if err != nil {
 		n.mu.Lock()
 		n.count(r.name, Failed, 1)
 		n.mu.Unlock()
 		r.failed += failed
-		if !r.said {
-			r.said = true
+		if !r.logged {
+			r.logged = true
 			log.Warn("open problems could not be sent again, the agent tries again: the receiver regards a problem as resolved if it is not repeated", "error", err)
 		}
 	}
 	if len(r.round) == 0 {
-		n.noteUnrepeated(r.name, r.failed, time.Now())
+		n.setRefreshFailures(r.name, r.failed, time.Now())
 	}
-	if len(r.round) == 0 && r.said && r.failed == 0 {
-		r.said = false
+	if len(r.round) == 0 && r.logged && r.failed == 0 {
+		r.logged = false
 		log.Info("open problems are sent again")
 	}
 }

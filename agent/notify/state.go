@@ -11,34 +11,33 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// schema names the form of what is stored. Another one is not read.
+// schema identifies the file format. Files with another schema are not read.
 const schema = "oracle-financials.notify/v1"
 
-// MaxPending bounds what waits for a receiver that does not take anything: more than an estate has that needs a hand. Beyond
-// it the oldest goes, what is critical last; an end stays, since what was told of it would stand for ever.
+// MaxPending limits the pending messages of one receiver. Beyond it the oldest are dropped, critical ones last. Resolved messages
+// are never dropped, because their alerts would stay open forever.
 const MaxPending = 20_000
 
-// State is all that is stored: what each receiver was told, and what is still on its way there. It is a value.
-// Neither a map nor a list in it is changed once others may see it.
+// State is the stored data of all receivers. Its maps and slices are never modified once they are shared.
 type State struct {
-	Receivers map[string]Box `json:"receivers"` // by name
+	Receivers map[string]Outbox `json:"receivers"` // by receiver name
 }
 
-// Box is one receiver's.
-type Box struct {
-	Told    Ledger             `json:"told"`
+// Outbox holds the ledger and the pending messages of one receiver.
+type Outbox struct {
+	Ledger  Ledger             `json:"told"`
 	Pending []receiver.Message `json:"pending,omitempty"` // the oldest first
 }
 
-// with is the box with further messages; how many of those that waited are not worth sending any more: of one key the newest
-// trouble is, and its end; and how many are lost because too many wait.
-func (b Box) with(messages []receiver.Message) (next Box, replaced, lost int) {
+// with returns the outbox with messages appended. It also returns how many pending messages were replaced by newer ones, and how
+// many were lost because of MaxPending.
+func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost int) {
 	if len(messages) == 0 {
 		return b, 0, 0
 	}
 	pending := slices.Concat(b.Pending, messages)
 	gone := make([]bool, len(pending))
-	at := map[string][]int{} // by key
+	at := map[string][]int{} // indexes into pending, by key
 	for i, m := range pending {
 		if i >= len(b.Pending) {
 			for _, earlier := range at[m.Key] {
@@ -51,12 +50,12 @@ func (b Box) with(messages []receiver.Message) (next Box, replaced, lost int) {
 		at[m.Key] = append(at[m.Key], i)
 	}
 	pending = kept(pending, gone)
-	b.Pending = bounded(pending)
+	b.Pending = trimPending(pending)
 	return b, replaced, len(pending) - len(b.Pending)
 }
 
-// bounded is what may wait.
-func bounded(pending []receiver.Message) []receiver.Message {
+// trimPending drops the messages that exceed MaxPending.
+func trimPending(pending []receiver.Message) []receiver.Message {
 	excess := len(pending) - MaxPending
 	if excess <= 0 {
 		return pending
@@ -68,13 +67,13 @@ func bounded(pending []receiver.Message) []receiver.Message {
 		}
 	}
 	gone := make([]bool, len(pending))
-	for _, goes := range []func(receiver.Message) bool{
+	for _, droppable := range []func(receiver.Message) bool{
 		func(m receiver.Message) bool { return m.Severity != account.SeverityCritical },
-		func(m receiver.Message) bool { return ended[m.Key] }, // it was critical, and is over
+		func(m receiver.Message) bool { return ended[m.Key] }, // critical, but already resolved
 		func(receiver.Message) bool { return true },
 	} {
 		for i, m := range pending {
-			if excess > 0 && !gone[i] && m.Kind != receiver.Resolved && goes(m) {
+			if excess > 0 && !gone[i] && m.Kind != receiver.Resolved && droppable(m) {
 				gone[i] = true
 				excess--
 			}
@@ -93,39 +92,38 @@ func kept(pending []receiver.Message, gone []bool) []receiver.Message {
 	return stay
 }
 
-// replaces says whether a message that waits says nothing any more beside a newer one. A trouble that was never heard of
-// stays beside its own end: it was one.
-func replaces(m, waits receiver.Message) bool {
-	if m.Key != waits.Key {
+// replaces reports whether m makes an older pending message obsolete. A resolved message does not replace an unsent announcement,
+// because the receiver should learn that there was a problem.
+func replaces(m, older receiver.Message) bool {
+	if m.Key != older.Key {
 		return false
 	}
 	switch m.Kind {
 	case receiver.Trouble:
 		return true
 	case receiver.Reminder, receiver.Expiry, receiver.Resolved:
-		return waits.Kind == receiver.Reminder || waits.Kind == receiver.Expiry && m.Kind != receiver.Resolved
+		return older.Kind == receiver.Reminder || older.Kind == receiver.Expiry && m.Kind != receiver.Resolved
 	case receiver.Test:
 	}
 	return false
 }
 
-// without is the box after a message was taken.
-func (b Box) without(id string) Box {
+// without returns the outbox without the message that has this ID.
+func (b Outbox) without(id string) Outbox {
 	b.Pending = slices.DeleteFunc(slices.Clone(b.Pending), func(m receiver.Message) bool { return m.ID == id })
 	return b
 }
 
-// only is the state with the boxes of these receivers: who is not in the configuration any more is told nothing.
+// only returns a copy of the state that contains only the named receivers.
 func (s State) only(names []string) State {
 	next := State{Receivers: maps.Clone(s.Receivers)}
 	if next.Receivers == nil {
-		next.Receivers = map[string]Box{}
+		next.Receivers = map[string]Outbox{}
 	}
-	maps.DeleteFunc(next.Receivers, func(name string, _ Box) bool { return !slices.Contains(names, name) })
+	maps.DeleteFunc(next.Receivers, func(name string, _ Outbox) bool { return !slices.Contains(names, name) })
 	return next
 }
 
-// encode is the state as it is stored.
 func (s State) encode() ([]byte, error) {
 	data, err := json.Marshal(struct {
 		Schema string `json:"schema"`
@@ -137,7 +135,6 @@ func (s State) encode() ([]byte, error) {
 	return data, nil
 }
 
-// decode reads what was stored.
 func decode(data []byte) (State, error) {
 	var stored struct {
 		Schema string `json:"schema"`

@@ -10,43 +10,40 @@ import (
 )
 
 const (
-	// storeLimit is how long a write may take before the disk counts as hanging: messages are then sent without being stored,
-	// and the agent ends without the last write.
-	storeLimit = 5 * time.Second
-	// storeCalm is how long it waits to be stored that a message was delivered: many are stored at once. A kill before that
-	// repeats them with the same ids.
-	storeCalm = 250 * time.Millisecond
-	// storeShare is how many times the last write's duration that is at least: a large state must not be written all the time.
-	storeShare = 4
+	// storeTimeout is how long to wait for a write. After that, messages are sent unstored, and shutdown skips the last write.
+	storeTimeout = 5 * time.Second
+	// storeDelay batches the writes after deliveries. A crash during the delay repeats those messages with the same IDs.
+	storeDelay = 250 * time.Millisecond
+	// storeDelayFactor stretches the delay to a multiple of the last write's duration, so that a large state is written less often.
+	storeDelayFactor = 4
 )
 
 var errDiskHangs = errors.New("the disk does not respond")
 
-// store is how far what receivers are told is stored. One goroutine writes, always the newest state, so that nothing else
-// waits for a disk.
+// store tracks which version of the state is on disk. One goroutine writes the newest version, so that no other blocks on I/O.
 type store struct {
-	wanted int64                       // the newest state that is to be stored
-	tried  int64                       // the newest of which the writing has ended, well or not
-	ended  chan struct{}               // closed, and another made, at each end of a writing
-	last   time.Time                   // when the last writing ended
-	now    chan struct{}               // something is to be stored before it is sent
-	soon   chan struct{}               // something is to be stored at some time
-	fresh  map[string]map[string]added // by receiver and id: what is not stored yet
-	fault  string                      // why it could not be stored; empty: it is
+	wanted   int64                       // the newest version
+	tried    int64                       // the version of the last finished write, successful or not
+	ended    chan struct{}               // closed and replaced after each write
+	last     time.Time                   // when the last write finished
+	now      chan struct{}               // requests an immediate write
+	soon     chan struct{}               // requests a delayed write
+	unstored map[string]map[string]added // messages that are not on disk yet, by receiver and ID
+	fault    string                      // why the last write failed, or empty
 }
 
-// added is with which state a message came, and when.
+// added records the state version and the time at which a message was queued.
 type added struct {
-	state int64
-	at    time.Time
+	version int64
+	at      time.Time
 }
 
 func newStore() store {
-	return store{ended: make(chan struct{}), now: make(chan struct{}, 1), soon: make(chan struct{}, 1), fresh: map[string]map[string]added{}}
+	return store{ended: make(chan struct{}), now: make(chan struct{}, 1), soon: make(chan struct{}, 1), unstored: map[string]map[string]added{}}
 }
 
-// want has the newest state stored.
-func (n *Notifier) want(urgent bool) {
+// requestWrite asks the writer goroutine to store the current state. The caller must hold n.mu.
+func (n *Notifier) requestWrite(urgent bool) {
 	n.store.wanted++
 	if urgent {
 		signal(n.store.now)
@@ -55,24 +52,24 @@ func (n *Notifier) want(urgent bool) {
 	}
 }
 
-// add remembers messages that came with the newest state.
+// add marks messages as not yet stored.
 func (s *store) add(receiver string, messages []receiver.Message, now time.Time) {
-	if len(messages) > 0 && s.fresh[receiver] == nil {
-		s.fresh[receiver] = map[string]added{}
+	if len(messages) > 0 && s.unstored[receiver] == nil {
+		s.unstored[receiver] = map[string]added{}
 	}
 	for _, m := range messages {
-		s.fresh[receiver][m.ID] = added{state: s.wanted, at: now}
+		s.unstored[receiver][m.ID] = added{version: s.wanted, at: now}
 	}
 }
 
-// writes stores what is wanted until ctx ends, and then what is left.
-func (n *Notifier) writes(ctx context.Context) {
+// writeLoop stores the state on request until ctx ends.
+func (n *Notifier) writeLoop(ctx context.Context) {
 	var took time.Duration
 	for ctx.Err() == nil {
 		select {
 		case <-n.store.now:
 		case <-n.store.soon:
-			pause(ctx, n.store.now, max(storeCalm, storeShare*took))
+			pause(ctx, n.store.now, max(storeDelay, storeDelayFactor*took))
 		case <-ctx.Done():
 			continue
 		}
@@ -80,10 +77,10 @@ func (n *Notifier) writes(ctx context.Context) {
 		n.write()
 		took = time.Since(began)
 	}
-	n.write() // what came while it wrote
+	n.write() // store changes that were made during the last write
 }
 
-// write stores the newest state. What cannot be stored is delivered all the same.
+// write stores the newest state. Messages are delivered even if it fails.
 func (n *Notifier) write() {
 	n.mu.Lock()
 	state, wanted := n.state, n.store.wanted
@@ -100,31 +97,32 @@ func (n *Notifier) write() {
 	defer n.mu.Unlock()
 	n.store.tried = wanted
 	if err == nil {
-		n.store.forget(wanted)
+		n.store.markStored(wanted)
 	}
-	n.faulty(err)
+	n.setStoreFault(err)
 	close(n.store.ended)
 	n.store.ended, n.store.last = make(chan struct{}), time.Now()
 }
 
-// forget forgets the messages that are stored with a state.
-func (s *store) forget(state int64) {
-	for _, messages := range s.fresh {
-		for id, came := range messages {
-			if came.state <= state {
+// markStored removes the messages up to a state version from the unstored set.
+func (s *store) markStored(state int64) {
+	for _, messages := range s.unstored {
+		for id, queued := range messages {
+			if queued.version <= state {
 				delete(messages, id)
 			}
 		}
 	}
 }
 
-// faulty says that it is not stored, or again.
-func (n *Notifier) faulty(err error) {
+// setStoreFault records the result of a write, and logs when writes begin to fail or recover.
+func (n *Notifier) setStoreFault(err error) {
 	before := n.store.fault
 	n.store.fault = ""
 	switch {
 	case err != nil:
-		n.store.fault = fmt.Sprintf("the record of sent notifications cannot be stored, so a restart of the agent may lose or repeat notifications: check state_dir: %v", err)
+		n.store.fault = fmt.Sprintf("the record of sent notifications cannot be stored, so a restart of the agent may lose or repeat notifications: check state_dir: %v",
+			err)
 		if before == "" {
 			n.options.Log.Error("notifications are not stored", "fault", n.store.fault)
 		}
@@ -133,23 +131,23 @@ func (n *Notifier) faulty(err error) {
 	}
 }
 
-// awaitStored waits until a message is stored, or it is known that it cannot be, or that the disk hangs. One that came during
-// a write waits for the end of that one and for its own.
+// awaitStored waits until a message is stored, or its write fails or times out. A message that was queued during a write has to
+// wait for the following write.
 func (n *Notifier) awaitStored(ctx context.Context, name, id string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for ctx.Err() == nil {
-		came, fresh := n.store.fresh[name][id]
-		left := time.Until(latest(came.at, n.store.last).Add(storeLimit))
-		hangs := n.store.tried < came.state
+		queued, fresh := n.store.unstored[name][id]
+		left := time.Until(latest(queued.at, n.store.last).Add(storeTimeout))
+		hangs := n.store.tried < queued.version
 		switch {
 		case !fresh:
 			return
 		case !hangs || left <= 0:
-			delete(n.store.fresh[name], id)
+			delete(n.store.unstored[name], id)
 			n.count(name, Unstored, 1)
 			if hangs {
-				n.faulty(errDiskHangs)
+				n.setStoreFault(errDiskHangs)
 			}
 			return
 		}

@@ -41,7 +41,7 @@ func TestADiskThatHangsDelaysAMessageForSecondsAndNothingElse(t *testing.T) {
 		if s.Fault() != "" || strings.Count(s.log.String(), "stored again") != 1 {
 			t.Errorf("when the disk is back: fault %q, the log:\n%s", s.Fault(), s.log)
 		}
-		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].Told.Entries) != 3 || len(state.Receivers["a"].Pending) > 0 {
+		if state, err := notify.Decode(disk.data); err != nil || len(state.Receivers["a"].Ledger.Entries) != 3 || len(state.Receivers["a"].Pending) > 0 {
 			t.Errorf("stored is %v, %v", state, err)
 		}
 		s.stop()
@@ -109,7 +109,7 @@ func TestThatManyAreDeliveredIsStoredInAFewWrites(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pending := crowd(3000, receiver.Trouble, account.SeverityCritical, "x")
-		data, err := notify.State{Receivers: map[string]notify.Box{"a": {Pending: pending}}}.Encode()
+		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Pending: pending}}}.Encode()
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,49 +4,49 @@ import (
 	"time"
 )
 
-// Waiting is what one receiver has not taken yet.
+// Waiting describes the pending messages of one receiver.
 type Waiting struct {
 	Receiver string
-	Count    int       // messages, and troubles that stand and could not be told again
-	Since    time.Time // when the oldest of them was to be told; zero: none waits
+	Count    int       // pending messages, plus open incidents whose refresh failed
+	Since    time.Time // time of the oldest one, or zero if Count is 0
 }
 
-// unrepeated is what a receiver could not be told again of what stands.
-type unrepeated struct {
+// refreshFailures counts the open incidents that could not be resent to a receiver.
+type refreshFailures struct {
 	count int
 	since time.Time
 }
 
-// Waiting gives what waits for each receiver in force, those for which nothing does included.
+// Waiting returns the backlog of every configured receiver, including empty ones.
 func (n *Notifier) Waiting() []Waiting {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	var all []Waiting
 	for _, to := range n.generation.to {
 		name := to.Settings.Name
-		pending, again := n.state.Receivers[name].Pending, n.unrepeated[name]
-		waits := Waiting{Receiver: name, Count: len(pending) + again.count, Since: again.since}
+		pending, failures := n.state.Receivers[name].Pending, n.refreshFailures[name]
+		backlog := Waiting{Receiver: name, Count: len(pending) + failures.count, Since: failures.since}
 		for _, m := range pending {
-			if waits.Since.IsZero() || m.Time.Before(waits.Since) {
-				waits.Since = m.Time
+			if backlog.Since.IsZero() || m.Time.Before(backlog.Since) {
+				backlog.Since = m.Time
 			}
 		}
-		all = append(all, waits)
+		all = append(all, backlog)
 	}
 	return all
 }
 
-// noteUnrepeated notes how many of those that stand could not be told again in a round; since when is of the first such round.
-func (n *Notifier) noteUnrepeated(name string, count int, now time.Time) {
+// setRefreshFailures records the number of failures in a round. It keeps the time of the first round that failed.
+func (n *Notifier) setRefreshFailures(name string, count int, now time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if count == 0 {
-		delete(n.unrepeated, name)
+		delete(n.refreshFailures, name)
 		return
 	}
-	since := n.unrepeated[name].since
+	since := n.refreshFailures[name].since
 	if since.IsZero() {
 		since = now
 	}
-	n.unrepeated[name] = unrepeated{count: count, since: since}
+	n.refreshFailures[name] = refreshFailures{count: count, since: since}
 }

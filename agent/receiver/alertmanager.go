@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"time"
@@ -12,27 +13,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// alertsPath is where Alertmanager's API v2 takes alerts.
 const alertsPath = "/api/v2/alerts"
 
 const (
-	// refreshEvery is how often what stands is sent again.
+	// refreshEvery is the interval at which open alerts are resent.
 	refreshEvery = 2 * time.Minute
-	// firesFor is how long an alert fires that is not sent again: longer than it takes to replace the agent.
+	// firesFor is how long an alert fires without a refresh. It is long enough to restart or replace the agent.
 	firesFor = 5 * refreshEvery
-	// reminderFiresFor is how long an expiry reminder or a test fires, which are told once: it is below Alertmanager's usual
-	// repeat interval of four hours.
-	reminderFiresFor = time.Hour
+	// oneTimeFiresFor is how long an alert fires that is sent only once. It is below Alertmanager's default repeat interval of 4h.
+	oneTimeFiresFor = time.Hour
 )
 
-// The names of alerts.
+// Values of the label alertname.
 const (
 	alertTrouble = "OracleFinancialsTrouble"
 	alertExpiry  = "OracleFinancialsExpiryReminder"
 	alertTest    = "OracleFinancialsTest"
 )
 
-// alert is one of Alertmanager's API v2. Its labels are what it is: the same ones again mean the same alert.
+// alert is an alert in Alertmanager's API v2. Its labels identify it.
 type alert struct {
 	Labels       map[string]string `json:"labels"`
 	Annotations  map[string]string `json:"annotations"`
@@ -41,11 +40,11 @@ type alert struct {
 	GeneratorURL string            `json:"generatorURL,omitempty"`
 }
 
-// alertmanager ends what it told of a trouble under another severity, since that is a label: routes are chosen by it.
+// alertmanager sends alerts. The severity is a label, for routing, so a change of severity has to end the previous alert.
 type alertmanager struct {
 	*sender
-	mu   sync.Mutex
-	told map[string]account.Severity // by key, of what stands
+	mu     sync.Mutex
+	firing map[string]account.Severity // severities of the open alerts, by key
 }
 
 var (
@@ -54,7 +53,7 @@ var (
 )
 
 func newAlertmanager(to *sender) *alertmanager {
-	return &alertmanager{sender: to, told: map[string]account.Severity{}}
+	return &alertmanager{sender: to, firing: map[string]account.Severity{}}
 }
 
 // Every implements Refresher.
@@ -63,10 +62,10 @@ func (*alertmanager) Every() time.Duration { return refreshEvery }
 // Send implements Receiver.
 func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	a.mu.Lock()
-	before := a.told[m.Key]
+	before := a.firing[m.Key]
 	a.mu.Unlock()
-	err := a.sendWith(ctx, m, func(m Message, _ secret.Value, now time.Time) (letter, error) {
-		return writeAlerts(alerts(m, before, now))
+	err := a.sendWith(ctx, m, func(m Message, _ secret.Value, now time.Time) (payload, error) {
+		return encodeAlerts(alerts(m, before, now))
 	})
 	if err != nil {
 		return err
@@ -75,72 +74,71 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 	defer a.mu.Unlock()
 	switch m.Kind {
 	case Trouble, Reminder:
-		a.told[m.Key] = m.Severity
+		a.firing[m.Key] = m.Severity
 	case Resolved:
-		delete(a.told, m.Key)
+		delete(a.firing, m.Key)
 	case Expiry, Test:
 	}
 	return nil
 }
 
 // Refresh implements Refresher.
-func (a *alertmanager) Refresh(ctx context.Context, standing []Message) error {
+func (a *alertmanager) Refresh(ctx context.Context, messages []Message) error {
 	before := map[string]account.Severity{}
 	a.mu.Lock()
-	for _, m := range standing {
-		before[m.Key] = a.told[m.Key]
+	for _, m := range messages {
+		before[m.Key] = a.firing[m.Key]
 	}
 	a.mu.Unlock()
-	err := a.sendWith(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (letter, error) {
+	err := a.sendWith(ctx, Message{}, func(_ Message, _ secret.Value, now time.Time) (payload, error) {
 		var all []alert
-		for _, m := range standing {
-			all = append(all, alerts(m.plain(), before[m.Key], now)...)
+		for _, m := range messages {
+			all = append(all, alerts(m.sanitized(), before[m.Key], now)...)
 		}
-		return writeAlerts(all)
+		return encodeAlerts(all)
 	})
 	if err != nil {
 		return err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	for _, m := range standing {
+	for _, m := range messages {
 		if m.Kind != Resolved {
-			a.told[m.Key] = m.Severity
+			a.firing[m.Key] = m.Severity
 		}
 	}
 	return nil
 }
 
-func writeAlerts(all []alert) (letter, error) {
+func encodeAlerts(all []alert) (payload, error) {
 	body, err := json.Marshal(all)
 	if err != nil {
-		return letter{}, fmt.Errorf("write the alerts: %w", err)
+		return payload{}, fmt.Errorf("write the alerts: %w", err)
 	}
-	return letter{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// alerts is the alert, and the end of the one that told the trouble with another severity before.
+// alerts returns the alert for m. If the severity has changed, it also returns the end of the previous alert.
 func alerts(m Message, before account.Severity, now time.Time) []alert {
 	switch m.Kind {
 	case Expiry, Test:
-		return []alert{newAlert(m, Told{m.Kind, m.Severity}, now, now.Add(reminderFiresFor))}
+		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeFiresFor))}
 	case Resolved:
 		var ended []alert
-		for _, was := range endedAs(m, before) {
+		for _, was := range alertsToEnd(m, before) {
 			ended = append(ended, newAlert(m, was, now, endOf(m, now)))
 		}
 		return ended
 	case Trouble, Reminder:
 	}
-	said := []alert{newAlert(m, Told{Trouble, m.Severity}, now, now.Add(firesFor))}
+	out := []alert{newAlert(m, AlertClass{Trouble, m.Severity}, now, now.Add(firesFor))}
 	if before != "" && before != m.Severity {
-		said = append(said, newAlert(m, Told{Trouble, before}, now, endOf(m, now)))
+		out = append(out, newAlert(m, AlertClass{Trouble, before}, now, endOf(m, now)))
 	}
-	return said
+	return out
 }
 
-// endOf is when something ended that a message tells to be over: the same at each repeat, so that a later one is an end as well
-// for a clock that was behind at the first.
+// endOf returns an alert's end time. It is the same at every refresh, so that an Alertmanager with a slow clock eventually reaches it.
 func endOf(m Message, now time.Time) time.Time {
 	if m.Time.IsZero() || m.Time.After(now) {
 		return now
@@ -148,57 +146,52 @@ func endOf(m Message, now time.Time) time.Time {
 	return m.Time
 }
 
-// endedAs is how a trouble was told. Where nobody remembers it is ended with each severity: what does not fire is not told.
-func endedAs(m Message, before account.Severity) []Told {
+// alertsToEnd returns the alerts that a resolved message ends. If the previous severity is unknown, it returns one for each
+// severity; ending an alert that is not firing notifies no one.
+func alertsToEnd(m Message, before account.Severity) []AlertClass {
 	switch {
-	case m.Was != Told{}:
-		return []Told{m.Was}
+	case m.Was != AlertClass{}:
+		return []AlertClass{m.Was}
 	case before != "":
-		return []Told{{Trouble, before}}
+		return []AlertClass{{Trouble, before}}
 	}
-	var all []Told
+	var all []AlertClass
 	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown} {
 		if severity == m.Severity {
-			return []Told{{Trouble, severity}}
+			return []AlertClass{{Trouble, severity}}
 		}
-		all = append(all, Told{Trouble, severity})
+		all = append(all, AlertClass{Trouble, severity})
 	}
 	return all
 }
 
-func newAlert(m Message, as Told, now, ends time.Time) alert {
+func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	starts := m.Since
 	if starts.IsZero() || m.Kind == Expiry || m.Kind == Test {
 		starts = m.Time
 	}
 	if starts.IsZero() || starts.After(now) {
-		starts = now // the engine's clock is not ours
+		starts = now // the engine's clock may be ahead
 	}
 	if starts.After(ends) {
-		starts = ends // an alert that begins after its end is refused
+		starts = ends // Alertmanager rejects an alert that starts after its end
 	}
-	said := alert{
-		// The key tells troubles of the same place apart; its sum is as stable, and has no markup in it.
-		Labels:      map[string]string{"alertname": alertName(as.Kind), "severity": string(as.Severity), "mount": m.Mount, "name": m.Name, "trouble": dedupKey(m.Key)[:16]},
+	out := alert{
+		// The label trouble distinguishes alerts with the same mount and name. It is a hash, so it contains no markup.
+		Labels: map[string]string{
+			"alertname": alertName(as.Kind), "severity": string(as.Severity), "mount": m.Mount, "name": m.Name,
+			"trouble": dedupKey(m.Key)[:16],
+		},
 		Annotations: map[string]string{"summary": m.heading(), "description": m.Text, "integrations": strings.Join(m.memberLines(MaxMembers), "\n")},
-		StartsAt:    instant(starts), EndsAt: instant(ends), GeneratorURL: m.Link,
+		StartsAt:    rfc3339(starts), EndsAt: rfc3339(ends), GeneratorURL: m.Link,
 	}
 	for _, fact := range m.facts() {
-		said.Annotations[strings.ReplaceAll(strings.ToLower(fact.label), " ", "_")] = fact.value
+		out.Annotations[strings.ReplaceAll(strings.ToLower(fact.label), " ", "_")] = fact.value
 	}
-	delete(said.Annotations, "severity") // a label already
-	dropEmpty(said.Labels)
-	dropEmpty(said.Annotations)
-	return said
-}
-
-// dropEmpty leaves out what is not known: Alertmanager takes an empty label for none.
-func dropEmpty(values map[string]string) {
-	for name, value := range values {
-		if value == "" {
-			delete(values, name)
-		}
-	}
+	delete(out.Annotations, "severity") // the severity is already a label
+	dropEmpty(out.Labels)
+	dropEmpty(out.Annotations)
+	return out
 }
 
 func alertName(kind Kind) string {
@@ -210,4 +203,9 @@ func alertName(kind Kind) string {
 	case Trouble, Reminder, Resolved:
 	}
 	return alertTrouble
+}
+
+// dropEmpty deletes empty values, which Alertmanager treats as absent.
+func dropEmpty(values map[string]string) {
+	maps.DeleteFunc(values, func(_, value string) bool { return value == "" })
 }

@@ -10,22 +10,21 @@ import (
 )
 
 const (
-	// timeout bounds one message, from the look-up of the name to the end of the answer. Whoever makes a ticket before it
-	// answers takes long, and hears of a trouble again and again if it is not waited for.
+	// timeout limits one request. It is generous, because a receiver that creates a ticket before it answers would get duplicates.
 	timeout = 30 * time.Second
-	// idleTimeout is how long a connection waits for the next message. Most come alone.
+	// idleTimeout is short, because most messages are sent alone.
 	idleTimeout = 30 * time.Second
-	// idleConnections is per receiver, and one speaks to each.
+	// idleConnections is 1, because each receiver has one sending goroutine.
 	idleConnections = 1
-	// maxHeader bounds the headers of an answer, in bytes.
+	// maxHeader limits the size of response headers, in bytes.
 	maxHeader = 64 << 10
 )
 
-// NewClient is what receivers are reached with: by the proxy of the environment, with the authorities of the machine.
+// NewClient returns an HTTP client for receivers. It uses the proxy from the environment and the system's root certificates.
 func NewClient() *http.Client {
-	return prepared(&http.Client{Transport: &http.Transport{
+	return restrictClient(&http.Client{Transport: &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
-		OnProxyConnectResponse: tunnelled,
+		OnProxyConnectResponse: checkConnect,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12},
 		ForceAttemptHTTP2:      true,
 		MaxIdleConnsPerHost:    idleConnections,
@@ -34,31 +33,30 @@ func NewClient() *http.Client {
 	}})
 }
 
-// proxyRefusedError is a proxy's no to a connection through it.
+// proxyRefusedError reports that a proxy refused a CONNECT request.
 type proxyRefusedError struct{ status int }
 
-func (e *proxyRefusedError) Error() string { return proxyWords(e.status) }
+func (e *proxyRefusedError) Error() string { return proxyAdvice(e.status) }
 
-// tunnelled judges what a proxy answers to the wish for a connection.
-func tunnelled(_ context.Context, _ *url.URL, _ *http.Request, answer *http.Response) error {
+// checkConnect returns an error unless the proxy accepted the CONNECT request.
+func checkConnect(_ context.Context, _ *url.URL, _ *http.Request, answer *http.Response) error {
 	if answer.StatusCode == http.StatusOK {
 		return nil
 	}
 	return &proxyRefusedError{answer.StatusCode}
 }
 
-// proxyWords says what a person can do about a proxy's no.
-func proxyWords(status int) string {
-	mend := "allow it to connect to the receiver's host"
+// proxyAdvice returns the message for a proxy's refusal.
+func proxyAdvice(status int) string {
+	advice := "allow it to connect to the receiver's host"
 	if status == http.StatusProxyAuthRequired {
-		mend = "add the user and password of the proxy to its address"
+		advice = "add the user and password of the proxy to its address"
 	}
-	return fmt.Sprintf("the proxy in HTTPS_PROXY answered %d, and the receiver was not contacted: %s, or add that host to NO_PROXY", status, mend)
+	return fmt.Sprintf("the proxy in HTTPS_PROXY answered %d, and the receiver was not contacted: %s, or add that host to NO_PROXY", status, advice)
 }
 
-// prepared is the client as messages need it: bounded in time, and following no redirect, which would carry a message and
-// its secrets to whoever is named.
-func prepared(client *http.Client) *http.Client {
+// restrictClient returns a copy of client with a timeout and without cookies. It follows no redirects, which could leak secrets.
+func restrictClient(client *http.Client) *http.Client {
 	own := *client
 	own.Jar = nil
 	own.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }

@@ -9,7 +9,7 @@ import (
 
 // Judge is judge, for its table.
 func Judge(status int, header http.Header, words, mend string, now time.Time) error {
-	return judge(status, header, words, mend, now)
+	return responseError(status, header, words, mend, now)
 }
 
 // Signatures reads a secret file's text and signs with it.
@@ -34,3 +34,6 @@ const (
 	FiresFor      = firesFor
 	Timeout       = timeout
 )
+
+// Kinds lists every kind.
+func Kinds() []Kind { return []Kind{Trouble, Reminder, Expiry, Resolved, Test} }

@@ -7,55 +7,52 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Kind is why somebody is told. The list is closed.
+// Kind is the type of a message.
 type Kind string
 
-// The kinds.
+// The kinds of messages.
 const (
-	// Trouble is something that is not as it should be, and was not told before.
+	// Trouble announces a new or changed problem.
 	Trouble Kind = "trouble"
-	// Reminder is a trouble that still stands, after the repeat interval.
+	// Reminder repeats an open problem after the repeat interval.
 	Reminder Kind = "reminder"
-	// Expiry is a password that expires in 30, 14, 7, 3 days or one.
+	// Expiry warns that a password expires within 30, 14, 7, 3 or 1 days.
 	Expiry Kind = "expiry"
-	// Resolved is a trouble that is over.
+	// Resolved announces the end of a problem.
 	Resolved Kind = "resolved"
-	// Test is somebody who tries whether messages arrive.
+	// Test checks that messages arrive.
 	Test Kind = "test"
 )
 
-// Kinds lists every kind.
-func Kinds() []Kind { return []Kind{Trouble, Reminder, Expiry, Resolved, Test} }
-
-// Message is what one receiver is told once.
+// Message is one notification for one receiver.
 type Message struct {
-	ID       string           `json:"id"`  // the same at every repeat of a delivery
-	Key      string           `json:"key"` // of the trouble: the same for it, its reminders and its end
+	ID       string           `json:"id"`  // stays the same when a delivery is retried
+	Key      string           `json:"key"` // identifies the problem across its announcement, reminders and end
 	Kind     Kind             `json:"kind"`
 	Severity account.Severity `json:"severity"`
 	Title    string           `json:"title"` // one line, such as gl-prod: locked
-	Text     string           `json:"text"`  // what is the case, and what to do next
-	Time     time.Time        `json:"time"`  // of what is told
-	Since    time.Time        `json:"since"` // when the trouble began; zero: not known
+	Text     string           `json:"text"`  // the problem and the next step
+	Time     time.Time        `json:"time"`  // when the message was created
+	Since    time.Time        `json:"since"` // when the problem began, or zero if unknown
 
 	Mount     string `json:"mount"`
-	Name      string `json:"name,omitempty"` // of the integration, directories/NAME of a directory, signers/NAME of a signer; empty for a group or a mount
+	Name      string `json:"name,omitempty"` // an integration's name, directories/NAME or signers/NAME; empty for a group or mount
 	State     string `json:"state,omitempty"`
 	Reason    string `json:"reason,omitempty"`
 	ServerURL string `json:"server_url,omitempty"`
 
-	Members     []Member `json:"members,omitempty"`      // of a group, the first of them
-	MemberCount int      `json:"member_count,omitempty"` // of a group, all of them
+	Members     []Member `json:"members,omitempty"`      // the first MaxMembers members of a group
+	MemberCount int      `json:"member_count,omitempty"` // the full size of the group
 
-	Expiry *time.Time `json:"expiry,omitempty"` // of the password
-	Link   string     `json:"link,omitempty"`   // to the agent's page; empty: the agent does not know its own address
+	Expiry *time.Time `json:"expiry,omitempty"` // when the password expires
+	Link   string     `json:"link,omitempty"`   // URL of the status page; empty without external_url
 
-	// Was is how it was told, of what is over; zero: not known.
-	Was Told `json:"was,omitzero"`
+	// Was identifies the alert that a resolved message ends. It is zero if that is unknown.
+	Was AlertClass `json:"was,omitzero"`
 }
 
-// Told is what makes an alert of a trouble another one, beside its key, for who goes by that.
-type Told struct {
+// AlertClass distinguishes the alerts of one key in Alertmanager.
+type AlertClass struct {
 	Kind     Kind             `json:"kind"` // Trouble or Expiry
 	Severity account.Severity `json:"severity"`
 }
@@ -67,25 +64,23 @@ type Member struct {
 	Reason string `json:"reason"`
 }
 
-// MaxMembers is how many members of a group a message names; of the others it says how many they are.
+// MaxMembers is the number of group members that a message lists by name.
 const MaxMembers = 50
 
-// Receiver is somebody who is told.
+// Receiver is a destination for notifications.
 type Receiver interface {
-	// Send tells one message, once. An error that is a *Refused is the receiver's no; any other means that no answer came
-	// or that nothing could be sent. What was sent before an error may have arrived all the same.
+	// Send makes one attempt to deliver m. It returns a *Refused if the receiver answered with an error. After other errors the
+	// message may or may not have arrived.
 	Send(ctx context.Context, m Message) error
 }
 
-// EndsFor is for how long the end of a trouble is told again to a Refresher: it may have missed it by a restart, or by a clock
-// that is behind.
+// EndsFor is how long resolved messages are resent to a Refresher, which may miss one because of a restart or a slow clock.
 const EndsFor = 15 * time.Minute
 
-// Refresher is a receiver that takes a trouble for over when it hears nothing of it. A Trouble or Reminder that stands is
-// to be sent again every so often, and its end for as long as EndsFor; an Expiry and a Test are not.
+// Refresher is a receiver that resolves a problem unless the problem is resent regularly. Only Trouble, Reminder and Resolved
+// messages are resent.
 type Refresher interface {
 	Every() time.Duration
-	// Refresh tells again what stands and what ended, in one letter. Its errors are Send's; one that is refused for good may have been
-	// refused for one message only.
-	Refresh(ctx context.Context, standing []Message) error
+	// Refresh resends messages in one request, and returns errors like Send. One bad message can cause the refusal of all.
+	Refresh(ctx context.Context, messages []Message) error
 }

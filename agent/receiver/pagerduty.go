@@ -12,11 +12,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxRoutingKey is above any integration key of PagerDuty's, which have 32 characters, in bytes.
+// maxRoutingKey limits an integration key, in bytes. Real keys have 32.
 const maxRoutingKey = 128
 
-// pagerDutyEvent is an event of PagerDuty's Events API v2. Whatever arrives with the same dedup_key belongs to the same
-// alert, so that a repeat opens no second one, and a resolve finds its trigger.
+// pagerDutyEvent is an event in PagerDuty's Events API v2. Events with the same dedup_key belong to the same alert.
 type pagerDutyEvent struct {
 	RoutingKey string            `json:"routing_key"`
 	Action     string            `json:"event_action"`
@@ -37,47 +36,46 @@ type pagerDutyPayload struct {
 	Details   map[string]any `json:"custom_details"`
 }
 
-// writePagerDuty is a trigger, or the resolve of one.
-func writePagerDuty(m Message, key secret.Value, _ time.Time) (letter, error) {
+// encodePagerDuty returns a trigger or resolve event.
+func encodePagerDuty(m Message, key secret.Value, _ time.Time) (payload, error) {
 	routing := key.Reveal()
 	if len(routing) > maxRoutingKey || strings.ContainsAny(routing, " \t\r\n") {
-		return letter{}, fmt.Errorf("the content of routing_key_file is not an integration key: write only the 32 characters from the integration's page into it")
+		return payload{}, fmt.Errorf("the content of routing_key_file is not an integration key: write only the 32 characters from the integration's page into it")
 	}
-	said := pagerDutyEvent{RoutingKey: routing, Action: "resolve", DedupKey: dedupKey(m.Key)}
+	out := pagerDutyEvent{RoutingKey: routing, Action: "resolve", DedupKey: dedupKey(m.Key)}
 	if m.Kind != Resolved {
-		said.Action, said.Client, said.ClientURL, said.Payload = "trigger", "oracle-financials-agent", m.Link, newPagerDutyPayload(m)
+		out.Action, out.Client, out.ClientURL, out.Payload = "trigger", "oracle-financials-agent", m.Link, newPagerDutyPayload(m)
 	}
-	body, err := json.Marshal(said)
+	body, err := json.Marshal(out)
 	if err != nil {
-		return letter{}, fmt.Errorf("write the event: %w", err)
+		return payload{}, fmt.Errorf("write the event: %w", err)
 	}
-	return letter{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
 func newPagerDutyPayload(m Message) *pagerDutyPayload {
-	payload := pagerDutyPayload{
-		Summary: m.heading(), Source: m.place(), Severity: m.pagerDutySeverity(), Timestamp: instant(m.Time),
+	p := pagerDutyPayload{
+		Summary: m.heading(), Source: m.vaultPath(), Severity: m.pagerDutySeverity(), Timestamp: rfc3339(m.Time),
 		Component: m.Name, Group: m.Mount, Class: m.Reason, Details: map[string]any{"message": m.Text},
 	}
-	if payload.Source == "" {
-		payload.Source = "oracle-financials-agent"
+	if p.Source == "" {
+		p.Source = "oracle-financials-agent"
 	}
 	for _, fact := range m.facts() {
-		payload.Details[strings.ReplaceAll(strings.ToLower(fact.label), " ", "_")] = fact.value
+		p.Details[strings.ReplaceAll(strings.ToLower(fact.label), " ", "_")] = fact.value
 	}
 	if named := m.memberLines(MaxMembers); len(named) > 0 {
-		payload.Details["integrations"] = named
+		p.Details["integrations"] = named
 	}
-	return &payload
+	return &p
 }
 
-// dedupKey is of 64 characters, whatever the trouble is called; PagerDuty takes 255.
+// dedupKey hashes a key to 64 characters, because PagerDuty accepts at most 255.
 func dedupKey(key string) string {
 	sum := sha256.Sum256([]byte(key))
 	return hex.EncodeToString(sum[:])
 }
 
-// pagerDutySeverity is ours in PagerDuty's words, in the same order.
 func (m Message) pagerDutySeverity() string {
 	switch {
 	case m.Kind == Test:
@@ -87,5 +85,5 @@ func (m Message) pagerDutySeverity() string {
 	case m.Severity == account.SeverityWarning:
 		return "warning"
 	}
-	return "info" // not known, or ok
+	return "info" // for the severities unknown and ok
 }

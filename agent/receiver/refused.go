@@ -8,43 +8,43 @@ import (
 	"time"
 )
 
-// Refused is an answer that is not a yes.
-type Refused struct { //nolint:errname // the contract of the agent's packages calls it so
-	// Permanent: the same message to the same address with the same secret is refused again, so that somebody has to mend
-	// something. It is worth another try only now and then.
+// Refused is the error for a response other than 2xx.
+type Refused struct { //nolint:errname // the name already says that it is an error
+	// Permanent means that retries fail until an operator corrects the configuration.
 	Permanent bool
-	// RetryAfter is how long the receiver asks to be left alone; zero: it did not say.
+	// RetryAfter is the delay that the receiver requested, or zero.
 	RetryAfter time.Duration
 	text       string
 }
 
-// Error is a sentence with what to do next.
+// Error describes the refusal and the next step.
 func (r *Refused) Error() string { return r.text }
 
-// maxRetryAfter bounds what a receiver may ask for: what is told late is told too late.
+// maxRetryAfter caps Retry-After, so that a receiver cannot delay notifications indefinitely.
 const maxRetryAfter = time.Hour
 
-// judge says what an answer means; nil for a yes. Words is what the receiver said with it, mend what a person can do.
-func judge(status int, header http.Header, words, mend string, now time.Time) error {
-	said := strconv.Itoa(status)
-	if words != "" {
-		said += ": " + words
+// responseError returns nil for a 2xx status, and otherwise a *Refused that quotes the receiver's message and gives advice.
+func responseError(status int, header http.Header, message, advice string, now time.Time) error {
+	text := strconv.Itoa(status)
+	if message != "" {
+		text += ": " + message
 	}
 	switch {
 	case status >= 200 && status < 300:
 		return nil
 	case status >= 300 && status < 400:
-		return &Refused{Permanent: true, text: fmt.Sprintf("it answered %s, but the agent does not follow redirects: configure the address to which it redirects", said)}
-	case status == http.StatusProxyAuthRequired: // only a proxy says that
-		return &Refused{Permanent: true, text: proxyWords(status)}
-	case passes(status):
-		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it answered %s: the agent tries again by itself", said)}
+		return &Refused{Permanent: true, text: fmt.Sprintf("it answered %s, but the agent does not follow redirects: configure the address to which it redirects",
+			text)}
+	case status == http.StatusProxyAuthRequired: // only proxies send this status
+		return &Refused{Permanent: true, text: proxyAdvice(status)}
+	case isTransient(status):
+		return &Refused{RetryAfter: retryAfter(header, now), text: fmt.Sprintf("it answered %s: the agent tries again by itself", text)}
 	}
-	return &Refused{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", said, mend)}
+	return &Refused{Permanent: true, text: fmt.Sprintf("it rejected the message (%s): %s", text, advice)}
 }
 
-// passes says whether a status speaks of the moment, and not of the message.
-func passes(status int) bool {
+// isTransient reports whether a retry of the same message may succeed.
+func isTransient(status int) bool {
 	switch status {
 	case http.StatusRequestTimeout, http.StatusTooEarly, http.StatusTooManyRequests:
 		return true
@@ -52,13 +52,13 @@ func passes(status int) bool {
 	return status >= 500
 }
 
-// retryAfter reads the header of that name, in seconds or as a date (RFC 9110, 10.2.3).
+// retryAfter parses the Retry-After header, which holds seconds or a date (RFC 9110, 10.2.3).
 func retryAfter(header http.Header, now time.Time) time.Duration {
-	said := strings.TrimSpace(header.Get("Retry-After"))
+	text := strings.TrimSpace(header.Get("Retry-After"))
 	var wait time.Duration
-	if seconds, err := strconv.ParseUint(said, 10, 32); err == nil {
+	if seconds, err := strconv.ParseUint(text, 10, 32); err == nil {
 		wait = time.Duration(seconds) * time.Second
-	} else if at, err := http.ParseTime(said); err == nil {
+	} else if at, err := http.ParseTime(text); err == nil {
 		wait = at.Sub(now)
 	}
 	return min(max(wait, 0), maxRetryAfter)

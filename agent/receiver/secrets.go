@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// address is where the letter goes. It is a secret, since many of them are.
+// address returns the receiver's URL. It is a secret, because many webhook URLs contain credentials.
 func (s *sender) address() (secret.Value, error) {
 	given, where := secret.New(s.cfg.URL), "url"
 	if given.IsZero() {
@@ -23,22 +23,21 @@ func (s *sender) address() (secret.Value, error) {
 	if err != nil || address.Host == "" || (address.Scheme != "https" && address.Scheme != "http") || strings.ContainsAny(given.Reveal(), " \t\r\n") {
 		return secret.Value{}, fmt.Errorf("the content of %s is not a URL: write only an address that begins with https:// into it", where)
 	}
-	if s.form.path != "" && !strings.HasSuffix(address.Path, s.form.path) {
-		address = address.JoinPath(s.form.path)
+	if s.format.path != "" && !strings.HasSuffix(address.Path, s.format.path) {
+		address = address.JoinPath(s.format.path)
 	}
 	return secret.New(address.String()), nil
 }
 
-// shortest is how long a part of a secret has to be before an answer is not repeated for it, in bytes. Shorter ones are
-// words like v2.
-const shortest = 4
+// minSecretPart is the length in bytes from which a part of a secret is kept out of errors. Shorter parts are words such as "v2".
+const minSecretPart = 4
 
-// untold is what no error may hold: the secrets, and the parts of an address that came from a file.
-func (s *sender) untold(address, key secret.Value) []secret.Value {
-	var untold []secret.Value
+// secretParts returns the strings that must not appear in errors: the keys, and the parts of a URL from url_file.
+func (s *sender) secretParts(address, key secret.Value) []secret.Value {
+	var secrets []secret.Value
 	add := func(part string) {
-		if len(part) >= shortest {
-			untold = append(untold, secret.New(strings.ToLower(part)))
+		if len(part) >= minSecretPart {
+			secrets = append(secrets, secret.New(strings.ToLower(part)))
 		}
 	}
 	for _, line := range strings.Fields(key.Reveal()) {
@@ -46,7 +45,7 @@ func (s *sender) untold(address, key secret.Value) []secret.Value {
 	}
 	at, err := url.Parse(address.Reveal())
 	if err != nil || s.cfg.URL != "" {
-		return untold
+		return secrets
 	}
 	for _, path := range []string{at.Path, at.EscapedPath()} {
 		for _, part := range strings.Split(path, "/") {
@@ -65,15 +64,15 @@ func (s *sender) untold(address, key secret.Value) []secret.Value {
 	if password, set := at.User.Password(); set {
 		add(password)
 	}
-	return untold
+	return secrets
 }
 
-// quotable is what a receiver said, in one short line; empty when it repeats what must not be told.
-func quotable(answer string, untold []secret.Value) string {
-	for _, part := range untold {
+// quotable returns a response body as one short line, or "" if it contains one of the secrets.
+func quotable(answer string, secrets []secret.Value) string {
+	for _, part := range secrets {
 		if strings.Contains(strings.ToLower(answer), part.Reveal()) {
 			return ""
 		}
 	}
-	return oneLine(answer, maxWords)
+	return oneLine(answer, maxQuote)
 }

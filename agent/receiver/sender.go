@@ -14,57 +14,65 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// letter is a message as one receiver wants it.
-type letter struct {
+// payload is the body and headers of a request to a receiver.
+type payload struct {
 	body   []byte
 	header map[string]string
 }
 
-// form is how one type of receiver is spoken to.
-type form struct {
-	path    string // below the address; empty: the address is all
-	keyFile string // of the secret that a letter takes; empty: none
-	mend    string // what a person can do about a refusal
-	write   func(m Message, key secret.Value, now time.Time) (letter, error)
+// format describes the requests for one type of receiver.
+type format struct {
+	path    string // optional suffix of the URL
+	keyFile string // optional file with the secret that encode needs
+	advice  string // the next step after a permanent refusal
+	encode  func(m Message, key secret.Value, now time.Time) (payload, error)
 }
 
-// formOf is the form of a type.
-func formOf(cfg config.Receiver) (form, error) {
+func formatOf(cfg config.Receiver) (format, error) {
 	switch cfg.Type {
 	case config.ReceiverWebhook:
-		return form{keyFile: cfg.SecretFile, write: writeWebhook, mend: "check its address, and check that it verifies signatures with the secret in secret_file"}, nil
+		return format{
+			keyFile: cfg.SecretFile, encode: encodeWebhook,
+			advice: "check its address, and check that it verifies signatures with the secret in secret_file",
+		}, nil
 	case config.ReceiverSlack:
-		return form{write: writeSlack, mend: "create a new incoming webhook in Slack, and write its address into the file that url_file names"}, nil
+		return format{encode: encodeSlack, advice: "create a new incoming webhook in Slack, and write its address into the file that url_file names"}, nil
 	case config.ReceiverTeams:
-		return form{write: writeTeams, mend: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
+		return format{encode: encodeTeams, advice: "check the workflow in Teams, and write its address into the file that url_file names"}, nil
 	case config.ReceiverPagerDuty:
-		return form{keyFile: cfg.RoutingKeyFile, write: writePagerDuty, mend: "check that routing_key_file has the integration key of an Events API v2 integration"}, nil
+		return format{
+			keyFile: cfg.RoutingKeyFile, encode: encodePagerDuty,
+			advice: "check that routing_key_file has the integration key of an Events API v2 integration",
+		}, nil
 	case config.ReceiverAlertmanager:
-		return form{path: alertsPath, mend: "check that the address is that of an Alertmanager, without the path of its API, and that no proxy in front of it requires a login"}, nil
+		return format{
+			path:   alertsPath,
+			advice: "check that the address is that of an Alertmanager, without the path of its API, and that no proxy in front of it requires a login",
+		}, nil
 	}
-	return form{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
+	return format{}, fmt.Errorf("unknown receiver type %q: correct type", cfg.Type)
 }
 
-// sender is a receiver that takes one letter by HTTP.
+// sender is a Receiver that posts each message over HTTP.
 type sender struct {
 	cfg    config.Receiver
-	form   form
+	format format
 	client *http.Client
 }
 
 var _ Receiver = (*sender)(nil)
 
-// New is the receiver that a configuration means. It reads no file and opens no connection: a secret is read when it is
-// needed, so that one that is replaced holds from the next message on. Client is nil for NewClient's.
+// New returns the receiver for cfg. A nil client means NewClient(). New does no I/O: secrets are read for each message, so they can
+// be replaced without a restart.
 func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
-	form, err := formOf(cfg)
+	f, err := formatOf(cfg)
 	if err != nil {
 		return nil, err
 	}
 	if client == nil {
 		client = NewClient()
 	}
-	to := &sender{cfg: cfg, form: form, client: prepared(client)}
+	to := &sender{cfg: cfg, format: f, client: restrictClient(client)}
 	if cfg.Type == config.ReceiverAlertmanager {
 		return newAlertmanager(to), nil
 	}
@@ -73,55 +81,55 @@ func New(cfg config.Receiver, client *http.Client) (Receiver, error) {
 
 // Send implements Receiver.
 func (s *sender) Send(ctx context.Context, m Message) error {
-	return s.sendWith(ctx, m, s.form.write)
+	return s.sendWith(ctx, m, s.format.encode)
 }
 
-func (s *sender) sendWith(ctx context.Context, m Message, write func(Message, secret.Value, time.Time) (letter, error)) error {
-	if err := s.send(ctx, m, write); err != nil {
+func (s *sender) sendWith(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
+	if err := s.send(ctx, m, encode); err != nil {
 		return fmt.Errorf("notify the receiver %s: %w", s.cfg.Name, err)
 	}
 	return nil
 }
 
-func (s *sender) send(ctx context.Context, m Message, write func(Message, secret.Value, time.Time) (letter, error)) error {
+func (s *sender) send(ctx context.Context, m Message, encode func(Message, secret.Value, time.Time) (payload, error)) error {
 	address, err := s.address()
 	if err != nil {
 		return err
 	}
 	var key secret.Value
-	if s.form.keyFile != "" {
-		if key, err = config.ReadSecret(s.form.keyFile); err != nil {
+	if s.format.keyFile != "" {
+		if key, err = config.ReadSecret(s.format.keyFile); err != nil {
 			return err
 		}
 	}
-	letter, err := write(m.plain(), key, time.Now())
+	p, err := encode(m.sanitized(), key, time.Now())
 	if err != nil {
 		return err
 	}
-	return s.post(ctx, address, key, letter)
+	return s.post(ctx, address, key, p)
 }
 
-// maxAnswer bounds what is read of an answer, in bytes. A yes is short, and of a no the first sentence is enough.
-const maxAnswer = 4 << 10
+// maxResponseBytes limits how much of a response is read. Only the start of an error message is needed.
+const maxResponseBytes = 4 << 10
 
-func (s *sender) post(ctx context.Context, address, key secret.Value, letter letter) error {
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(letter.body))
+func (s *sender) post(ctx context.Context, address, key secret.Value, p payload) error {
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(p.body))
 	if err != nil {
-		return errors.New("its address is invalid: check that the file has the complete address and nothing else") // err quotes it
+		return errors.New("its address is invalid: check that the file has the complete address and nothing else") // err would reveal the URL
 	}
 	request.Header.Set("User-Agent", "oracle-financials-agent")
-	for name, value := range letter.header {
+	for name, value := range p.header {
 		request.Header.Set(name, value)
 	}
 	response, err := s.client.Do(request)
 	if err != nil {
-		return unreached(err)
+		return transportError(err)
 	}
 	defer func() { _ = response.Body.Close() }()
-	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxAnswer)) // half a sentence is better than none
-	words := ""
-	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // a page is some proxy's
-		words = quotable(string(answer), s.untold(address, key))
+	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
+	message := ""
+	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // HTML is usually a proxy's error page
+		message = quotable(string(answer), s.secretParts(address, key))
 	}
-	return judge(response.StatusCode, response.Header, words, s.form.mend, time.Now())
+	return responseError(response.StatusCode, response.Header, message, s.format.advice, time.Now())
 }

@@ -14,12 +14,12 @@ import (
 const (
 	// secretPrefix marks a secret that is written in base64 (Standard Webhooks 1.0.0, "Signature scheme").
 	secretPrefix = "whsec_"
-	// minSecret is the shortest secret of that specification, in bytes.
+	// minSecret is the minimum length of a secret in Standard Webhooks, in bytes.
 	minSecret = 24
 )
 
-// signingSecrets reads a secret file: one secret, or while it is being replaced several, a line each. One without whsec_ is two
-// where it is base64: as it stands, and as the libraries of Standard Webhooks read it, which decode every secret.
+// signingSecrets parses a file with one secret on each line. A base64 line without the prefix whsec_ yields two keys, the text and
+// its decoded bytes, because the libraries of Standard Webhooks decode every secret.
 func signingSecrets(file secret.Value) ([]secret.Value, error) {
 	var secrets []secret.Value
 	for line := range strings.Lines(file.Reveal()) {
@@ -31,7 +31,7 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 		if text, coded := strings.CutPrefix(line, secretPrefix); coded {
 			var err error
 			if key, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "=")); err != nil {
-				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again") // err quotes a byte
+				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again") // err would describe the secret
 			}
 		}
 		if len(key) < minSecret {
@@ -48,7 +48,7 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 	return secrets, nil
 }
 
-// signatures is the header webhook-signature: one for each secret, so that a receiver may replace its own at any time.
+// signatures returns the webhook-signature header. It signs with every secret, so that the receiver can switch at any time.
 func signatures(id, seconds string, body []byte, secrets []secret.Value) string {
 	signed := make([]string, len(secrets))
 	for i, key := range secrets {

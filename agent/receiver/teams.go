@@ -10,11 +10,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// teamsLimit is how large a message may be, in bytes: Teams takes about 28 KB (Teams connector, "Message size limit"), and
-// the workflow adds some of its own.
+// teamsLimit is the maximum message size in bytes. Teams accepts about 28 KB (Teams connector, "Message size limit"), including
+// data that the workflow adds.
 const teamsLimit = 24 << 10
 
-// teamsMessage is the envelope that a workflow's trigger takes, with one Adaptive Card in it.
+// teamsMessage is the request body for a workflow's trigger. It contains one Adaptive Card.
 type teamsMessage struct {
 	Type        string            `json:"type"`
 	Summary     string            `json:"summary"`
@@ -27,9 +27,8 @@ type teamsAttachment struct {
 	Content     teamsCard `json:"content"`
 }
 
-// teamsCard is an Adaptive Card 1.2, the first that has all that is used: workflows and phones show no newer one, and say that
-// they took it. It has no TextBlock: those read Markdown and date functions, and a RichTextBlock
-// shows its text as it is.
+// teamsCard is an Adaptive Card 1.2. Workflows and phones accept newer versions, but do not show them. The card uses only
+// RichTextBlock, because TextBlock would interpret Markdown and date functions.
 type teamsCard struct {
 	Schema       string            `json:"$schema"`
 	Type         string            `json:"type"`
@@ -61,23 +60,23 @@ type teamsAction struct {
 	URL   string `json:"url"`
 }
 
-// writeTeams is a message for the workflow "When a Teams webhook request is received". Of a message that is too large the
-// members of a group go first, and then the end of the text.
-func writeTeams(m Message, _ secret.Value, _ time.Time) (letter, error) {
+// encodeTeams returns a message for the trigger "When a Teams webhook request is received". If the message is too large, it first
+// drops group members and then shortens the text.
+func encodeTeams(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	for named, text := MaxMembers, maxText; text > 0; named /= 2 {
-		m.Text = shortened(m.Text, text)
+		m.Text = truncate(m.Text, text)
 		body, err := json.Marshal(newTeamsMessage(m, named))
 		if err != nil {
-			return letter{}, fmt.Errorf("write the message: %w", err)
+			return payload{}, fmt.Errorf("write the message: %w", err)
 		}
 		if len(body) <= teamsLimit {
-			return letter{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+			return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 		}
 		if named == 0 {
 			text /= 2
 		}
 	}
-	return letter{}, errors.New("the message is too large for Teams, even without its text")
+	return payload{}, errors.New("the message is too large for Teams, even without its text")
 }
 
 func newTeamsMessage(m Message, named int) teamsMessage {
@@ -103,7 +102,7 @@ func newTeamsMessage(m Message, named int) teamsMessage {
 	}}
 }
 
-// teamsText is a paragraph, teamsLine a line below another.
+// teamsText returns a paragraph made of runs.
 func teamsText(runs ...teamsRun) teamsBlock {
 	for i := range runs {
 		runs[i].Type = "TextRun"
@@ -117,7 +116,7 @@ func teamsLine(runs ...teamsRun) teamsBlock {
 	return block
 }
 
-// teamsColor is beside the word and the sign, never instead.
+// teamsColor returns the colour of the heading. The severity is also shown as a word and an icon.
 func (m Message) teamsColor() string {
 	switch {
 	case m.Kind == Resolved:

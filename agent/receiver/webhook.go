@@ -10,8 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// eventType is the CloudEvents type of each kind. Whoever only wants to know that a state has changed takes those that
-// begin with com.oracle-financials.state-change.
+// eventType returns the CloudEvents type for kind. State changes share a prefix, so that consumers can filter for them.
 func eventType(kind Kind) string {
 	switch kind {
 	case Trouble:
@@ -39,7 +38,7 @@ type event struct {
 	Data            eventData `json:"data"`
 }
 
-// eventData is the message; its names are those of the engine's status where it has one.
+// eventData is the data of an event. Its field names match those of the engine's status.
 type eventData struct {
 	Kind        Kind     `json:"kind"`
 	Key         string   `json:"key"`
@@ -58,18 +57,18 @@ type eventData struct {
 	Link        string   `json:"link,omitempty"`
 }
 
-// writeWebhook is a CloudEvent, signed.
-func writeWebhook(m Message, key secret.Value, now time.Time) (letter, error) {
+// encodeWebhook returns a signed CloudEvent.
+func encodeWebhook(m Message, key secret.Value, now time.Time) (payload, error) {
 	secrets, err := signingSecrets(key)
 	if err != nil {
-		return letter{}, err
+		return payload{}, err
 	}
 	body, err := json.Marshal(newEvent(m))
 	if err != nil {
-		return letter{}, fmt.Errorf("write the event: %w", err)
+		return payload{}, fmt.Errorf("write the event: %w", err)
 	}
 	id, seconds := quotedID(m.ID), strconv.FormatInt(now.Unix(), 10)
-	return letter{body: body, header: map[string]string{
+	return payload{body: body, header: map[string]string{
 		"Content-Type":      "application/cloudevents+json; charset=utf-8",
 		"webhook-id":        id,
 		"webhook-timestamp": seconds,
@@ -78,29 +77,29 @@ func writeWebhook(m Message, key secret.Value, now time.Time) (letter, error) {
 }
 
 func newEvent(m Message) event {
-	said := event{
+	out := event{
 		SpecVersion: "1.0", ID: quotedID(m.ID), Source: "urn:oracle-financials:agent", Type: eventType(m.Kind),
-		Subject: m.place(), Time: instant(m.Time), DataContentType: "application/json",
+		Subject: m.vaultPath(), Time: rfc3339(m.Time), DataContentType: "application/json",
 		Data: eventData{
 			Kind: m.Kind, Key: quotedID(m.Key), Severity: string(m.Severity), Title: m.Title, Message: m.Text, Mount: m.Mount, Name: m.Name,
-			State: m.State, Reason: m.Reason, Since: instant(m.Since), ServerURL: m.ServerURL,
+			State: m.State, Reason: m.Reason, Since: rfc3339(m.Since), ServerURL: m.ServerURL,
 			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link,
 		},
 	}
 	if m.Mount != "" {
-		said.Source = "urn:oracle-financials:mount:" + quotedID(m.Mount)
+		out.Source = "urn:oracle-financials:mount:" + quotedID(m.Mount)
 	}
 	if m.Expiry != nil {
-		said.Data.Expiry = instant(*m.Expiry)
+		out.Data.Expiry = rfc3339(*m.Expiry)
 	}
-	return said
+	return out
 }
 
-// maxID bounds an id, in bytes: a header has to hold it.
+// maxID limits the length of an ID in bytes, so that it fits into a header.
 const maxID = 255
 
-// quotedID makes an id fit for a header and a URI: everything but letters, digits and _ - / is written as %XX. So it has
-// no dot either, by which the parts of what is signed are told apart. Of one that gets too long it is a sum.
+// quotedID percent-encodes all bytes except letters, digits, "_", "-" and "/". The result is safe in headers and URIs, and has no
+// dots, which separate the signed parts. An ID that becomes too long is replaced by its hash.
 func quotedID(id string) string {
 	var quoted strings.Builder
 	for _, b := range []byte(id) {

@@ -1,5 +1,5 @@
-// Package web is what the agent answers over HTTP: metrics, health, readiness, the report as JSON, and reload.
+// Package web serves the agent's HTTP endpoints: metrics, health, readiness, the JSON report and reload.
 //
-// It shows what the agent knows and asks nobody itself. TLS and passwords are the web config file's, as with every
-// Prometheus exporter.
+// It serves the agent's cached data and sends no requests itself. TLS and passwords are set in a web config file, as for Prometheus
+// exporters.
 package web

@@ -10,10 +10,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// scrapesAtOnce bounds what scrapes cost: one of ten thousand integrations holds some hundred megabytes for a moment.
-const scrapesAtOnce = 4
+// maxConcurrentScrapes limits memory use: a scrape of 10,000 integrations briefly needs a few hundred megabytes.
+const maxConcurrentScrapes = 4
 
-// Agent is what the server shows and may ask for; the daemon is one.
+// Agent is the part of the daemon that the server uses.
 type Agent interface {
 	Snapshot() estate.Snapshot
 	Healthy() bool
@@ -21,7 +21,7 @@ type Agent interface {
 	Reload() error
 }
 
-// New gives the handler of every path of the agent. The page answers `/`, `/integrations/` and `/assets/`.
+// New returns the handler for all paths of the agent. It passes /, /integrations/ and /assets/ to page.
 func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog.Logger) http.Handler {
 	mux := http.NewServeMux()
 	for _, path := range []string{"/{$}", "/integrations/", "/assets/"} {
@@ -29,9 +29,9 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 	}
 	mux.Handle("GET /metrics", promhttp.HandlerFor(gatherer, promhttp.HandlerOpts{
 		ErrorLog: log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Error}),
-		// What can be shown is shown: an agent that hides ten thousand good series because of one is of no use.
+		// One bad series must not hide all the others.
 		ErrorHandling:       promhttp.ContinueOnError,
-		MaxRequestsInFlight: scrapesAtOnce,
+		MaxRequestsInFlight: maxConcurrentScrapes,
 	}))
 	for _, path := range []string{"/-/healthy", "/healthz"} {
 		mux.HandleFunc("GET "+path, func(w http.ResponseWriter, _ *http.Request) { healthy(w, agent) })
@@ -41,11 +41,10 @@ func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog
 	}
 	mux.HandleFunc("GET /api/v1/report", func(w http.ResponseWriter, _ *http.Request) { report(w, agent.Snapshot(), log) })
 	mux.HandleFunc("POST /-/reload", func(w http.ResponseWriter, r *http.Request) { reload(w, r, agent) })
-	return guarded(mux)
+	return withSecurityHeaders(mux)
 }
 
-// guarded adds what keeps a browser from being used against the agent.
-func guarded(next http.Handler) http.Handler {
+func withSecurityHeaders(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
 		header.Set("Content-Security-Policy", "default-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")

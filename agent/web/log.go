@@ -7,10 +7,10 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// slogger is the agent's log for a library that wants Go's own.
+// slogger adapts an hclog.Logger for libraries that use log/slog.
 func slogger(log hclog.Logger) *slog.Logger { return slog.New(logHandler{log}) }
 
-// logHandler hands lines on. Groups are not kept apart: nothing here uses them.
+// logHandler forwards slog records to hclog. It ignores groups, which no caller uses.
 type logHandler struct{ log hclog.Logger }
 
 func (h logHandler) Enabled(_ context.Context, level slog.Level) bool {
@@ -18,21 +18,21 @@ func (h logHandler) Enabled(_ context.Context, level slog.Level) bool {
 }
 
 func (h logHandler) Handle(_ context.Context, line slog.Record) error {
-	var facts []any
+	var args []any
 	line.Attrs(func(a slog.Attr) bool {
-		facts = append(facts, a.Key, a.Value.Any())
+		args = append(args, a.Key, a.Value.Any())
 		return true
 	})
-	h.log.Log(levelOf(line.Level), line.Message, facts...)
+	h.log.Log(levelOf(line.Level), line.Message, args...)
 	return nil
 }
 
 func (h logHandler) WithAttrs(attrs []slog.Attr) slog.Handler {
-	var facts []any
+	var args []any
 	for _, a := range attrs {
-		facts = append(facts, a.Key, a.Value.Any())
+		args = append(args, a.Key, a.Value.Any())
 	}
-	return logHandler{h.log.With(facts...)}
+	return logHandler{h.log.With(args...)}
 }
 
 func (h logHandler) WithGroup(string) slog.Handler { return h }

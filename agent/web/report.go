@@ -13,18 +13,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Schema is the version of what /api/v1/report answers. Fields are added under the same one, none is taken away.
+// Schema is the version of /api/v1/report. Within one version, fields may be added but not removed.
 const Schema = "oracle-financials.report/v1"
 
-// reported is the whole estate as JSON.
-type reported struct {
+// reportBody is the response of /api/v1/report.
+type reportBody struct {
 	Schema       string          `json:"schema"`
 	Generated    time.Time       `json:"generated_time"`
 	Mounts       []reportedMount `json:"mounts"`
 	Integrations []row           `json:"integrations"`
 }
 
-// reportedMount is one mount; what is not known of it is absent.
+// reportedMount is one mount in the report. Unknown values are omitted.
 type reportedMount struct {
 	Mount       string                `json:"mount"`
 	Up          bool                  `json:"up"`
@@ -32,36 +32,35 @@ type reportedMount struct {
 	SweepFault  string                `json:"sweep_fault,omitempty"`
 	Revision    string                `json:"revision,omitempty"`
 	Version     string                `json:"version,omitempty"`
-	Generated   *time.Time            `json:"generated_time,omitempty"` // of its last report, by the engine's clock
+	Generated   *time.Time            `json:"generated_time,omitempty"` // time of the last report, by the engine's clock
 	Sweep       *estate.Sweep         `json:"sweep,omitempty"`
 	Counts      map[account.State]int `json:"counts,omitempty"`
 	Directories []row                 `json:"directories"`
 
 	Signers     []row                  `json:"signers"`
-	Access      map[account.Access]int `json:"access,omitempty"` // how many integrations have which
+	Access      map[account.Access]int `json:"access,omitempty"` // number of integrations for each kind of access
 	PasswordEnd *time.Time             `json:"password_end_time,omitempty"`
 }
 
-// row is what the engine said, with the mount and name it said it of.
+// row is an object from the engine's report, with mount and name added.
 type row map[string]json.RawMessage
 
-func report(w http.ResponseWriter, known estate.Snapshot, log hclog.Logger) {
-	text, err := encode(known)
+func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
+	text, err := encode(snapshot)
 	if err != nil {
 		log.Error("report cannot be shown", "error", err)
 		http.Error(w, "The report cannot be shown: see the agent's log.", http.StatusInternalServerError)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
-	_, _ = w.Write(text) // a reader who left can't be told so
+	_, _ = w.Write(text) // fails only if the client has disconnected
 }
 
-// encode is what is known as JSON.
-func encode(known estate.Snapshot) ([]byte, error) {
-	shown := reported{
-		Schema: Schema, Generated: known.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}, Integrations: []row{},
+func encode(snapshot estate.Snapshot) ([]byte, error) {
+	body := reportBody{
+		Schema: Schema, Generated: snapshot.Taken.UTC().Truncate(time.Second), Mounts: []reportedMount{}, Integrations: []row{},
 	}
-	for _, mount := range known.Mounts {
+	for _, mount := range snapshot.Mounts {
 		m := reportedMount{
 			Mount: mount.Path, Up: mount.Up, Fault: mount.Fault, SweepFault: mount.SweepFault, Directories: []row{}, Signers: []row{},
 			Revision: mount.Revision, Version: mount.Version, Counts: mount.Counts, Access: mount.Access, PasswordEnd: mount.PasswordEnd,
@@ -70,38 +69,38 @@ func encode(known estate.Snapshot) ([]byte, error) {
 			m.Generated, m.Sweep = &mount.Generated, &mount.Sweep
 		}
 		for _, directory := range mount.Directories {
-			said, err := newRow(mount.Path, directory.Name, directory.Said)
+			fields, err := newRow(mount.Path, directory.Name, directory.Said)
 			if err != nil {
 				return nil, err
 			}
-			m.Directories = append(m.Directories, said)
+			m.Directories = append(m.Directories, fields)
 		}
 		for _, signer := range mount.Signers {
-			said, err := newRow(mount.Path, signer.Name, signer.Said)
+			fields, err := newRow(mount.Path, signer.Name, signer.Said)
 			if err != nil {
 				return nil, err
 			}
-			m.Signers = append(m.Signers, said)
+			m.Signers = append(m.Signers, fields)
 		}
 		for _, status := range mount.Statuses {
-			said, err := newRow(mount.Path, status.Name, status.Said)
+			fields, err := newRow(mount.Path, status.Name, status.Said)
 			if err != nil {
 				return nil, err
 			}
-			if status.Expiry != nil { // the engine says a row again when it changes, and that a day has passed is no change
-				said["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, known.Taken)))
+			if status.Expiry != nil { // recompute the days, because the engine does not resend a row when only time has passed
+				fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, snapshot.Taken)))
 			}
-			shown.Integrations = append(shown.Integrations, said)
+			body.Integrations = append(body.Integrations, fields)
 		}
-		shown.Mounts = append(shown.Mounts, m)
+		body.Mounts = append(body.Mounts, m)
 	}
-	return json.Marshal(shown)
+	return json.Marshal(body)
 }
 
-// newRow is what was said as it was said, also what this agent does not know of a newer engine.
-func newRow(mount, name string, said json.RawMessage) (row, error) {
+// newRow builds a row from raw JSON, so that the fields of a newer engine are preserved.
+func newRow(mount, name string, fields json.RawMessage) (row, error) {
 	r := row{}
-	if err := json.Unmarshal(said, &r); err != nil {
+	if err := json.Unmarshal(fields, &r); err != nil {
 		return nil, fmt.Errorf("show what the engine said of %s/%s: %w", mount, name, err)
 	}
 	for key, value := range map[string]string{"mount": mount, "name": name} {

@@ -16,33 +16,32 @@ import (
 )
 
 const (
-	headerLimit   = 10 * time.Second
-	requestLimit  = 30 * time.Second
-	answerLimit   = 2 * time.Minute // ten thousand integrations to a slow reader
-	idleLimit     = 2 * time.Minute // Prometheus asks every minute or so, over the same connection
+	headerTimeout = 10 * time.Second
+	readTimeout   = 30 * time.Second
+	writeTimeout  = 2 * time.Minute // enough to send 10,000 integrations to a slow client
+	idleTimeout   = 2 * time.Minute // Prometheus reuses its connection about once a minute
 	maxHeaderSize = 16 << 10
 
-	// farewell is how long answers that are being given may take to their end when the agent stops.
-	farewell = 5 * time.Second
-	// streamFarewell is the same of requests and answers that take as long as they need: nobody knows whether Oracle did what a
-	// request asked for that is cut off. systemd's unit and Kubernetes give 30 seconds in all.
-	streamFarewell = 20 * time.Second
+	// shutdownTimeout is the time that running requests get to finish when the agent stops.
+	shutdownTimeout = 5 * time.Second
+	// streamShutdownTimeout is longer, because the outcome of an interrupted request to Oracle is unknown. The systemd unit and
+	// Kubernetes kill the process after 30 seconds.
+	streamShutdownTimeout = 20 * time.Second
 )
 
-// unixAddress begins the address of a socket in the file system.
-const unixAddress = "unix:"
+const socketPrefix = "unix:"
 
-// Listen takes an address (host:port, or unix:/path), of which a server with this web config file could be served: what is wrong with
-// either shows before anything else is begun.
+// Listen validates the web config file and listens on address, which is host:port or unix:/path. It is separate from Serve so that
+// errors are reported before anything else starts.
 func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, error) {
 	if err := web.Validate(webConfigFile); err != nil {
 		return nil, fmt.Errorf("read the web config file: %w", err)
 	}
 	network := "tcp"
-	if path, is := strings.CutPrefix(address, unixAddress); is {
+	if path, is := strings.CutPrefix(address, socketPrefix); is {
 		network, address = "unix", path
-		if left, err := os.Lstat(path); err == nil && left.Mode().Type() == os.ModeSocket {
-			_ = os.Remove(path) // of a process that was killed; who still listens is not found by it any more
+		if info, err := os.Lstat(path); err == nil && info.Mode().Type() == os.ModeSocket {
+			_ = os.Remove(path) // a killed process may have left the socket behind
 		}
 	}
 	listener, err := new(net.ListenConfig).Listen(ctx, network, address)
@@ -55,13 +54,13 @@ func Listen(ctx context.Context, address, webConfigFile string) (net.Listener, e
 	return listener, nil
 }
 
-// Serve answers until ctx ends, and lets what is being answered then come to its end. The web config file is the one of
-// every Prometheus exporter: TLS and users; none is plain HTTP.
+// Serve serves HTTP until ctx ends, then shuts down gracefully. The optional webConfigFile configures TLS and users.
 func Serve(ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, log hclog.Logger) error {
-	return serve(ctx, listener, webConfigFile, &http.Server{Handler: handler, MaxHeaderBytes: maxHeaderSize, ReadTimeout: requestLimit, WriteTimeout: answerLimit}, farewell, log)
+	server := &http.Server{Handler: handler, MaxHeaderBytes: maxHeaderSize, ReadTimeout: readTimeout, WriteTimeout: writeTimeout}
+	return serve(ctx, listener, webConfigFile, server, shutdownTimeout, log)
 }
 
-// ServeStreams is Serve for requests and answers that may take as long as they need; at the end they have 20 seconds.
+// ServeStreams is like Serve, but does not limit the duration of requests. At shutdown they get 20 seconds to finish.
 func ServeStreams(ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, log hclog.Logger) error {
 	// ReadTimeout and WriteTimeout would end long uploads and reports, so the handler limits each read. MaxHeaderBytes stays at
 	// 1 MiB for long filters. By default the server itself would answer 200 to "OPTIONS *", and buffer 1 MiB for each HTTP/2 upload.
@@ -69,13 +68,13 @@ func ServeStreams(ctx context.Context, listener net.Listener, webConfigFile stri
 		Handler: handler, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: 32, MaxReceiveBufferPerStream: 64 << 10, MaxReceiveBufferPerConnection: 32 * 64 << 10},
 	}
-	return serve(ctx, listener, webConfigFile, server, streamFarewell, log)
+	return serve(ctx, listener, webConfigFile, server, streamShutdownTimeout, log)
 }
 
-func serve(ctx context.Context, listener net.Listener, webConfigFile string, server *http.Server, parting time.Duration, log hclog.Logger) error {
-	defer listener.Close() //nolint:errcheck // a server that served has closed it
-	server.ReadHeaderTimeout, server.IdleTimeout = headerLimit, idleLimit
-	// A stranger who pings without TLS is no news.
+func serve(ctx context.Context, listener net.Listener, webConfigFile string, server *http.Server, grace time.Duration, log hclog.Logger) error {
+	defer listener.Close() //nolint:errcheck // the server has usually closed it already
+	server.ReadHeaderTimeout, server.IdleTimeout = headerTimeout, idleTimeout
+	// Failed TLS handshakes are common, so log them only at debug level.
 	server.ErrorLog = log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug})
 	ended := make(chan error, 1)
 	go func() {
@@ -86,10 +85,10 @@ func serve(ctx context.Context, listener net.Listener, webConfigFile string, ser
 		return fmt.Errorf("serve HTTP on %s: %w", listener.Addr(), err)
 	case <-ctx.Done():
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), parting)
+	shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), grace)
 	defer cancel()
-	if err := server.Shutdown(last); err != nil {
-		_ = server.Close() // whoever is still reading had their time
+	if err := server.Shutdown(shutdownCtx); err != nil {
+		_ = server.Close() // abort the remaining requests
 	}
 	if err := <-ended; err != nil && !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serve HTTP on %s: %w", listener.Addr(), err)

@@ -18,13 +18,13 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// maxAge is how old a signed message may be, or how far ahead of us.
+// maxAge is the allowed difference between a signature's timestamp and the current time.
 const maxAge = 5 * time.Minute
 
 //go:embed schema/*.json
 var schemas embed.FS
 
-// limit is how large a message may be, in bytes.
+// limit returns the maximum message size of a receiver type, in bytes.
 func limit(kind string) int {
 	switch kind {
 	case "teams":
@@ -64,7 +64,7 @@ func (f *Fake) check(r *http.Request, body []byte, now time.Time) (Delivery, int
 	return delivery, 0, nil
 }
 
-// checkSignature is Standard Webhooks 1.0.0, symmetric.
+// checkSignature verifies a symmetric signature of Standard Webhooks 1.0.0.
 func (f *Fake) checkSignature(header http.Header, body []byte, now time.Time) error {
 	id, at := header.Get("webhook-id"), header.Get("webhook-timestamp")
 	seconds, err := strconv.ParseInt(at, 10, 64)
@@ -74,10 +74,10 @@ func (f *Fake) checkSignature(header http.Header, body []byte, now time.Time) er
 	if age := now.Sub(time.Unix(seconds, 0)); age > maxAge || age < -maxAge {
 		return fmt.Errorf("it is signed %s ago", age)
 	}
-	for _, said := range strings.Split(header.Get("webhook-signature"), " ") {
-		signature, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(said, "v1,"))
-		if err != nil || !strings.HasPrefix(said, "v1,") {
-			return fmt.Errorf("the signature %q is none", said)
+	for _, got := range strings.Split(header.Get("webhook-signature"), " ") {
+		signature, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(got, "v1,"))
+		if err != nil || !strings.HasPrefix(got, "v1,") {
+			return fmt.Errorf("the signature %q is none", got)
 		}
 		for _, key := range f.Secrets {
 			mac := hmac.New(sha256.New, keyBytes(key))
@@ -118,14 +118,14 @@ func checkSchema(kind string, body []byte) error {
 	if err != nil {
 		return fmt.Errorf("compile %s: %w", file, err)
 	}
-	said, err := jsonschema.UnmarshalJSON(bytes.NewReader(body))
+	got, err := jsonschema.UnmarshalJSON(bytes.NewReader(body))
 	if err != nil {
 		return fmt.Errorf("it is no JSON: %w", err)
 	}
-	return schema.Validate(said)
+	return schema.Validate(got)
 }
 
-// read takes out of a message what a test asks for. The schema has held, so that nothing is missing.
+// read fills in the delivery's fields from its body, which has already passed the schema.
 func (f *Fake) read(into *Delivery, header http.Header) error {
 	switch f.Type {
 	case "webhook":

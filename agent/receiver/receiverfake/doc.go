@@ -1,8 +1,7 @@
-// Package receiverfake is whoever is told, for tests: it checks each message as the real receiver would, keeps it, and
-// fails on demand.
+// Package receiverfake provides receivers for tests. A Fake validates and records each message, and fails on demand.
 //
-// It imports nothing of ours, so that a wrong field can't be wrong twice: what a message has to look like is in the JSON
-// Schemas beside it, and the signature is computed here anew. It is for tests only.
+// It shares no code with package receiver, so that one mistake cannot be in both. It checks messages against JSON Schemas and
+// computes signatures itself.
 //
 //	fake := &receiverfake.Fake{Type: "webhook", Secrets: []string{"whsec_…"}}
 //	server := httptest.NewServer(fake)

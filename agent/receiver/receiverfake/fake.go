@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// maxBody is more than any of the receivers takes, in bytes.
+// maxBody limits the bytes that are read from a request.
 const maxBody = 1 << 20
 
 // Fake is one receiver. Set its fields before it is served.
 type Fake struct {
 	Type       string   // webhook, slack, teams, pagerduty or alertmanager
-	Secrets    []string // of a webhook, as in its secret file: one of them has to have signed
-	RoutingKey string   // of PagerDuty
+	Secrets    []string // a webhook accepts a signature by any of these
+	RoutingKey string   // the key that PagerDuty expects
 
 	mu        sync.Mutex
 	faults    []Fault
@@ -24,34 +24,34 @@ type Fake struct {
 	problems  []string
 }
 
-// Delivery is one message that was taken.
+// Delivery is an accepted message.
 type Delivery struct {
-	ID       string // of a webhook
-	Key      string // of a webhook, the dedup_key of PagerDuty, the label trouble of Alertmanager
+	ID       string // set for webhooks
+	Key      string // a webhook's key, PagerDuty's dedup_key or Alertmanager's label trouble
 	Title    string
 	Text     string
-	Severity string // in the receiver's own words
+	Severity string // as named by the receiver
 	Resolved bool
 	Body     []byte
 	Header   http.Header
 	At       time.Time
 }
 
-// Fail lets the next requests go wrong, one after the other.
+// Fail queues faults. Each of the following requests gets one.
 func (f *Fake) Fail(faults ...Fault) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.faults = append(f.faults, faults...)
 }
 
-// Delivered is every message that was taken, in order and with its repeats.
+// Delivered returns the accepted messages in order, including duplicates.
 func (f *Fake) Delivered() []Delivery {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Clone(f.delivered)
 }
 
-// Problems is what was wrong with messages. They were answered with 400, and not taken.
+// Problems returns the validation errors of the rejected messages.
 func (f *Fake) Problems() []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -111,7 +111,7 @@ func (f *Fake) nextFault() (Fault, bool) {
 	return fault, true
 }
 
-// take checks a message and keeps it.
+// take validates and records a message.
 func (f *Fake) take(r *http.Request, body []byte, twice bool) (status int, err error) {
 	delivery, status, err := f.check(r, body, time.Now())
 	f.mu.Lock()
@@ -127,7 +127,7 @@ func (f *Fake) take(r *http.Request, body []byte, twice bool) (status int, err e
 	return 0, nil
 }
 
-// answer is the yes of the real one.
+// answer writes the success response of the real service.
 func (f *Fake) answer(w http.ResponseWriter) {
 	switch f.Type {
 	case "slack":

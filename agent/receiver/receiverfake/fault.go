@@ -2,7 +2,7 @@ package receiverfake
 
 import "time"
 
-// Fault is what goes wrong with one request.
+// Fault is a failure to inject into one request.
 type Fault struct {
 	kind       faultKind
 	status     int
@@ -20,19 +20,19 @@ const (
 	status
 )
 
-// Drop closes the connection before the message is taken.
+// Drop closes the connection without recording the message.
 func Drop() Fault { return Fault{kind: drop} }
 
-// Lose takes the message, and closes the connection instead of answering.
+// Lose records the message, and closes the connection without a response.
 func Lose() Fault { return Fault{kind: lose} }
 
-// Delay takes the message after so long, and then answers. Who gives up earlier has not told it.
+// Delay records the message and answers after wait, unless the client has disconnected by then.
 func Delay(wait time.Duration) Fault { return Fault{kind: delay, wait: wait} }
 
-// Duplicate takes the message twice, as when something between repeats it.
+// Duplicate records the message twice, as if a proxy had repeated it.
 func Duplicate() Fault { return Fault{kind: duplicate} }
 
-// Status answers with a status and takes nothing.
+// Status answers with code and does not record the message.
 func Status(code int) Fault { return Fault{kind: status, status: code} }
 
 // Throttle answers 429 with a Retry-After, in seconds or as a date.

@@ -9,33 +9,33 @@ import (
 )
 
 func readEvent(into *Delivery, header http.Header) error {
-	var said struct {
+	var got struct {
 		ID   string
 		Data struct{ Kind, Key, Severity, Title, Message string }
 	}
-	if err := decode(into.Body, &said); err != nil {
+	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
-	if said.ID != header.Get("webhook-id") {
-		return fmt.Errorf("the event is %q and the webhook %q", said.ID, header.Get("webhook-id"))
+	if got.ID != header.Get("webhook-id") {
+		return fmt.Errorf("the event is %q and the webhook %q", got.ID, header.Get("webhook-id"))
 	}
-	into.ID, into.Key, into.Severity = said.ID, said.Data.Key, said.Data.Severity
-	into.Title, into.Text, into.Resolved = said.Data.Title, said.Data.Message, said.Data.Kind == "resolved"
+	into.ID, into.Key, into.Severity = got.ID, got.Data.Key, got.Data.Severity
+	into.Title, into.Text, into.Resolved = got.Data.Title, got.Data.Message, got.Data.Kind == "resolved"
 	return nil
 }
 
 func readSlack(into *Delivery) error {
-	var said struct {
+	var got struct {
 		Blocks []struct {
 			Type   string
 			Text   struct{ Text string }
 			Fields []struct{ Text string }
 		}
 	}
-	if err := decode(into.Body, &said); err != nil {
+	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
-	for _, block := range said.Blocks {
+	for _, block := range got.Blocks {
 		switch {
 		case block.Type == "header":
 			into.Title = unescaped(block.Text.Text)
@@ -57,17 +57,17 @@ func unescaped(text string) string {
 }
 
 func readTeams(into *Delivery) error {
-	var said struct {
+	var got struct {
 		Attachments []struct {
 			Content struct {
 				Body []struct{ Inlines []struct{ Text string } }
 			}
 		}
 	}
-	if err := decode(into.Body, &said); err != nil {
+	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
-	for i, block := range said.Attachments[0].Content.Body {
+	for i, block := range got.Attachments[0].Content.Body {
 		line := ""
 		for _, run := range block.Inlines {
 			line += run.Text
@@ -86,7 +86,7 @@ func readTeams(into *Delivery) error {
 }
 
 func (f *Fake) readPagerDuty(into *Delivery) error {
-	var said struct {
+	var got struct {
 		RoutingKey string `json:"routing_key"`
 		Action     string `json:"event_action"`
 		DedupKey   string `json:"dedup_key"`
@@ -96,33 +96,33 @@ func (f *Fake) readPagerDuty(into *Delivery) error {
 			Details  struct{ Message string } `json:"custom_details"`
 		}
 	}
-	if err := decode(into.Body, &said); err != nil {
+	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
-	if said.RoutingKey != f.RoutingKey {
+	if got.RoutingKey != f.RoutingKey {
 		return errors.New("nobody has this routing_key")
 	}
-	into.Key, into.Title, into.Text = said.DedupKey, said.Payload.Summary, said.Payload.Details.Message
-	into.Severity, into.Resolved = said.Payload.Severity, said.Action == "resolve"
+	into.Key, into.Title, into.Text = got.DedupKey, got.Payload.Summary, got.Payload.Details.Message
+	into.Severity, into.Resolved = got.Payload.Severity, got.Action == "resolve"
 	return nil
 }
 
-// readAlerts speaks of the first alert; others end what the first one replaces.
+// readAlerts reads the first alert. Any further alerts only end earlier ones.
 func readAlerts(into *Delivery) error {
-	var said []struct {
+	var got []struct {
 		Labels, Annotations map[string]string
 		StartsAt, EndsAt    time.Time
 	}
-	if err := decode(into.Body, &said); err != nil {
+	if err := decode(into.Body, &got); err != nil {
 		return err
 	}
-	for _, alert := range said {
+	for _, alert := range got {
 		if alert.EndsAt.Before(alert.StartsAt) {
 			return errors.New("start time must be before end time")
 		}
 	}
-	into.Key, into.Severity = said[0].Labels["trouble"], said[0].Labels["severity"]
-	into.Title, into.Text = said[0].Annotations["summary"], said[0].Annotations["description"]
-	into.Resolved = !said[0].EndsAt.After(into.At)
+	into.Key, into.Severity = got[0].Labels["trouble"], got[0].Labels["severity"]
+	into.Title, into.Text = got[0].Annotations["summary"], got[0].Annotations["description"]
+	into.Resolved = !got[0].EndsAt.After(into.At)
 	return nil
 }

@@ -10,8 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// kubernetesLogin shows the token of the pod's service account. It is projected anew about every hour, so that it is read
-// at every login.
+// kubernetesLogin logs in with the pod's service account token. It reads the file each time, because the token changes hourly.
 type kubernetesLogin struct {
 	mount string
 	auth  config.Auth
@@ -30,11 +29,11 @@ func (k *kubernetesLogin) Login(ctx context.Context, client *api.Client) (*api.S
 	if err != nil {
 		return nil, fmt.Errorf("prepare the login: %w", err)
 	}
-	answer, err := login.Login(ctx, client)
-	return answer, scrubbed(err, token)
+	response, err := login.Login(ctx, client)
+	return response, scrubbed(err, token)
 }
 
-// jwtLogin shows a JWT of a file, read at every login: workload identities replace it.
+// jwtLogin logs in with a JWT. It reads the file each time, because workload identity systems replace it.
 type jwtLogin struct {
 	mount string
 	auth  config.Auth
@@ -50,13 +49,13 @@ func (j *jwtLogin) Login(ctx context.Context, client *api.Client) (*api.Secret, 
 	}
 	data := map[string]any{"jwt": token.Reveal()}
 	if j.auth.Role != "" {
-		data["role"] = j.auth.Role // without one, the mount's default role
+		data["role"] = j.auth.Role // otherwise Vault uses the mount's default role
 	}
-	answer, err := client.Logical().WriteWithContext(ctx, "auth/"+j.mount+"/login", data)
-	return answer, scrubbed(err, token)
+	response, err := client.Logical().WriteWithContext(ctx, "auth/"+j.mount+"/login", data)
+	return response, scrubbed(err, token)
 }
 
-// certLogin shows the client's certificate of the TLS connection.
+// certLogin logs in with the TLS client certificate.
 type certLogin struct {
 	mount string
 	auth  config.Auth
@@ -66,14 +65,14 @@ var _ api.AuthMethod = (*certLogin)(nil)
 
 // Login implements api.AuthMethod.
 func (c *certLogin) Login(ctx context.Context, client *api.Client) (*api.Secret, error) {
-	// The handshake loads it, too; read before, a broken one is told from a Vault that cannot be reached.
+	// Check the files first. An error during the handshake would look like an unreachable Vault.
 	if _, err := config.ReadKeyPair(c.auth.ClientCert, c.auth.ClientKey); err != nil {
 		return nil, &Failure{Reason: Unready, cause: err, Text: "cannot log in: " + oneLine(err.Error()) + ": put a certificate into " +
 			c.auth.ClientCert + ", and its key into " + c.auth.ClientKey}
 	}
 	data := map[string]any{}
 	if c.auth.CertName != "" {
-		data["name"] = c.auth.CertName // without one, Vault tries every certificate it trusts
+		data["name"] = c.auth.CertName // otherwise Vault tries all trusted certificates
 	}
 	return client.Logical().WriteWithContext(ctx, "auth/"+c.mount+"/login", data)
 }

@@ -19,21 +19,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// commandToken finds the token that the vault command would use: that of VAULT_TOKEN, else of the token helper that ~/.vault
-// names, else the one that vault login left in the home directory. Without any, a request has none, and a Vault Agent or Vault
-// Proxy that stands at the address adds its own.
-type commandToken struct {
-	given  secret.Value // of the environment
-	helper string       // the program that keeps the token
-	file   string       // where vault login leaves it without one; empty without a home directory
-	unread bool         // ~/.vault cannot be read, so whether there is a helper is not known
+// cliToken finds the token that the vault command would use: VAULT_TOKEN, then the token helper named in ~/.vault, then
+// ~/.vault-token. If there is none, requests are sent without a token, and a Vault Agent or Vault Proxy may add its own.
+type cliToken struct {
+	fromEnv   secret.Value
+	helper    string // path of the token helper
+	file      string // path of ~/.vault-token, or empty without a home directory
+	badConfig bool   // ~/.vault is invalid, so a token helper may have been missed
 }
 
-// tokenMethod is the method that logs in as the vault command does.
+// tokenMethod returns the method that uses the token of the vault command.
 func tokenMethod() method {
-	command := &commandToken{given: secret.New(os.Getenv(api.EnvVaultToken))}
-	chosen := method{AuthMethod: &tokenLogin{command: command}, given: true}
-	if !command.given.IsZero() {
+	command := &cliToken{fromEnv: secret.New(os.Getenv(api.EnvVaultToken))}
+	chosen := method{AuthMethod: &tokenLogin{command: command}, external: true}
+	if !command.fromEnv.IsZero() {
 		chosen.hint = "restart the agent with a new VAULT_TOKEN, or use an auth method that can log in again"
 		return chosen
 	}
@@ -47,18 +46,18 @@ func tokenMethod() method {
 		command.helper = external.Path()
 		return chosen
 	}
-	command.unread, command.file = err != nil, filepath.Join(home, ".vault-token")
+	command.badConfig, command.file = err != nil, filepath.Join(home, ".vault-token")
 	chosen.files = []string{command.file}
 	return chosen
 }
 
-// read gives the token, or a zero value where there is none.
-func (c *commandToken) read(ctx context.Context) (secret.Value, error) {
+// read returns the token, or the zero value if there is none.
+func (c *cliToken) read(ctx context.Context) (secret.Value, error) {
 	switch {
-	case !c.given.IsZero():
-		return c.given, nil
+	case !c.fromEnv.IsZero():
+		return c.fromEnv, nil
 	case c.helper != "":
-		return c.ask(ctx)
+		return c.runHelper(ctx)
 	case c.file == "":
 		return secret.Value{}, nil
 	}
@@ -69,27 +68,26 @@ func (c *commandToken) read(ctx context.Context) (secret.Value, error) {
 	return read, err
 }
 
-// ask asks the token helper, which answers "get" with the token on its standard output. What it writes beside it is not
-// repeated, because it may be a secret as well.
-func (c *commandToken) ask(ctx context.Context) (secret.Value, error) {
-	helper := exec.CommandContext(ctx, c.helper, "get") //nolint:gosec // G204: the user named the program, for this
-	helper.WaitDelay = time.Second                      // for what it started, and what still holds its output
-	said, err := helper.Output()
+// runHelper gets the token from the token helper. Errors omit the helper's stderr, which may contain a secret.
+func (c *cliToken) runHelper(ctx context.Context) (secret.Value, error) {
+	helper := exec.CommandContext(ctx, c.helper, "get") //nolint:gosec // the user configured this program
+	helper.WaitDelay = time.Second                      // a child process may keep stdout open
+	output, err := helper.Output()
 	if err != nil {
 		return secret.Value{}, &Failure{Reason: Unready, cause: err, Text: fmt.Sprintf("cannot log in: the token helper %s failed (%s): "+
 			"run it with the argument get to see the reason, or set VAULT_TOKEN", c.helper, oneLine(err.Error()))}
 	}
-	return secret.New(strings.TrimSpace(string(said))), nil
+	return secret.New(strings.TrimSpace(string(output))), nil
 }
 
-// none says what to do where there is no token, and nobody added one.
-func (c *commandToken) none(cause error) *Failure {
+// missing returns the failure for a request that Vault denied because it had no token.
+func (c *cliToken) missing(cause error) *Failure {
 	text := "cannot log in: there is no token: set VAULT_TOKEN, run vault login, or choose another vault.auth.method; " +
 		"a Vault Agent or Vault Proxy at this address adds its own with use_auto_auth_token in its api_proxy"
 	if c.helper != "" {
 		text = "cannot log in: the token helper " + c.helper + " has no token: run vault login, or set VAULT_TOKEN"
 	}
-	if c.unread { // why is for vault to say: the file may be Ansible's, and hold a password
+	if c.badConfig { // omit the parse error: the file may belong to Ansible and hold a password
 		text += "; the agent cannot look for a token helper, because Vault's configuration file (~/.vault) is invalid: run vault token lookup to see the reason"
 	}
 	return &Failure{Reason: Unready, Text: text, cause: cause}

@@ -7,22 +7,21 @@ import (
 	"unicode/utf8"
 )
 
-// How much of a message is told, in characters. They are far above what the engine writes, so that a receiver's own limits
-// are met whatever comes from elsewhere.
+// Length limits in characters. They are far above the engine's texts, and keep any input within the receivers' own limits.
 const (
-	maxWords = 200 // of a receiver's answer
-	maxTitle = 150 // Slack's header takes no more
+	maxQuote = 200 // text quoted from a receiver's response
+	maxTitle = 150 // the limit of Slack's header
 	maxText  = 2900
 	maxName  = 300
 	maxLink  = 2000
 )
 
-// oneLine makes one line of text that came from elsewhere, of bounded length. What could hide or turn text around is
-// shown as U+FFFD: control characters, and Unicode's format characters, such as right-to-left marks and zero-width spaces.
+// oneLine returns untrusted text as one line of at most limit characters. Control and format characters, such as right-to-left
+// marks and zero-width spaces, could hide or reorder text, and are replaced with U+FFFD.
 func oneLine(text string, limit int) string {
 	var line []rune
 	space := false
-	for _, r := range text { // of a byte that is no UTF-8, r is U+FFFD
+	for _, r := range text { // invalid UTF-8 yields U+FFFD
 		if unicode.IsSpace(r) {
 			space = len(line) > 0
 			continue
@@ -40,8 +39,8 @@ func oneLine(text string, limit int) string {
 	return string(line)
 }
 
-// lines does the same for text of several lines, and leaves out empty ones.
-func lines(text string, limit int) string {
+// cleanLines applies oneLine to each line of text, and drops empty lines.
+func cleanLines(text string, limit int) string {
 	var kept []string
 	size := 0
 	for line := range strings.Lines(text) {
@@ -52,20 +51,20 @@ func lines(text string, limit int) string {
 			break
 		}
 	}
-	return shortened(strings.Join(kept, "\n"), limit)
+	return truncate(strings.Join(kept, "\n"), limit)
 }
 
-// shortened cuts a text to so many characters, of which the last one says that it was cut.
-func shortened(text string, limit int) string {
+// truncate shortens text to limit characters, including a final ellipsis.
+func truncate(text string, limit int) string {
 	if utf8.RuneCountInString(text) <= limit {
 		return text
 	}
 	return string([]rune(text)[:limit-1]) + "…"
 }
 
-// plain is the message with text that is safe to show: every receiver's form is made of it.
-func (m Message) plain() Message {
-	m.Title, m.Text = oneLine(m.Title, maxTitle), lines(m.Text, maxText)
+// sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.
+func (m Message) sanitized() Message {
+	m.Title, m.Text = oneLine(m.Title, maxTitle), cleanLines(m.Text, maxText)
 	m.Link = webLink(m.Link)
 	for _, field := range []*string{&m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
@@ -79,7 +78,7 @@ func (m Message) plain() Message {
 	return m
 }
 
-// webLink is a link that a receiver takes, or none: a message is more than its link.
+// webLink returns link if it is a valid HTTP URL. Otherwise it returns "", so that the receiver still accepts the message.
 func webLink(link string) string {
 	at, err := url.Parse(link)
 	if err != nil || at.Host == "" || (at.Scheme != "https" && at.Scheme != "http") || len(link) > maxLink {

@@ -10,9 +10,8 @@ import (
 	"strings"
 )
 
-// unreached says why no answer came. Only errors of which it is known what they hold are repeated: others quote the
-// address, or what came from the other side.
-func unreached(err error) error {
+// transportError explains why no response arrived. It does not quote err, which may contain the URL or data from the server.
+func transportError(err error) error {
 	var (
 		network     net.Error
 		lookup      *net.DNSError

@@ -18,16 +18,16 @@ func healthy(w http.ResponseWriter, agent Agent) {
 
 func ready(w http.ResponseWriter, agent Agent) {
 	if !agent.Ready() {
-		http.Error(w, unready(agent.Snapshot()), http.StatusServiceUnavailable)
+		http.Error(w, notReadyText(agent.Snapshot()), http.StatusServiceUnavailable)
 		return
 	}
 	fmt.Fprintln(w, "Every mount has been read.")
 }
 
-// unready says what the agent still waits for.
-func unready(known estate.Snapshot) string {
+// notReadyText returns a message that lists the mounts that have not been read yet.
+func notReadyText(snapshot estate.Snapshot) string {
 	var waiting []string
-	for _, mount := range known.Mounts {
+	for _, mount := range snapshot.Mounts {
 		if mount.Revision == "" {
 			waiting = append(waiting, fmt.Sprintf("%s: %s", mount.Path, mount.Fault))
 		}
@@ -38,8 +38,7 @@ func unready(known estate.Snapshot) string {
 	return "Not ready yet, because a mount has not been read since the start. " + strings.Join(waiting, "; ")
 }
 
-// reload loads the configuration again, for whoever may reach this server. A browser may not: whose page it shows, and
-// whether the name that it asked for is this server's, nobody here can tell.
+// reload reloads the configuration. It refuses browsers, to prevent cross-site requests and DNS rebinding.
 func reload(w http.ResponseWriter, r *http.Request, agent Agent) {
 	if r.Header.Get("Origin") != "" || r.Header.Get("Sec-Fetch-Site") != "" {
 		http.Error(w, "Browsers are not allowed to reload the agent: use curl -X POST, or send SIGHUP to the process.", http.StatusForbidden)

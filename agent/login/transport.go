@@ -1,0 +1,52 @@
+package login
+
+import (
+	"errors"
+	"io"
+	"net/http"
+)
+
+// maxResponseBytes limits a response, so that an agent with 128 MB survives any server. The largest real response, a page of 500
+// statuses, has about 1 MB.
+const maxResponseBytes = 32 << 20
+
+// ErrTooLarge reports a response that is too large to come from Vault.
+var ErrTooLarge = errors.New("the response is larger than 32 MiB: check that the address is that of Vault")
+
+// limitedTransport limits the size of response bodies. The limit has to be in the transport, because Vault's client reads error
+// bodies completely.
+type limitedTransport struct {
+	next  http.RoundTripper
+	limit int64
+}
+
+// RoundTrip implements http.RoundTripper.
+func (t limitedTransport) RoundTrip(request *http.Request) (*http.Response, error) {
+	response, err := t.next.RoundTrip(request)
+	if err != nil {
+		return nil, err
+	}
+	response.Body = &boundedBody{ReadCloser: response.Body, left: t.limit}
+	return response, nil
+}
+
+// CloseIdleConnections forwards the call to the underlying transport.
+func (t limitedTransport) CloseIdleConnections() {
+	if idle, ok := t.next.(interface{ CloseIdleConnections() }); ok {
+		idle.CloseIdleConnections()
+	}
+}
+
+type boundedBody struct {
+	io.ReadCloser
+	left int64
+}
+
+// Read implements io.Reader.
+func (b *boundedBody) Read(into []byte) (int, error) {
+	n, err := b.ReadCloser.Read(into)
+	if b.left -= int64(n); b.left < 0 {
+		return 0, ErrTooLarge
+	}
+	return n, err
+}

@@ -1,0 +1,173 @@
+package login
+
+import (
+	"context"
+	"time"
+)
+
+const (
+	// pollEvery is how often credential files are checked for changes. It limits how long a replaced token stays in use.
+	pollEvery = 5 * time.Second
+	// minLookupInterval limits token lookups. A missing policy causes a 403 at every tick, and each 403 requests a lookup.
+	minLookupInterval = time.Minute
+	// minReloginInterval limits logins after a 403 if the token may not look itself up. The token may have expired, but a missing
+	// policy is far more likely.
+	minReloginInterval = 15 * time.Minute
+)
+
+// watcher renews and monitors one token.
+//
+// It replaces api.LifetimeWatcher, which in vault/api v1.23.0 retries without any pause once its backoff has run out, until shortly
+// before the token expires.
+type watcher struct {
+	*Session
+	step       step
+	timer      *time.Timer // fires when step is due
+	failures   int         // consecutive renewals that Vault did not answer
+	lastLookup time.Time   // time of the last lookup after a 403
+	logged     bool        // the missing permission has been logged
+}
+
+// watch renews the token until it can no longer be used, and returns the reason.
+func (s *Session) watch(ctx context.Context) endReason {
+	s.forgetRejection()
+	w := &watcher{Session: s, timer: time.NewTimer(time.Hour)}
+	defer w.timer.Stop()
+	w.plan()
+	poll := time.NewTicker(pollEvery)
+	defer poll.Stop()
+	for why := endReason(""); ; {
+		select {
+		case <-ctx.Done():
+			return endStopped
+		case <-w.timer.C:
+			why = w.takeStep(ctx)
+		case <-poll.C:
+			why = w.replaced()
+		case <-s.rejected:
+			why = w.handleDenial(ctx)
+		}
+		if why != "" {
+			return why
+		}
+	}
+}
+
+// forgetRejection discards a pending 403 that concerned the previous token.
+func (s *Session) forgetRejection() {
+	select {
+	case <-s.rejected:
+	default:
+	}
+}
+
+// plan chooses the next step and sets the timer for it.
+func (w *watcher) plan() {
+	now := time.Now()
+	w.timer.Stop()
+	todo, at := w.currentToken().next(now, w.method, randomFraction())
+	if w.step = todo; todo != stepNone {
+		w.timer.Reset(at.Sub(now))
+	}
+}
+
+func (w *watcher) takeStep(ctx context.Context) endReason {
+	current := w.currentToken()
+	switch {
+	case w.step == stepLogIn:
+		return endRenewal
+	case w.step == stepEnd, w.step == stepRenew && current.expired(time.Now()):
+		return endExpired
+	case w.step == stepLookup:
+		return w.refreshTTL(ctx)
+	case w.step == stepRenew:
+		return w.renew(ctx)
+	}
+	return ""
+}
+
+// renew renews the token. While Vault is unavailable, it schedules retries until the token expires. If Vault refuses the renewal,
+// the token is used for its remaining lifetime.
+func (w *watcher) renew(ctx context.Context) endReason {
+	current := *w.currentToken()
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
+	now := time.Now()
+	switch {
+	case Unavailable(err) != nil:
+		w.failures++
+		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))
+		return ""
+	case tokenGone(err):
+		return endRevoked
+	case err != nil || response == nil || response.Auth == nil:
+		current.renewable = false
+	default:
+		w.failures = 0
+		current = current.renewed(now, response.Auth.LeaseDuration)
+	}
+	w.setToken(current)
+	w.plan()
+	if !current.renewable && w.method.external {
+		w.log.Warn("the Vault token cannot be renewed any more, and the agent has no other way to log in", "next", w.method.hint)
+	}
+	return ""
+}
+
+// refreshTTL looks up the TTL of a token that another program renews. The token is kept if Vault does not answer.
+func (w *watcher) refreshTTL(ctx context.Context) endReason {
+	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
+	if tokenGone(err) {
+		return endRevoked
+	}
+	if err == nil {
+		w.setToken(w.currentToken().withTTL(time.Now(), found.TTL))
+	}
+	w.plan()
+	return ""
+}
+
+// replaced returns endReplaced if the token's file now holds another token.
+func (w *watcher) replaced() endReason {
+	if !w.method.external || len(w.method.files) == 0 {
+		return ""
+	}
+	// Ignore a missing or empty file, which is probably being written.
+	if read, err := readFile(w.method.files[0]); err == nil && !read.Equal(w.currentToken().value) {
+		return endReplaced
+	}
+	return ""
+}
+
+// handleDenial finds out whether a 403 means an invalid token or a missing permission. Only an invalid token needs a new login.
+func (w *watcher) handleDenial(ctx context.Context) endReason {
+	if why := w.replaced(); why != "" {
+		return why
+	}
+	now := time.Now()
+	if !w.lastLookup.IsZero() && now.Sub(w.lastLookup) < minLookupInterval {
+		return ""
+	}
+	w.lastLookup = now
+	found, err := lookUp(ctx, w.authClient, w.currentToken().value)
+	switch {
+	case tokenGone(err):
+		return endRevoked
+	case lookupDenied(err):
+		return w.handleDeniedLookup(now)
+	case err == nil && !w.logged:
+		w.logged = true
+		w.log.Info("Vault denied a request although the token is valid: its policies do not allow the request", "seconds_left", found.TTL)
+	}
+	return ""
+}
+
+// handleDeniedLookup handles a 403 for a token that may not look itself up. A new login may not help, so it is tried rarely.
+func (w *watcher) handleDeniedLookup(now time.Time) endReason {
+	if w.method.external || now.Sub(w.lastRelogin) < minReloginInterval {
+		return ""
+	}
+	w.lastRelogin = now
+	return endDenied
+}

@@ -1,0 +1,58 @@
+package metrics
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// sweepLag returns the delay of the most overdue work, which is unknown before the first report. While the mount is down, the age
+// of the last report is added, because a frozen value would look healthy during the whole outage.
+func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool) {
+	if mount.Revision == "" {
+		return 0, false
+	}
+	lag = time.Duration(mount.Sweep.Lag) * time.Second
+	if !mount.Up {
+		lag += max(now.Sub(mount.ReadAt), 0)
+	}
+	return lag, true
+}
+
+// held reports whether the lockout guard holds logins at now. The engine does not resend a row when a hold runs out, so the end
+// time is checked here. A hold without an end time lasts until an operator releases it.
+func held(status estate.Status, now time.Time) bool {
+	return status.Held && (status.HeldUntil == nil || now.Before(*status.HeldUntil))
+}
+
+// labels is the set of label values that already have a series. Prometheus rejects a whole scrape that contains a duplicate.
+type labels map[string]bool
+
+// add returns the label for value, and reports whether the label is new.
+func (l labels) add(value string) (label string, isNew bool) {
+	label = validLabel(value)
+	isNew = !l[label]
+	l[label] = true
+	return label, isNew
+}
+
+// validLabel escapes each byte that is not valid UTF-8 as \xNN, so that different names remain different.
+func validLabel(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	var escaped strings.Builder
+	for len(text) > 0 {
+		r, size := utf8.DecodeRuneInString(text)
+		if r == utf8.RuneError && size == 1 {
+			fmt.Fprintf(&escaped, `\x%02x`, text[0])
+		} else {
+			escaped.WriteString(text[:size])
+		}
+		text = text[size:]
+	}
+	return escaped.String()
+}

@@ -1,0 +1,90 @@
+package agent
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// mountState is the daemon's data about one mount.
+type mountState struct {
+	mount estate.Mount
+	fault engine.Kind // why the last poll failed, or empty
+	sweep engine.Kind // why the last successful poll could not start a sweep, or empty
+	busy  bool        // a poll is running
+}
+
+type pollResult struct {
+	pages []estate.Report // the complete report, or nil if fault is set
+	fault error           // the error from reading the report
+	sweep error           // the error from starting the sweep
+	at    time.Time
+}
+
+// after returns the state updated with the result of a poll.
+func (m mountState) after(result pollResult) mountState {
+	m.busy, m.fault = false, kindOf(result.fault)
+	if result.fault != nil {
+		m.mount = m.mount.Down(faultText(result.fault))
+		return m
+	}
+	m.mount = m.mount.With(result.pages...)
+	m.mount.ReadAt, m.mount.SweepFault = result.at, faultText(result.sweep)
+	m.sweep = kindOf(result.sweep)
+	return m
+}
+
+// statesFor returns one state for each of mounts, reusing the previous state where there is one.
+func statesFor(before []mountState, mounts []string) []mountState {
+	var all []mountState
+	for _, path := range mounts {
+		if slices.ContainsFunc(all, func(m mountState) bool { return m.mount.Path == path }) {
+			continue
+		}
+		kept := mountState{mount: estate.Mount{Path: path, Fault: "the mount has not been read yet"}}
+		if i := slices.IndexFunc(before, func(m mountState) bool { return m.mount.Path == path }); i >= 0 {
+			kept = before[i]
+			kept.busy = false // polls under the old configuration are discarded
+		}
+		all = append(all, kept)
+	}
+	return all
+}
+
+func snapshot(all []mountState, taken time.Time) estate.Snapshot {
+	result := estate.Snapshot{Taken: taken, Mounts: make([]estate.Mount, 0, len(all))}
+	for _, m := range all {
+		result.Mounts = append(result.Mounts, m.mount)
+	}
+	return result
+}
+
+// kindOf classifies a request's error. It returns "" for nil.
+func kindOf(err error) engine.Kind {
+	var fault *engine.Fault
+	switch {
+	case err == nil:
+		return ""
+	case errors.As(err, &fault):
+		return fault.Kind
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return engine.Unreachable
+	}
+	return engine.Broken
+}
+
+// faultText returns the message for a request's error, or "" for nil.
+func faultText(err error) string {
+	var fault *engine.Fault
+	switch {
+	case err == nil:
+		return ""
+	case errors.As(err, &fault):
+		return fault.Text
+	}
+	return err.Error()
+}

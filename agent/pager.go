@@ -1,0 +1,54 @@
+package agent
+
+import (
+	"fmt"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// pager collects the pages of a report. It is immutable: with returns an updated copy.
+type pager struct {
+	since string // base revision, or empty for a full report
+	pages []estate.Report
+}
+
+// next returns the request parameters for the next page.
+func (p pager) next() (since, after string) {
+	if len(p.pages) > 0 {
+		after = lastName(p.pages[len(p.pages)-1])
+	}
+	return p.since, after
+}
+
+// with adds a page and reports whether it was the last one.
+//
+// An engine that no longer knows the base revision answers with a full report. If that happens after the first page, the pages so
+// far are discarded and the report is read again from the start.
+func (p pager) with(page estate.Report) (next pager, done bool, err error) {
+	if p.since != "" && page.Full {
+		p.since = ""
+		if len(p.pages) > 0 {
+			p.pages = nil
+			return p, false, nil
+		}
+	}
+	page.Full = p.since == "" // a report without a base revision is always full
+	_, after := p.next()
+	p.pages = append(p.pages[:len(p.pages):len(p.pages)], page)
+	if engine.IsLast(page) {
+		return p, true, nil
+	}
+	if last := lastName(page); last <= after {
+		return p, false, &engine.Fault{Kind: engine.Broken, Text: fmt.Sprintf("a page of the report ends with %q, which is not "+
+			"after %q where it began: report this as an error in the engine", last, after)}
+	}
+	return p, false, nil
+}
+
+func lastName(page estate.Report) string {
+	if len(page.Statuses) == 0 {
+		return ""
+	}
+	return page.Statuses[len(page.Statuses)-1].Name
+}

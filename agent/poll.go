@@ -1,0 +1,139 @@
+package agent
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+const (
+	// maxConcurrentPolls limits the load that many mounts put on one Vault.
+	maxConcurrentPolls = 8
+
+	// slotTimeout is how long a poll counts against maxConcurrentPolls. A slower poll continues without its slot, so that mounts that
+	// hang do not block the others.
+	slotTimeout = 5 * time.Second
+
+	// requestTimeout limits one request. The engine's own deadline is 45 seconds.
+	requestTimeout = time.Minute
+
+	// loginGrace is the time that a new session gets to log in. During that time a denied poll is retried, with delays from
+	// minRetryDelay to maxRetryDelay. Without a token, these retries send no request.
+	loginGrace    = 10 * time.Second
+	minRetryDelay = 100 * time.Millisecond
+	maxRetryDelay = time.Second
+)
+
+// poll starts a sweep of a mount, reads its report and records the result.
+func (a *Agent) poll(ctx context.Context, g *generation, slots chan struct{}, t target) {
+	select {
+	case slots <- struct{}{}:
+	case <-ctx.Done():
+		return
+	}
+	release := sync.OnceFunc(func() { <-slots })
+	defer release()
+	timer := time.AfterFunc(slotTimeout, release)
+	defer timer.Stop()
+
+	result := fetchWithRetry(ctx, g.link, t)
+	if ctx.Err() != nil {
+		return // a cancelled poll says nothing about the mount
+	}
+	a.record(g, t.mount, result)
+}
+
+// fetchWithRetry calls fetch, and retries while the session may still be logging in.
+func fetchWithRetry(ctx context.Context, conn *link, t target) pollResult {
+	for pause := minRetryDelay; ; pause = min(2*pause, maxRetryDelay) {
+		result := fetch(ctx, conn.Engine, t)
+		result.at = time.Now()
+		if !tooEarly(result, conn.began) {
+			return result
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return result
+		}
+	}
+}
+
+// tooEarly reports whether a poll may have been denied only because the session has not logged in yet.
+func tooEarly(result pollResult, sessionBegan time.Time) bool {
+	return kindOf(result.fault) == engine.Denied && result.at.Sub(sessionBegan) < loginGrace
+}
+
+// fetch starts a sweep and reads the complete report.
+func fetch(ctx context.Context, conn Engine, t target) pollResult {
+	sweepErr := withTimeout(ctx, func(ctx context.Context) error {
+		_, err := conn.Sweep(ctx, t.mount, engine.SweepRequest{})
+		return err
+	})
+	if !worthReading(kindOf(sweepErr)) {
+		return pollResult{fault: sweepErr}
+	}
+	pages, err := readReport(ctx, conn, t)
+	return pollResult{pages: pages, fault: err, sweep: sweepErr}
+}
+
+// worthReading reports whether to read the report after a sweep failed with kind. If Vault is unavailable, that would fail too.
+func worthReading(kind engine.Kind) bool {
+	return kind != engine.Unreachable && kind != engine.Sealed && kind != engine.Standby
+}
+
+// readReport returns all pages of a report, or an error.
+func readReport(ctx context.Context, conn Engine, t target) ([]estate.Report, error) {
+	report := pager{since: t.revision}
+	for done := false; !done; {
+		var page estate.Report
+		err := withTimeout(ctx, func(ctx context.Context) (err error) {
+			since, after := report.next()
+			page, err = conn.Report(ctx, t.mount, since, after)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if report, done, err = report.with(page); err != nil {
+			return nil, err
+		}
+	}
+	return report.pages, nil
+}
+
+func withTimeout(ctx context.Context, request func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	return request(ctx)
+}
+
+// record applies the result of a poll and logs the changes.
+func (a *Agent) record(g *generation, mount string, result pollResult) {
+	for _, c := range a.apply(g, mount, result) {
+		a.options.Log.Log(c.level, c.message, append([]any{"mount", mount}, c.args...)...)
+	}
+}
+
+// apply stores the result of a poll and returns the changes. It does nothing if a reload has replaced g.
+func (a *Agent) apply(g *generation, mount string, result pollResult) []change {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.generation != g {
+		return nil
+	}
+	for i, before := range a.mounts {
+		if before.mount.Path != mount {
+			continue
+		}
+		after := before.after(result)
+		a.mounts[i] = after
+		a.updatedAt = result.at
+		a.ready = a.ready || snapshot(a.mounts, a.updatedAt).Read()
+		return changes(before, after)
+	}
+	return nil
+}

@@ -1,0 +1,119 @@
+package receiver
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// fact is one row in a message's table of details.
+type fact struct{ label, value string }
+
+// facts returns the non-empty details of the message.
+func (m Message) facts() []fact {
+	var facts []fact
+	add := func(label, value string) {
+		if value != "" {
+			facts = append(facts, fact{label, value})
+		}
+	}
+	add("Severity", m.severityText())
+	add("State", m.stateText())
+	add("Vault path", m.vaultPath())
+	add("Server", m.ServerURL)
+	add("Since", displayTime(m.Since))
+	if m.Expiry != nil {
+		add("Password expires", displayTime(*m.Expiry))
+	}
+	return facts
+}
+
+// severityText returns the severity, "resolved" or "test".
+func (m Message) severityText() string {
+	switch m.Kind {
+	case Resolved:
+		return "resolved"
+	case Test:
+		return "test"
+	case Trouble, Reminder, Expiry:
+	}
+	return string(m.Severity)
+}
+
+// icon returns the emoji for the message's kind or severity.
+func (m Message) icon() string {
+	switch {
+	case m.Kind == Resolved:
+		return "✅"
+	case m.Kind == Test:
+		return "🔔"
+	case m.Severity == account.SeverityCritical:
+		return "🔴"
+	case m.Severity == account.SeverityWarning:
+		return "🟠"
+	}
+	return "⚪"
+}
+
+// heading returns the title with an icon and a prefix for the kind, so that it is clear in a list of notifications.
+func (m Message) heading() string {
+	switch m.Kind {
+	case Resolved:
+		return m.icon() + " Resolved: " + m.Title
+	case Reminder:
+		return m.icon() + " Still: " + m.Title
+	case Test:
+		return m.icon() + " Test: " + m.Title
+	case Trouble, Expiry:
+	}
+	return m.icon() + " " + m.Title
+}
+
+// stateText returns the state, followed by the reason if that differs.
+func (m Message) stateText() string {
+	if m.Reason == "" || m.Reason == m.State {
+		return m.State
+	}
+	return strings.TrimSpace(m.State + " (" + m.Reason + ")")
+}
+
+// vaultPath returns the mount, followed by the entry's name if there is one.
+func (m Message) vaultPath() string {
+	if m.Name == "" {
+		return m.Mount
+	}
+	return m.Mount + "/" + m.Name
+}
+
+// memberLines lists up to limit members of a group, followed by the number of the others.
+func (m Message) memberLines(limit int) []string {
+	var named []string
+	for _, member := range m.Members[:min(limit, len(m.Members))] {
+		named = append(named, strings.TrimSuffix(member.Name+": "+Message{State: member.State, Reason: member.Reason}.stateText(), ": "))
+	}
+	switch more := m.MemberCount - len(named); {
+	case more > 0 && len(named) > 0:
+		named = append(named, fmt.Sprintf("and %d more", more))
+	case more > 0:
+		named = append(named, fmt.Sprintf("%d integrations", more))
+	}
+	return named
+}
+
+// displayTime formats a time in UTC for people. It returns "" for the zero time.
+func displayTime(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.UTC().Format("2006-01-02 15:04 UTC")
+}
+
+// rfc3339 formats a time in UTC for programs. It returns "" for the zero time.
+func rfc3339(at time.Time) string {
+	if at.IsZero() {
+		return ""
+	}
+	return at.UTC().Format(time.RFC3339Nano)
+}
