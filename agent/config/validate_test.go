@@ -110,7 +110,7 @@ func TestValidateLooksAtEveryFile(t *testing.T) {
 		"none of a web configuration":      {"web_config_file: DIR/none", "agent.yaml:1: web_config_file: " + noFile},
 		"a key's place in one":             {"web_config_file: DIR/web-key.yaml", "agent.yaml:1: web_config_file: " + notWeb + "missing one of key or key_file"},
 		"a hash that is none in one":       {"web_config_file: DIR/web-hash.yaml", "agent.yaml:1: web_config_file: " + notWeb + "crypto/bcrypt: hashedSecret too short to be a bcrypted password"},
-		"a password in the wrong place":    {"web_config_file: DIR/web-kind.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: cannot unmarshal !!str (not shown) into map[string]config.Secret"},
+		"a password in the wrong place":    {"web_config_file: DIR/web-kind.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: cannot unmarshal !!str (not shown) into map[string]secret.Secret"},
 		"a hash that begins with a star":   {"web_config_file: DIR/web-anchor.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unknown anchor (not shown) referenced"},
 		"a key that exporters do not know": {"web_config_file: DIR/web-unknown.yaml", "agent.yaml:1: web_config_file: " + notWeb + "yaml: unmarshal errors: line 1: field basic_auth_user not found in type web.Config"},
 	} {
