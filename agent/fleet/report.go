@@ -55,6 +55,20 @@ func Resultf(outcome Outcome, format string, args ...any) Result {
 	return Result{Outcome: outcome, Message: fmt.Sprintf(format, args...)}
 }
 
+func (r Result) withWarnings(warnings ...string) Result {
+	r.Warnings = slices.Concat(r.Warnings, warnings)
+	return r
+}
+
+// and combines the results of two steps of a task. The first failure decides the outcome.
+func (r Result) and(next Result) Result {
+	if r.Outcome.Succeeded() && next.Outcome != Unchanged {
+		r.Outcome = next.Outcome
+	}
+	r.Message = strings.Trim(r.Message+"; "+next.Message, "; ")
+	return r.withWarnings(next.Warnings...)
+}
+
 // Failure returns the result for an error. If Vault was unavailable, the outcome is Unfinished rather than Failed, because the
 // request may have taken effect.
 func Failure(err error) Result {

@@ -2,7 +2,9 @@ package fleet
 
 import (
 	"context"
+	"regexp"
 	"sync"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/once"
@@ -15,7 +17,7 @@ type Task struct {
 	Pod   string // the URL of the pod that the task loads, if any
 
 	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
-	// Done. The runner fills in the mount and name of the result.
+	// Done. It must be safe to repeat. The runner fills in the mount and name of the result.
 	Run func(ctx context.Context, dryRun bool) Result
 }
 
@@ -64,10 +66,8 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 		for range max(r.Limits.PerPod, 1) {
 			workers.Go(func() {
 				for i := range queue {
-					slots <- struct{}{}
-					results[i] = r.runOne(ctx, tasks[i])
+					results[i] = r.runWithBackoff(ctx, tasks[i], slots)
 					results[i].Mount, results[i].Name = tasks[i].Mount, tasks[i].Name
-					<-slots
 				}
 			})
 		}
@@ -76,16 +76,38 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	return results
 }
 
-func (r Runner) runOne(ctx context.Context, task Task) Result {
+// The delay after a rate limit doubles from firstBackoff to lastBackoff. The delays add up to more than a minute, which is the
+// longest period over which an identity domain counts requests.
+const (
+	firstBackoff = 2 * time.Second
+	lastBackoff  = 32 * time.Second
+)
+
+// throttled matches the report of a rate limit. Vault passes on only the text of the engine's errors.
+var throttled = regexp.MustCompile(`\b(HTTP|answers|answered) 429\b`)
+
+// runWithBackoff repeats a task that hit a rate limit. While it waits, it slows down only the queue of its own pod.
+func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct{}) Result {
+	if r.Progress != nil && ctx.Err() == nil {
+		defer r.Progress(task.Name)
+	}
+	for delay := firstBackoff; ; delay *= 2 {
+		slots <- struct{}{}
+		result := r.runOnce(ctx, task)
+		<-slots
+		if result.Outcome.Succeeded() || !throttled.MatchString(result.Message) || delay > lastBackoff || !once.Sleep(ctx, delay) {
+			return result
+		}
+	}
+}
+
+func (r Runner) runOnce(ctx context.Context, task Task) Result {
 	if ctx.Err() != nil {
 		return Resultf(Unfinished, "not started, because %s: run the command again", once.WhyEnded(ctx))
 	}
 	result := task.Run(ctx, r.DryRun)
 	if result.Outcome == Unfinished && ctx.Err() != nil {
 		result.Message = "the result is not known, because " + once.WhyEnded(ctx) + ": run the command again"
-	}
-	if r.Progress != nil {
-		r.Progress(task.Name)
 	}
 	return result
 }

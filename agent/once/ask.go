@@ -3,7 +3,8 @@ package once
 import (
 	"context"
 	"errors"
-	"sync"
+
+	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -48,25 +49,26 @@ func WhyEnded(ctx context.Context) string {
 	return "the command was interrupted"
 }
 
-// Statuses reads what is known of each name, in their order.
+// Statuses returns the last known status of each integration, in the order of names.
 func Statuses(ctx context.Context, asked Engine, names []Name) []Answer {
-	return each(names, func(name Name) Answer {
-		status, err := asked.Status(ctx, name.Mount, name.Name)
-		return answer(ctx, name, status, nil, err)
-	})
+	answers := make([]Answer, len(names))
+	var group errgroup.Group
+	group.SetLimit(atOnce)
+	for i, name := range names {
+		group.Go(func() error {
+			status, err := asked.Status(ctx, name.Mount, name.Name)
+			answers[i] = answer(ctx, name, status, nil, err)
+			return nil
+		})
+	}
+	_ = group.Wait() // the answers hold the errors
+	return answers
 }
 
-// Check checks each name now, a few at a time, and tells of each when it is done. One that fails stops no other.
-func Check(ctx context.Context, asked Engine, names []Name, tell func(Answer)) []Answer {
-	return each(names, func(name Name) Answer {
-		if ctx.Err() != nil {
-			return Answer{Name: name, Fault: "was not checked, because " + WhyEnded(ctx)}
-		}
-		status, warnings, err := asked.Check(ctx, name.Mount, name.Name)
-		a := answer(ctx, name, status, warnings, err)
-		tell(a)
-		return a
-	})
+// Check checks one integration in Oracle now.
+func Check(ctx context.Context, asked Engine, name Name) Answer {
+	status, warnings, err := asked.Check(ctx, name.Mount, name.Name)
+	return answer(ctx, name, status, warnings, err)
 }
 
 func answer(ctx context.Context, name Name, status estate.Status, warnings []string, err error) Answer {
@@ -79,24 +81,4 @@ func answer(ctx context.Context, name Name, status estate.Status, warnings []str
 		a.Fault = err.Error()
 	}
 	return a
-}
-
-// each does something for every name, atOnce at a time, and keeps their order.
-func each(names []Name, do func(Name) Answer) []Answer {
-	answers := make([]Answer, len(names))
-	next := make(chan int)
-	var workers sync.WaitGroup
-	for range min(atOnce, len(names)) {
-		workers.Go(func() {
-			for i := range next {
-				answers[i] = do(names[i])
-			}
-		})
-	}
-	for i := range names {
-		next <- i
-	}
-	close(next)
-	workers.Wait()
-	return answers
 }

@@ -15,6 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
@@ -24,6 +25,15 @@ func names(n int) []once.Name {
 		list = append(list, once.Name{Mount: "of", Name: fmt.Sprintf("u%02d", i)})
 	}
 	return list
+}
+
+// checkAll checks the integrations as the command does, eight at a time.
+func checkAll(ctx context.Context, e once.Engine, names []once.Name, progress func(string)) []once.Answer {
+	var selected []estate.Status
+	for _, name := range names {
+		selected = append(selected, estate.Status{Mount: name.Mount, Name: name.Name})
+	}
+	return fleet.Check(ctx, e, selected, fleet.Runner{Limits: fleet.Limits{Total: 8, PerPod: 8}, Progress: progress}.Run)
 }
 
 func TestCheckAsksAFewAtATimeAndKeepsTheOrder(t *testing.T) {
@@ -47,10 +57,10 @@ func TestCheckAsksAFewAtATimeAndKeepsTheOrder(t *testing.T) {
 		}}
 		var told []string
 		begun := time.Now()
-		answers := once.Check(t.Context(), asked, names(20), func(a once.Answer) {
+		answers := checkAll(t.Context(), asked, names(20), func(name string) {
 			mu.Lock()
 			defer mu.Unlock()
-			told = append(told, a.Name.Name)
+			told = append(told, name)
 		})
 		if most != 8 || time.Since(begun) != 3*time.Second {
 			t.Errorf("%d at once, in %s", most, time.Since(begun))
@@ -81,7 +91,7 @@ func TestCheckWhoseTimeIsOver(t *testing.T) {
 		defer cancel()
 		told := 0
 		var mu sync.Mutex
-		answers := once.Check(ctx, asked, names(20), func(once.Answer) { mu.Lock(); told++; mu.Unlock() })
+		answers := checkAll(ctx, asked, names(20), func(string) { mu.Lock(); told++; mu.Unlock() })
 		var faults []string
 		for _, a := range answers {
 			faults = append(faults, a.Fault)
@@ -106,7 +116,7 @@ func TestCheckThatIsInterrupted(t *testing.T) {
 		}}
 		ctx, interrupt := context.WithCancel(t.Context())
 		time.AfterFunc(time.Second, interrupt)
-		answers := once.Check(ctx, asked, names(9), func(once.Answer) {})
+		answers := checkAll(ctx, asked, names(9), func(string) {})
 		if answers[0].Fault != "did not answer before the command was interrupted" ||
 			answers[8].Fault != "was not checked, because the command was interrupted" {
 			t.Errorf("%+v", answers)

@@ -54,7 +54,7 @@ func Rotate(ctx context.Context, asked Engine, name Name, tell func(Told)) (Rota
 	result := Rotation{Status: now}
 	for {
 		result.Outcome = outcome(before, result.Status)
-		if result.Outcome != GoesOn || !pause(ctx, rotatePause) {
+		if result.Outcome != GoesOn || !Sleep(ctx, rotatePause) {
 			return result, nil
 		}
 		switch now, err := asked.Status(ctx, name.Mount, name.Name); {

@@ -58,7 +58,7 @@ func sweep(ctx context.Context, asked Engine, mount string, dryRun bool, tell fu
 		if dryRun || progress.Remaining == 0 {
 			return swept
 		}
-		if !pause(ctx, sweepPause-time.Since(begun)) {
+		if !Sleep(ctx, sweepPause-time.Since(begun)) {
 			swept.Fault = unfinished(ctx, true, ctx.Err())
 			return swept
 		}
@@ -83,8 +83,8 @@ func continues(before, now estate.Progress) bool {
 	return true
 }
 
-// pause waits, and says whether there is time left.
-func pause(ctx context.Context, d time.Duration) bool {
+// Sleep waits for d or the end of ctx, and reports whether ctx is still active.
+func Sleep(ctx context.Context, d time.Duration) bool {
 	if d <= 0 {
 		return ctx.Err() == nil
 	}

@@ -30,6 +30,9 @@ Exit code:
   2  no entry succeeded
   3  the command did not start, and changed nothing`
 
+// operatorHelp ends the help of each command that changes a selection.
+const operatorHelp = "\n\nThe command needs an operator's token (deploy/policies/operator.hcl).\n\n" + selectionHelp + "\n\n" + bulkHelp
+
 // selectionFlags adds the selection flags to cmd. The caller sets Names from the arguments.
 func selectionFlags(cmd *cobra.Command, selection *fleet.Selection) {
 	flags := cmd.Flags()
@@ -74,7 +77,11 @@ func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connecti
 func (c *connection) runTasks(ctx context.Context, tasks []fleet.Task) []fleet.Result {
 	bar := c.progress(len(tasks))
 	defer bar.End()
-	return fleet.Runner{Limits: fleet.ReadLimits(ctx, c.engine, c.config.Mounts), DryRun: c.dryRun, Progress: bar.Add}.Run(ctx, tasks)
+	runner := fleet.Runner{DryRun: c.dryRun, Progress: bar.Add}
+	if len(tasks) > 1 {
+		runner.Limits = fleet.ReadLimits(ctx, c.engine, c.config.Mounts)
+	}
+	return runner.Run(ctx, tasks)
 }
 
 // readMounts reads the report of every mount. It fails if one cannot be read, because a selection would then be incomplete.
@@ -86,4 +93,50 @@ func (c *connection) readMounts(ctx context.Context) (estate.Snapshot, error) {
 		}
 	}
 	return estate.Snapshot{Mounts: mounts}, nil
+}
+
+// selectionArgs returns an argument check that adds the names to the selection and validates it.
+func selectionArgs(selection *fleet.Selection) cobra.PositionalArgs {
+	return func(_ *cobra.Command, args []string) error {
+		selection.Names = args
+		return selection.Validate()
+	}
+}
+
+// targets holds the selected integrations, and the mounts from which they were selected.
+type targets struct {
+	all      estate.Snapshot
+	selected []estate.Status
+}
+
+// vaultTime returns the time of the selection on Vault's clock.
+func (t targets) vaultTime() time.Time { return t.all.Mounts[len(t.all.Mounts)-1].Generated }
+
+func (t targets) String() string {
+	var names []string
+	for _, status := range t.selected {
+		names = append(names, status.Name)
+	}
+	return fleet.Abbreviate(names)
+}
+
+// selectionWork is the part of a bulk command that follows the selection. An error means that it changed nothing.
+type selectionWork func(context.Context, *connection, targets) ([]fleet.Result, error)
+
+// onSelection returns the RunE function of a bulk command that acts on a selection.
+func (s *settings) onSelection(selection *fleet.Selection, work selectionWork) func(*cobra.Command, []string) error {
+	return func(cmd *cobra.Command, _ []string) error {
+		return s.bulk(cmd, func(ctx context.Context, c *connection) (fleet.Report, error) {
+			all, err := c.readMounts(ctx)
+			if err != nil {
+				return fleet.Report{}, err
+			}
+			selected, err := selection.Select(all.All())
+			if err != nil {
+				return fleet.Report{}, err
+			}
+			results, err := work(ctx, c, targets{all, selected})
+			return fleet.Report{Results: results}, err
+		})
+	}
 }

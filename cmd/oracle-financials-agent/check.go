@@ -2,12 +2,13 @@ package main
 
 import (
 	"context"
-	"errors"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"vault-plugin-secrets-oracle-financials/agent/once"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
@@ -15,66 +16,70 @@ import (
 const checkTime = 15 * time.Minute
 
 func checkCommand(s *settings) *cobra.Command {
-	all := false
+	var selection fleet.Selection
+	plan := s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		return c.runTasks(ctx, fleet.Tasks(t.selected, func(context.Context, estate.Status, bool) fleet.Result {
+			return fleet.Resultf(fleet.Planned, "would log in once, if the lockout guard allows it")
+		})), nil
+	})
 	cmd := &cobra.Command{
-		Use:   "check NAME... | --all",
+		Use:   "check [NAME...]",
 		Short: "Check integrations in Oracle now, each with one login",
 		Long: `Verifies each credential now. A check logs in to Oracle once and reads one row from each finance
 module. After a failed login the lockout guard holds further logins, so that Oracle does not lock
 the account. The command then shows the last known state, and gives the reason on standard error.
 If one check fails, the others continue.
 
-NAME is the name of an integration. If several mounts have an integration of that name, put the
-mount before it: oracle-financials/gl-prod. --all checks every integration of every configured
-mount, even if its check is not due. To run only due checks, use sweep.
+` + selectionHelp + `
+--all checks every integration, even if its check is not due. To run only due checks, use sweep.
 
 The time limit is 15 minutes, or the value of --timeout.`,
 		Example: `  oracle-financials-agent check gl-prod
   oracle-financials-agent check gl-prod ap-prod --timeout 90s
   oracle-financials-agent check --all --output json`,
-		ValidArgsFunction: cobra.NoFileCompletions,
-		Args: func(_ *cobra.Command, args []string) error {
-			if all != (len(args) == 0) {
-				return errors.New("check needs the names of integrations, or --all: see oracle-financials-agent check --help")
-			}
-			return nil
-		},
+		Args: selectionArgs(&selection),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if s.dryRun {
+				return plan(cmd, args)
+			}
 			c, ctx, cancel, err := s.connect(cmd.Context(), checkTime)
 			if err != nil {
 				return err
 			}
 			defer cancel()
-			return c.check(ctx, args)
+			return c.check(ctx, selection)
 		},
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "check every integration of every configured mount")
+	selectionFlags(cmd, &selection)
+	s.dryRunFlag(cmd)
 	return cmd
 }
 
-// check checks the named integrations, or without names all that there are.
-func (c *connection) check(ctx context.Context, args []string) error {
-	var faults []output.Fault
-	names, err := c.names(ctx, args)
+// checkTargets returns the integrations to check. Exact names do not need the permission to read the report.
+func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection) (output.Estate, error) {
+	if !selection.OnlyNames() {
+		return c.readSelected(ctx, selection)
+	}
+	var named output.Estate
+	names, err := c.names(ctx, selection.Names)
+	for _, name := range names {
+		named.Statuses = append(named.Statuses, estate.Status{Mount: name.Mount, Name: name.Name})
+	}
+	return named, err
+}
+
+func (c *connection) check(ctx context.Context, selection fleet.Selection) error {
+	selected, err := c.checkTargets(ctx, selection)
 	if err != nil {
 		return err
 	}
-	if len(args) == 0 {
-		read := c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
-		faults = read.Faults
-		for _, status := range read.Statuses {
-			names = append(names, once.Name{Mount: status.Mount, Name: status.Name})
-		}
-	}
-	bar := c.progress(len(names))
-	answers := once.Check(ctx, c.engine, names, func(answer once.Answer) { bar.Add(answer.Name.Name) })
-	bar.End()
+	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
 	for _, answer := range answers {
 		for _, warning := range answer.Warnings {
 			c.warn("%s: %s", c.label(answer.Name), warning)
 		}
 	}
 	shown := c.estateOfAnswers(answers)
-	shown.Faults = append(faults, shown.Faults...)
+	shown.Faults = slices.Concat(selected.Faults, shown.Faults)
 	return c.show(shown)
 }

@@ -56,13 +56,13 @@ func run(ctx context.Context, args []string, proc process) int {
 
 const rootHelp = `Monitors the Oracle Fusion integration users that the oracle-financials secrets engine in Vault
 manages, sends notifications about problems, and starts the checks and rotations that are due.
-Unless it runs a proxy, the agent never receives a password, and its Vault policy allows it
-neither to read one nor to choose one.
+Unless it runs a proxy, the daemon never receives a password, and its Vault policy allows it
+neither to read one nor to choose one. Commands that change integrations use your own Vault login.
 
-Every command works without a configuration file: Vault's environment variables (VAULT_ADDR,
-VAULT_TOKEN, ...) are enough. --config names a file with further settings. Settings that the file
-omits can come from ORACLE_FINANCIALS_AGENT_MOUNTS, _INTERVAL, _LISTEN and similar variables.
-Flags override both.
+Every command works without a configuration file: VAULT_ADDR, VAULT_TOKEN and Vault's other
+environment variables are enough, as are OpenBao's (BAO_ADDR, BAO_TOKEN, ...). --config names a
+file with further settings. Settings that the file omits can come from
+ORACLE_FINANCIALS_AGENT_MOUNTS, _INTERVAL, _LISTEN and similar variables. Flags override both.
 
 Exit code of status, check, sweep and plan, the first that applies:
   2  an integration is critical
@@ -92,6 +92,7 @@ func rootCommand(s *settings) *cobra.Command {
 	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) { s.flags = cmd.Flags() }
 	s.define(root)
 	root.AddCommand(
+		setCommand(s), releaseCommand(s), replaceCommand(s), recoverCommand(s), moveCommand(s), retireCommand(s),
 		runCommand(s), statusCommand(s), checkCommand(s), sweepCommand(s), planCommand(s), rotateCommand(s), proxyCommand(s),
 		importCommand(s), exportCommand(s),
 		validateCommand(s), notifyCommand(s), policyCommand(s), versionCommand(s), docsCommand(),
@@ -142,6 +143,9 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 func kindOf(flag *pflag.Flag) string {
 	if flag.Value.Type() == "duration" {
 		return "duration, such as 90s or 15m"
+	}
+	if flag.Value.Type() == "int" {
+		return "whole number"
 	}
 	return "switch, without a value or with true or false"
 }

@@ -1,56 +1,72 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// rotateTime is how long rotate may take by itself.
-const rotateTime = 5 * time.Minute
+const (
+	// rotateTime is the default time limit for the rotation of one named integration.
+	rotateTime = 5 * time.Minute
+	// recentRotation is the default age of the cutoff for a selection. Without a cutoff, repeating an interrupted command would
+	// rotate pairs twice, which ends the password that applications still use.
+	recentRotation = 12 * time.Hour
+)
+
+const rotateHelp = `The engine generates a password, sets it in Oracle, verifies it and gives it to applications. The
+command does not show it. A single account's old password stops working at once, shortly before
+Vault serves the new one, and applications fail until they read again. A pair's old password works
+until the next rotation, so after a leak use replace.
+
+The command asks for confirmation. Without a terminal it needs --yes.
+
+With one NAME, it prints each phase and then the status, and waits for 5 minutes or --timeout. The
+exit code is that of the status, but never 0 unless the password was rotated. Any other code leaves
+open whether it was. A script that must know adds --before now --output json, and reads result.
+
+The rest of this text applies to any other selection, and with --before or --dry-run. Integrations
+that were rotated in the last 12 hours, or after the time of --before, are then left unchanged.`
 
 func rotateCommand(s *settings) *cobra.Command {
-	yes := false
+	var selection fleet.Selection
+	var before string
+	rotateSelection := s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+		if !c.flags.Changed("before") {
+			before = t.vaultTime().Add(-recentRotation).Format(time.RFC3339)
+		}
+		rotator, err := c.confirmRotations(ctx, t, before, "Rotate the passwords of")
+		if err != nil {
+			return nil, err
+		}
+		return c.runTasks(ctx, fleet.Tasks(t.selected, rotator.Rotate)), nil
+	})
 	cmd := &cobra.Command{
-		Use:   "rotate NAME",
-		Short: "Rotate the password of one integration now, and wait for the result",
-		Long: `The engine generates a password, sets it in Oracle, verifies it and gives it to applications. The
-command does not show the password. Applications can read a working password at any time during
-the rotation. The command prints each phase.
-
-The command asks for confirmation. Without a terminal it needs --yes. The agent's own policy does
-not allow rotations: use an operator's token (deploy/policies/operator.hcl).
-
-Exit code:
-  0 to 3  the password was rotated: the exit code of the integration's status (0: ok)
-  1 to 3  the password was not rotated
-  2       an operator must find out which password is current
-  3       the result is not known yet when the time limit ends
-
-The time limit is 5 minutes, or the value of --timeout. A rotation that has started continues in
-Vault after it.`,
+		Use:   "rotate [NAME...]",
+		Short: "Rotate the passwords of the selected integrations now, and wait for the results",
+		Long:  rotateHelp + operatorHelp,
 		Example: `  oracle-financials-agent rotate gl-prod
-  oracle-financials-agent rotate gl-prod --yes --output json`,
-		ValidArgsFunction: cobra.NoFileCompletions,
-		Args: func(_ *cobra.Command, args []string) error {
-			if len(args) != 1 {
-				return errors.New("rotate needs the name of one integration: see oracle-financials-agent rotate --help")
-			}
-			return nil
-		},
+  oracle-financials-agent rotate --owner treasury --dry-run
+  oracle-financials-agent rotate gl-prod --before now --yes --output json`,
+		Args: selectionArgs(&selection),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := s.confirm(args[0], yes); err != nil {
+			if len(args) != 1 || !selection.OnlyNames() || s.dryRun || s.flags.Changed("before") {
+				return rotateSelection(cmd, args)
+			}
+			switch err := s.confirm(cmd.Context(), "Rotate the password of "+args[0]+" now?", "rotated"); {
+			case errors.Is(err, errDeclined):
+				s.warn("Nothing was rotated.")
+				return exitError(output.ExitWarning)
+			case err != nil:
 				return err
 			}
 			c, ctx, cancel, err := s.connect(cmd.Context(), rotateTime)
@@ -61,25 +77,10 @@ Vault after it.`,
 			return c.rotate(ctx, args)
 		},
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	selectionFlags(cmd, &selection)
+	s.confirmFlags(cmd)
+	cmd.Flags().StringVar(&before, "before", "", "rotate passwords from before this `TIME`: now, or such as 2026-11-03T14:00Z")
 	return cmd
-}
-
-// confirm asks a person, where there is one.
-func (s *settings) confirm(name string, yes bool) error {
-	if yes {
-		return nil
-	}
-	if !term.IsTerminal(int(s.proc.in.Fd())) {
-		return errors.New("nothing was rotated, because there is no terminal to ask for confirmation: use --yes to confirm")
-	}
-	fmt.Fprintf(s.proc.err, "Rotate the password of %s now? Enter yes to confirm: ", output.Line(name))
-	answer, err := bufio.NewReader(s.proc.in).ReadString('\n')
-	if err != nil || strings.TrimSpace(strings.ToLower(answer)) != "yes" {
-		s.warn("Nothing was rotated.")
-		return exitError(output.ExitWarning)
-	}
-	return nil
 }
 
 func (c *connection) rotate(ctx context.Context, args []string) error {
@@ -106,8 +107,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 
 // explainLostResponse says of a lost answer that the rotation may have begun.
 func explainLostResponse(name once.Name, err error) error {
-	var fault *engine.Fault
-	if errors.As(err, &fault) && fault.Kind == engine.Unreachable {
+	if engine.IsKind(err, engine.Unreachable) {
 		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again", err, program, name.Mount, name.Name)
 	}
 	return err

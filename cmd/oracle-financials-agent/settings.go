@@ -32,6 +32,7 @@ type settings struct {
 	mounts    []string
 	address   string
 	namespace string
+	yes       bool
 	dryRun    bool
 }
 
@@ -53,8 +54,8 @@ func (s *settings) define(root *cobra.Command) {
 	flags.StringArrayVar(&s.mounts, "mount", nil, "`PATH` of a mount of the engine, instead of the configured mounts; can be repeated (default oracle-financials)")
 	flags.StringVarP(&s.output, "output", "o", string(output.Text), "`FORMAT` of the output: text, json or nagios")
 	flags.DurationVar(&s.timeout, "timeout", 0, "time limit of the command as a `DURATION`, such as 90s or 15m (default: see each command)")
-	flags.StringVar(&s.address, "address", "", "Vault's `URL`, instead of VAULT_ADDR")
-	flags.StringVar(&s.namespace, "namespace", "", "`NAMESPACE` of the mounts, instead of VAULT_NAMESPACE (Vault Enterprise)")
+	flags.StringVar(&s.address, "address", "", "Vault's `URL`, instead of VAULT_ADDR or BAO_ADDR")
+	flags.StringVar(&s.namespace, "namespace", "", "`NAMESPACE` of the mounts, instead of VAULT_NAMESPACE or BAO_NAMESPACE")
 	flags.String("log-level", "", "lowest `LEVEL` to log: trace, debug, info, warn or error (default info)")
 	flags.String("log-format", "", "`FORMAT` of the log: standard or json (default standard)")
 	for flag, list := range map[string][]string{

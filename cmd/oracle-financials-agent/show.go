@@ -1,10 +1,13 @@
 package main
 
 import (
+	"context"
+	"errors"
 	"io"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
@@ -19,6 +22,19 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 		shown.Statuses = append(shown.Statuses, mount.Statuses...)
 	}
 	return shown
+}
+
+// readSelected returns the selected integrations of the mounts that can be read, and a fault for each other mount. With --all,
+// a mount without integrations is not an error.
+func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.Estate, err error) {
+	shown = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
+	if !selection.All {
+		shown.Statuses, err = selection.Select(shown.Statuses)
+	}
+	if errors.Is(err, fleet.ErrEmpty) && len(shown.Faults) > 0 {
+		return shown, nil // the faults explain why nothing matched
+	}
+	return shown, err
 }
 
 // estateOfAnswers is what was learned of integrations that were asked one by one.

@@ -1,9 +1,12 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
 func validateCommand(s *settings) *cobra.Command {
@@ -28,6 +31,9 @@ does not connect to Vault. Exit code: 0, or 3 if there is an error.`,
 					fmt.Fprintf(cmd.ErrOrStderr(), "Warning: %s.\n", warning)
 				}
 			}
+			if s.config != "" && s.fileHasNoEffect() {
+				s.warn("Warning: %s is empty or sets only defaults, so no receiver is notified: check the template that wrote it.", s.config)
+			}
 			what := "The configuration from environment variables and flags"
 			if s.config != "" {
 				what = s.config
@@ -36,4 +42,14 @@ does not connect to Vault. Exit code: 0, or 3 if there is an error.`,
 			return nil
 		},
 	}
+}
+
+// fileHasNoEffect reports whether the configuration is the same without its file, as it is when a template rendered nothing.
+func (s *settings) fileHasNoEffect() bool {
+	encode := func(path string) string {
+		loaded, _ := config.Load(path, func(string) string { return "" }) // validate has reported any error
+		text, _ := json.Marshal(loaded)                                   // leaves out the origin of each value
+		return string(text)
+	}
+	return encode(s.config) == encode("")
 }

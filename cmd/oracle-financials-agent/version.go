@@ -22,7 +22,7 @@ func builtAs() output.Version {
 	v := output.Version{Name: program, Version: version, Commit: commit, BuildTime: buildTime, Go: runtime.Version()}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-			v.Version = info.Main.Version
+			v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1) // as in package plugin
 		}
 		for _, setting := range info.Settings {
 			switch {

@@ -1,0 +1,27 @@
+package fleet
+
+import (
+	"context"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/once"
+)
+
+// Check checks each integration in Oracle, and returns the answers in the same order. It passes its tasks to run.
+func Check(ctx context.Context, e once.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []once.Answer {
+	answers := make([]once.Answer, len(selected))
+	tasks := make([]Task, len(answers))
+	for i, status := range selected {
+		answers[i].Name = once.Name{Mount: status.Mount, Name: status.Name}
+		tasks[i] = Task{Name: status.Name, Pod: status.ServerURL, Run: func(ctx context.Context, _ bool) Result {
+			answers[i] = once.Check(ctx, e, answers[i].Name)
+			return Result{Outcome: Done}
+		}}
+	}
+	for i, result := range run(ctx, tasks) {
+		if result.Outcome != Done {
+			answers[i].Fault = "was not checked, because " + once.WhyEnded(ctx)
+		}
+	}
+	return answers
+}

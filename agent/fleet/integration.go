@@ -1,0 +1,74 @@
+package fleet
+
+import (
+	"context"
+	"encoding/json"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// Action is the work of a command for one integration. The rules of Task.Run apply.
+type Action func(ctx context.Context, status estate.Status, dryRun bool) Result
+
+// Tasks returns a task for each integration.
+func Tasks(selected []estate.Status, action Action) []Task {
+	tasks := make([]Task, len(selected))
+	for i, status := range selected {
+		run := func(ctx context.Context, dryRun bool) Result { return action(ctx, status, dryRun) }
+		tasks[i] = Task{Mount: status.Mount, Name: status.Name, Pod: status.ServerURL, Run: run}
+	}
+	return tasks
+}
+
+// entry holds the settings of an integration that its status does not show.
+type entry struct {
+	HasPassword bool   `json:"password_set"`
+	Username    string `json:"username"`
+	Standby     string `json:"standby_username"`
+	Directory   string `json:"directory"`
+	SelfManaged bool   `json:"self_managed"`
+	ProxyURL    string `json:"proxy_url"`
+}
+
+func readEntry(ctx context.Context, e *engine.Engine, s estate.Status) (entry, error) {
+	var settings entry
+	err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &settings)
+	return settings, err
+}
+
+// usernames returns the user of a single account, or both users of a pair.
+func (e entry) usernames() []string {
+	if e.Standby == "" {
+		return []string{e.Username}
+	}
+	return []string{e.Username, e.Standby}
+}
+
+// rotatingAccount returns the side and status of the account that a rotation changes, which is the standby of a pair.
+func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
+	var pair struct {
+		Standby *estate.Status `json:"standby"`
+	}
+	if json.Unmarshal(s.Said, &pair) != nil || pair.Standby == nil {
+		return account.SideCurrent, s
+	}
+	return account.SideStandby, *pair.Standby
+}
+
+// rotationOpen reports whether a rotation has started, and the engine can still finish it.
+func rotationOpen(s estate.Status) bool {
+	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
+}
+
+// writeForStatus writes to a path that responds with the status of the integration s.
+func writeForStatus(ctx context.Context, e *engine.Engine, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
+	var data json.RawMessage
+	warnings, err := e.Write(ctx, s.Mount, path+"/"+s.Name, fields, &data)
+	if err != nil {
+		return s, nil, err
+	}
+	s, err = estate.ReadStatus(s.Mount, s.Name, data)
+	return s, warnings, err
+}

@@ -1,0 +1,147 @@
+package fleet
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// CheckOnePod returns an error if the integrations are on several pods, so that a pattern cannot reach production by accident.
+func CheckOnePod(selected []estate.Status) error {
+	for _, s := range selected {
+		if first := podOf(selected[0].ServerURL); podOf(s.ServerURL) != first {
+			return fmt.Errorf("the selection includes both %s and %s: name the refreshed pod with --pod", first, podOf(s.ServerURL))
+		}
+	}
+	return nil
+}
+
+// CheckSigners returns a task for each signer of the selected integrations, which tests whether the identity domain trusts it.
+func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
+	var tasks []Task
+	for _, s := range selected {
+		path := "signers/" + signerOf(s)
+		if s.Token == nil || slices.ContainsFunc(tasks, func(t Task) bool { return t.Mount == s.Mount && t.Name == path }) {
+			continue
+		}
+		tasks = append(tasks, Task{Mount: s.Mount, Name: path, Pod: s.ServerURL, Run: func(ctx context.Context, dryRun bool) Result {
+			if dryRun {
+				return Resultf(Planned, "would test whether the identity domain trusts its key")
+			}
+			var signer estate.Signer
+			warnings, err := e.Write(ctx, s.Mount, path+"/check", nil, &signer)
+			switch {
+			case err != nil:
+				return Failure(err)
+			case signer.State != account.SignerOK:
+				return Resultf(Failed, "%s", signer.Message).withWarnings(warnings...)
+			}
+			return Resultf(Unchanged, "the identity domain trusts its key").withWarnings(warnings...)
+		}})
+	}
+	return tasks
+}
+
+// Recover is the action that restores an integration after its pod was refreshed from another one. It rotates without testing
+// the stored passwords: a wrong one brings the account closer to a lock, and a right one is also valid on the source pod.
+func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Result {
+	settings, err := readEntry(ctx, r.Engine, s)
+	if err != nil {
+		return Failure(err)
+	}
+	settings.SelfManaged = false // the user would have to log in with the password that the refresh replaced
+	if advice := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
+	}
+	result := r.replacePasswords(ctx, s, settings, dryRun)
+	switch {
+	case result.Outcome == Failed:
+		return r.explainFailure(ctx, s, result)
+	case result.Outcome.Succeeded() && s.Token != nil:
+		result = result.and(r.verifyToken(ctx, s, dryRun))
+	}
+	if dryRun || !result.Outcome.Succeeded() {
+		return result
+	}
+	return result.and(r.verifyAccess(ctx, s))
+}
+
+// verifyAccess fails if the user cannot work although the password is new. A refresh also replaces the user's roles.
+func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
+	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
+	if err == nil && lacksAccess(s) && s.Version == selected.Version && !s.Held { // the status may predate a repair
+		s, _, err = r.Engine.Check(ctx, s.Mount, s.Name)
+	}
+	switch {
+	case err != nil:
+		return Failure(err)
+	case lacksAccess(s):
+		return Resultf(Failed, "%s", s.Message)
+	}
+	return Result{Outcome: Unchanged}
+}
+
+// lacksAccess reports whether Oracle denies the login or a module. It looks at the modules because a pause hides that state.
+func lacksAccess(s estate.Status) bool {
+	for _, module := range s.Modules {
+		if !module.Accessible() {
+			return true
+		}
+	}
+	return s.Severity == account.SeverityCritical && !s.Disabled
+}
+
+// directoryAdvice returns the repair for an integration's directory if Oracle refuses its login, and otherwise "".
+func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) string {
+	var d estate.Directory
+	path := "directories/" + s.Directory
+	if s.Directory == "" || r.Engine.Read(ctx, s.Mount, path, nil, &d) != nil || d.State != account.DirectoryHeld && d.State != account.DirectoryRejected {
+		return ""
+	}
+	if d.Type != fusionDirectory {
+		return path + ": " + d.Message
+	}
+	return fmt.Sprintf("set a new password for the directory's user in Fusion, ask an administrator to run "+
+		"vault write %s/%s/reconcile action=adopt password=@FILE, and run this command again", s.Mount, path)
+}
+
+// explainFailure replaces the engine's general advice for a failed rotation if a refresh is the likely cause.
+func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
+	if advice := r.directoryAdvice(ctx, s); advice != "" {
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
+	}
+	now, err := r.Engine.Status(ctx, s.Mount, s.Name)
+	if err != nil || !strings.HasPrefix(now.RotationError, string(account.NoSuchUser)+":") {
+		return result
+	}
+	_, missing := rotatingAccount(now)
+	return Resultf(Failed, "the pod no longer has the user %s: create it with its roles and any password and run this command again, "+
+		"or run vault delete %s/integrations/%s", cmp.Or(missing.Username, s.Username), s.Mount, s.Name)
+}
+
+// verifyToken tests access by token, which also ends the wait after a refused token.
+func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
+	works := func(token *estate.Token) bool {
+		return token == nil || token.Severity != account.SeverityCritical && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)
+	}
+	switch {
+	case works(s.Token):
+		return Resultf(Unchanged, "tokens work")
+	case dryRun:
+		return Resultf(Planned, "would test a token")
+	}
+	s, warnings, err := writeForStatus(ctx, r.Engine, s, "reconcile", engine.Fields{"action": "release"})
+	switch {
+	case err != nil:
+		return Failure(err)
+	case !works(s.Token):
+		return Resultf(Failed, "no token was verified: %s", s.Token.Message).withWarnings(warnings...)
+	}
+	return Resultf(Done, "tokens work")
+}

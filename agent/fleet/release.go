@@ -1,0 +1,114 @@
+package fleet
+
+import (
+	"context"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// Release returns the action that tests each held account with one login. If countReset is set, the operator states that
+// Oracle's count of failed logins is zero again.
+func Release(e *engine.Engine, countReset bool) Action {
+	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
+		if len(heldSides(selected)) == 0 {
+			return Resultf(Unchanged, "is not held")
+		}
+		if dryRun {
+			return Resultf(Planned, "would test each held account with one login")
+		}
+		s, err := e.Status(ctx, selected.Mount, selected.Name)
+		if err != nil {
+			return Failure(err)
+		}
+		var warnings []string
+		for _, side := range heldSides(s) {
+			if accountOn(side, s).Refused > accountOn(side, selected).Refused {
+				continue // refused since the selection, for example during ReleaseDirectories
+			}
+			var more []string
+			s, more, err = writeForStatus(ctx, e, s, "reconcile", engine.Fields{"action": "release", "account": side, "count_reset": countReset})
+			if err != nil {
+				return Failure(err)
+			}
+			warnings = append(warnings, more...)
+		}
+		if len(heldSides(s)) > 0 {
+			return Resultf(Failed, "still held: %s", s.Message).withWarnings(warnings...)
+		}
+		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
+	}
+}
+
+// heldSides returns the accounts that wait for a release, because of a hold, a refused token or an open rotation.
+func heldSides(s estate.Status) []account.Side {
+	var sides []account.Side
+	if s.Held || s.Token != nil && s.Token.Reason == account.ReasonTokenRefused {
+		sides = append(sides, account.SideCurrent)
+	}
+	if side, rotating := rotatingAccount(s); rotating.Held || rotationOpen(s) {
+		sides = append(sides, side)
+	}
+	return slices.Compact(sides)
+}
+
+func accountOn(side account.Side, s estate.Status) estate.Status {
+	if side == account.SideStandby {
+		_, s = rotatingAccount(s)
+	}
+	return s
+}
+
+// ReleaseDirectories returns a task for each held directory of the selected integrations. An operator can release only a fusion
+// directory, and only together with its whole pod.
+func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
+	var tasks []Task
+	for _, d := range directoriesOf(all, selected) {
+		if d.State != account.DirectoryHeld {
+			continue
+		}
+		elsewhere := func(s estate.Status) bool { return s.Mount != d.Mount || s.ServerURL != d.URL }
+		wholePod := len(slices.DeleteFunc(all.All(), elsewhere)) == len(slices.DeleteFunc(slices.Clone(selected), elsewhere))
+		path := "directories/" + d.Name
+		tasks = append(tasks, Task{Mount: d.Mount, Name: path, Pod: d.URL, Run: func(ctx context.Context, dryRun bool) Result {
+			switch {
+			case d.Type != fusionDirectory:
+				return Resultf(Skipped, "is held: ask an administrator to run vault write %s/%s/reconcile action=release", d.Mount, path)
+			case !wholePod:
+				return Resultf(Skipped, "is held: to release it, select its whole pod with --pod %s", d.URL)
+			case dryRun:
+				return Resultf(Planned, "would test its password with one login")
+			}
+			_, err := e.Write(ctx, d.Mount, "release", engine.Fields{"server_url": d.URL, "count_reset": countReset}, nil)
+			if err == nil {
+				err = e.Read(ctx, d.Mount, path, nil, &d)
+			}
+			switch {
+			case err != nil:
+				return Failure(err)
+			case d.State == account.DirectoryHeld:
+				return Resultf(Failed, "still held: %s", d.Message)
+			}
+			return Resultf(Done, "released; the state is %s", d.State)
+		}})
+	}
+	return tasks
+}
+
+// fusionDirectory is the type of a directory that logs in to the pod as a user.
+const fusionDirectory = "fusion"
+
+// directoriesOf returns the directories that the selected integrations use.
+func directoriesOf(all estate.Snapshot, selected []estate.Status) []estate.Directory {
+	var used []estate.Directory
+	for _, mount := range all.Mounts {
+		for _, d := range mount.Directories {
+			if slices.ContainsFunc(selected, func(s estate.Status) bool { return s.Mount == d.Mount && s.Directory == d.Name }) {
+				used = append(used, d)
+			}
+		}
+	}
+	return used
+}

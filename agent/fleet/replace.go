@@ -1,0 +1,84 @@
+package fleet
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// Replace returns the action that replaces every secret which a reader of an integration can have: the proxy's password, and the
+// password of each account. Its warnings name the access that it cannot end.
+func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
+	replaced := map[string]map[string]bool{}
+	for _, mount := range mounts {
+		replaced[mount] = r.newProxyPasswords(ctx, mount)
+	}
+	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		settings, err := readEntry(ctx, r.Engine, s)
+		if err != nil {
+			return Failure(err)
+		}
+		// The proxy's password comes first, because it can be replaced even while Oracle is down.
+		proxy := Result{Outcome: Unchanged}
+		if settings.ProxyURL != "" && !replaced[s.Mount][s.Name] {
+			proxy = r.replaceProxyPassword(ctx, s, dryRun)
+		}
+		result := r.replacePasswords(ctx, s, settings, dryRun)
+		if !result.Outcome.Succeeded() {
+			result = result.withWarnings("a leaked password may still work: if this cannot wait, deactivate " +
+				strings.Join(settings.usernames(), " and ") + " in Fusion")
+		}
+		if !settings.HasPassword {
+			result = result.withWarnings("Oracle may still accept a password that Vault does not hold: if one leaked, reset it in Fusion")
+		}
+		if s.Token != nil {
+			result = result.withWarnings("tokens cannot be revoked, and work until they expire (token_ttl, at most an hour); " +
+				"the signer's key was not replaced, because no reader receives it")
+		}
+		return proxy.and(result)
+	}
+}
+
+func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryRun bool) Result {
+	if dryRun {
+		return Resultf(Planned, "would replace the proxy's password")
+	}
+	if _, err := r.Engine.Patch(ctx, s.Mount, "integrations/"+s.Name, engine.Fields{"rotate_proxy_password": true}, nil); err != nil {
+		return Failure(fmt.Errorf("replace the proxy's password: %w", err))
+	}
+	return Resultf(Done, "replaced the proxy's password").withWarnings("programs that log in to the proxy need the new password from connector/")
+}
+
+// newProxyPasswords returns the integrations whose proxy password changed after the cutoff. If the audit record cannot be read,
+// it returns those found so far: replacing a password twice is better than leaving a leaked one.
+func (r Rotator) newProxyPasswords(ctx context.Context, mount string) map[string]bool {
+	names := map[string]bool{}
+	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}}
+	for {
+		var page struct {
+			Events []struct {
+				Name   string   `json:"name"`
+				Fields []string `json:"fields"`
+			} `json:"events"`
+			Next string `json:"next"`
+		}
+		if r.Engine.Read(ctx, mount, "audit", query, &page) != nil {
+			return names
+		}
+		for _, event := range page.Events {
+			if slices.Contains(event.Fields, "proxy_password") {
+				names[event.Name] = true
+			}
+		}
+		if page.Next == "" {
+			return names
+		}
+		query.Set("after", page.Next)
+	}
+}

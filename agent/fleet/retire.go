@@ -1,0 +1,62 @@
+package fleet
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// RetireOptions configure Retire.
+type RetireOptions struct {
+	Force      bool // also retire a password that was read in the last 35 days
+	Invalidate bool // also set a password in Oracle that is not stored anywhere
+}
+
+// Retire returns the action that removes the passwords of an integration whose tokens work.
+func Retire(e *engine.Engine, o RetireOptions) Action {
+	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		var response struct {
+			Result      string `json:"result"`
+			Invalidated bool   `json:"invalidated"`
+		}
+		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
+		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
+		if err != nil {
+			return Failure(err)
+		}
+		result := unknownResult(response.Result)
+		switch {
+		case response.Result == "would_retire" && o.Invalidate:
+			result = Resultf(Planned, "would remove the password from Vault, and invalidate it in Oracle")
+		case response.Result == "would_retire":
+			result = Resultf(Planned, "would remove the password from Vault, but not from Oracle")
+		case response.Invalidated:
+			result = Resultf(Done, "removed the password from Vault, and invalidated it in Oracle")
+		case response.Result == "retired" && o.Invalidate:
+			result = Resultf(Failed, "removed the password from Vault, but Oracle may still accept it: reset it in Fusion")
+		case response.Result == "retired":
+			result = Resultf(Done, "removed the password from Vault; Oracle still accepts it")
+		case response.Result == "already_retired":
+			result = Resultf(Unchanged, "has no password")
+		case response.Result == "recently_read":
+			result = Resultf(Skipped, "read in the last 35 days by %s: move the readers to tokens and wait, or use --force", readers(s))
+		}
+		return result.withWarnings(warnings...)
+	}
+}
+
+// readers returns the names of the recent readers of the password.
+func readers(s estate.Status) string {
+	var names []string
+	for _, reader := range s.Usage.StillReads(time.Now()) {
+		names = append(names, reader.Name)
+	}
+	return cmp.Or(Abbreviate(names), "an application")
+}
+
+func unknownResult(code string) Result {
+	return Resultf(Unfinished, "the engine reported the unknown result %q: use an agent of the engine's version", code)
+}

@@ -1,0 +1,128 @@
+package fleet
+
+import (
+	"context"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/once"
+)
+
+const (
+	// settleTime limits the wait for one open rotation, so that a few stuck ones do not block the queue of their pod.
+	settleTime = 2 * time.Minute
+	// settlePoll is the interval at which the status of an open rotation is read.
+	settlePoll = time.Second
+)
+
+// Rotator replaces the passwords that were set before a cutoff. A second run with the same cutoff does only the remaining work.
+type Rotator struct {
+	Engine *engine.Engine
+	Cutoff time.Time
+}
+
+// Rotate is the action that rotates an integration once. The password that a pair served until then stays valid.
+func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Result {
+	settings, err := readEntry(ctx, r.Engine, s)
+	switch {
+	case err != nil:
+		return Failure(err)
+	case !settings.HasPassword:
+		return Resultf(Unchanged, "has no password")
+	case settings.Directory == "" && !settings.SelfManaged:
+		return Resultf(Skipped, "cannot be rotated without a directory: add one with set directory=NAME")
+	}
+	return r.ensureRotations(ctx, s, 1, dryRun)
+}
+
+// replacePasswords replaces the password of each account of an integration, or explains how to do that in Fusion.
+func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings entry, dryRun bool) Result {
+	if !settings.HasPassword {
+		return Resultf(Unchanged, "has no password")
+	}
+	if settings.Directory != "" || settings.SelfManaged {
+		return r.ensureRotations(ctx, s, len(settings.usernames()), dryRun)
+	}
+	history, err := r.Engine.History(ctx, s.Mount, s.Name)
+	if err != nil {
+		return Failure(err)
+	}
+	if len(newPasswords(history, r.Cutoff)) > 0 && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
+		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
+	}
+	return Resultf(Skipped, "has no directory: set a new password for %s in Fusion, then run vault patch %s/integrations/%s password=@FILE",
+		settings.Username, s.Mount, s.Name)
+}
+
+// ensureRotations rotates until the integration has had the wanted number of rotations since the cutoff.
+func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wanted int, dryRun bool) Result {
+	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
+	if err != nil {
+		return Failure(err)
+	}
+	result := Resultf(Unchanged, "was already rotated after %s", stamp(r.Cutoff))
+	switch {
+	case s.Phase == account.PhaseUnresolved:
+		return Resultf(Skipped, "%s", s.Message)
+	case rotationOpen(s) && dryRun:
+		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
+	case rotationOpen(s):
+		// Unlike rotate/, a release cannot start another rotation if this one has just ended.
+		side, _ := rotatingAccount(s)
+		if s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side}); result.Outcome != Done {
+			return result
+		}
+	}
+	history, err := r.Engine.History(ctx, s.Mount, s.Name)
+	if err != nil {
+		return Failure(err)
+	}
+	missing := wanted - rotationsSince(s, history, r.Cutoff)
+	switch {
+	case dryRun && missing == 1:
+		return Resultf(Planned, "would rotate once")
+	case dryRun && missing > 1:
+		return Resultf(Planned, "would rotate twice, to replace both passwords of the pair")
+	}
+	for range missing {
+		// With cas, a concurrent run or a scheduled rotation cannot cause an extra rotation.
+		if s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.Version}); result.Outcome != Done {
+			return result
+		}
+	}
+	if wanted > 1 && result.Outcome == Done {
+		return Resultf(Done, "both passwords of the pair are new; the version is %d", s.Version)
+	}
+	return result
+}
+
+// advance starts or continues a rotation with a write to path, waits for its end, and returns the new status.
+func (r Rotator) advance(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
+	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
+	deadline := time.Now().Add(settleTime)
+	for err == nil && rotationOpen(s) && !blocked(s) && time.Now().Before(deadline) && once.Sleep(ctx, settlePoll) {
+		s, err = r.Engine.Status(ctx, before.Mount, before.Name)
+	}
+	switch {
+	case err != nil:
+		return s, Failure(err)
+	case rotationOpen(s):
+		_, rotating := rotatingAccount(s)
+		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message)
+	case s.Phase == account.PhaseUnresolved:
+		return s, Resultf(Failed, "%s", s.Message)
+	case s.RotationError != "":
+		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
+	case s.Version == before.Version && !rotationOpen(before):
+		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
+	}
+	return s, Resultf(Done, "rotated; the version is %d", s.Version)
+}
+
+// blocked reports whether the lockout guard prevents the login that would verify an open rotation.
+func blocked(s estate.Status) bool {
+	_, rotating := rotatingAccount(s)
+	return s.Phase == account.PhaseUnverified && rotating.Held
+}

@@ -1,0 +1,81 @@
+package fleet
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/agent/once"
+)
+
+// oneSecondTasks returns n tasks for each pod.
+func oneSecondTasks(n int, pods ...string) []Task {
+	var tasks []Task
+	for _, pod := range slices.Repeat(pods, n) {
+		tasks = append(tasks, Task{Pod: pod, Run: func(ctx context.Context, _ bool) Result {
+			if !once.Sleep(ctx, time.Second) {
+				return Failure(ctx.Err())
+			}
+			return Result{Outcome: Done}
+		}})
+	}
+	return tasks
+}
+
+func TestRunnerKeepsToItsLimits(t *testing.T) {
+	t.Parallel()
+	for pods, want := range map[string]time.Duration{"a": 2, "a https://A:443": 4, "a b": 2, "a b c d": 4} {
+		synctest.Test(t, func(t *testing.T) {
+			start := time.Now()
+			Runner{Limits: Limits{Total: 4, PerPod: 2}}.Run(t.Context(), oneSecondTasks(4, strings.Fields(pods)...))
+			if got := time.Since(start); got != want*time.Second {
+				t.Errorf("pods %s took %s, want %d seconds", pods, got, want)
+			}
+		})
+	}
+}
+
+func TestInterruptedRunReportsWhatRemains(t *testing.T) {
+	t.Parallel()
+	for done, code := range []int{ExitNone, ExitSome, ExitSome, ExitAll} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(done)*time.Second+time.Millisecond)
+			defer cancel()
+			report := Report{Results: Runner{}.Run(ctx, oneSecondTasks(3, "a"))}
+			if counts := report.counts(); counts[Done] != done || counts[Unfinished] != 3-done || report.ExitCode() != code {
+				t.Errorf("after %d seconds: %v, exit code %d", done, counts, report.ExitCode())
+			}
+		})
+	}
+}
+
+func TestRunnerRepeatsOnlyAfterARateLimit(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		message  string
+		lasts    time.Duration
+		want     Outcome
+		attempts int
+	}{
+		{"HTTP 429", time.Minute, Done, 6},
+		{"HTTP 429", time.Hour, Failed, 6},
+		{"HTTP 401 for gl-429", time.Second, Failed, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			start, attempts := time.Now(), 0
+			results := Runner{}.Run(t.Context(), []Task{{Run: func(context.Context, bool) Result {
+				if attempts++; time.Since(start) < test.lasts {
+					return Failure(errors.New(test.message))
+				}
+				return Result{Outcome: Done}
+			}}})
+			if results[0].Outcome != test.want || attempts != test.attempts {
+				t.Errorf("%+v: %s after %d attempts", test, results[0].Outcome, attempts)
+			}
+		})
+	}
+}

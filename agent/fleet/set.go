@@ -1,0 +1,117 @@
+package fleet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// SettableFields returns the fields that Set accepts. Secrets are excluded because command lines are visible to other users.
+func SettableFields() []string {
+	return []string{
+		"owner", "description", "disabled", "auto_rotate", "policy", "directory", "signer", "modules", "probes", "timeout",
+		"retry_attempts", "paused_until", "pause_reason", "password_set_time", "proxy_url", "self_managed", "accept_broad_privilege",
+	}
+}
+
+// ParseAssignments separates FIELD=VALUE arguments from names. The value null resets a field. Errors never quote a value.
+func ParseAssignments(args []string) (names []string, fields engine.Fields, err error) {
+	fields = engine.Fields{}
+	for _, arg := range args {
+		field, text, found := strings.Cut(arg, "=")
+		if !found {
+			names = append(names, arg)
+			continue
+		}
+		if _, repeated := fields[field]; repeated {
+			return nil, nil, fmt.Errorf("%s is given twice: keep one value", field)
+		}
+		switch {
+		case field == "password" || field == "standby_password":
+			return nil, nil, errors.New("set does not change passwords: use import, rotate or retire")
+		case field == "server_url" || field == "ca_cert":
+			return nil, nil, errors.New("set does not change the address or CA of a pod: use move")
+		case !slices.Contains(SettableFields(), field):
+			return nil, nil, fmt.Errorf("field number %d cannot be set: use %s", len(fields)+1, strings.Join(SettableFields(), ", "))
+		case text == "null":
+			fields[field] = nil
+		case slices.Contains([]string{"disabled", "auto_rotate", "self_managed", "accept_broad_privilege"}, field):
+			if fields[field], err = strconv.ParseBool(text); err != nil {
+				return nil, nil, fmt.Errorf("%s has an invalid value: use true or false", field)
+			}
+		default:
+			fields[field] = text
+		}
+	}
+	if len(fields) == 0 {
+		return nil, nil, errors.New("set needs at least one FIELD=VALUE, such as owner=treasury")
+	}
+	return names, fields, nil
+}
+
+// Set returns the action that patches fields, unless the integration has these values already.
+func Set(e *engine.Engine, fields engine.Fields) Action {
+	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
+		var stored engine.Fields
+		if err := e.Read(ctx, s.Mount, "integrations/"+s.Name, nil, &stored); err != nil {
+			return Failure(err)
+		}
+		changed := changedFields(stored, fields)
+		if len(changed) == 0 {
+			return Resultf(Unchanged, "has these values already")
+		}
+		if dryRun {
+			return planSet(ctx, e, s, fields, changed)
+		}
+		warnings, err := e.Patch(ctx, s.Mount, "integrations/"+s.Name, fields, nil)
+		if err != nil {
+			return Failure(err)
+		}
+		return Resultf(Done, "set %s", strings.Join(changed, ", ")).withWarnings(warnings...)
+	}
+}
+
+// planSet checks that the entries to which the fields refer exist, and warns of a change that can start a rotation.
+func planSet(ctx context.Context, e *engine.Engine, s estate.Status, fields engine.Fields, changed []string) Result {
+	paths := map[string]string{"policy": "policies/", "directory": "directories/", "signer": "signers/"}
+	for _, field := range changed {
+		if name, _ := fields[field].(string); name != "" && paths[field] != "" {
+			if err := e.Read(ctx, s.Mount, paths[field]+name, nil, &struct{}{}); err != nil {
+				return Failure(err)
+			}
+		}
+	}
+	result := Resultf(Planned, "would set %s", strings.Join(changed, ", "))
+	automatic := !s.RotationOff()
+	if value, given := fields["auto_rotate"]; given {
+		automatic = value != false
+	}
+	scheduling := []string{"auto_rotate", "policy", "directory", "self_managed", "password_set_time"}
+	if automatic && slices.ContainsFunc(changed, func(field string) bool { return slices.Contains(scheduling, field) }) {
+		return result.withWarnings("a password that is then due under its policy is rotated at once, so applications must read it from this engine")
+	}
+	return result
+}
+
+// changedFields returns the sorted names of the fields whose values differ from the stored ones. Another spelling of the same
+// value counts as a difference, which costs only a patch without effect.
+func changedFields(stored, fields engine.Fields) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(fields)), func(field string) bool {
+		value := fields[field]
+		switch old := stored[field].(type) {
+		case nil: // reads omit empty fields
+			return value == nil || value == "" || field == "accept_broad_privilege"
+		case []any:
+			return strings.ReplaceAll(strings.Trim(fmt.Sprint(old), "[]"), " ", ",") == value
+		default:
+			return fmt.Sprint(old) == fmt.Sprint(value)
+		}
+	})
+}

@@ -1,0 +1,63 @@
+package main
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/agent/output"
+)
+
+var errDeclined = errors.New("you did not enter yes")
+
+// confirmFlags adds --yes and --dry-run to cmd.
+func (s *settings) confirmFlags(cmd *cobra.Command) {
+	s.dryRunFlag(cmd)
+	cmd.Flags().BoolVarP(&s.yes, "yes", "y", false, "do not ask for confirmation")
+}
+
+// confirm asks a question on the terminal, unless --yes or --dry-run is set. The verb completes "nothing was" in its errors.
+func (s *settings) confirm(ctx context.Context, question, verb string) error {
+	if s.yes || s.dryRun {
+		return nil
+	}
+	if !term.IsTerminal(int(s.proc.in.Fd())) {
+		return fmt.Errorf("nothing was %s, because there is no terminal to ask for confirmation: use --yes to confirm", verb)
+	}
+	fmt.Fprintf(s.proc.err, "%s Enter yes to confirm: ", output.Line(question))
+	confirmed := make(chan bool, 1)
+	go func() { // Ctrl-C ends ctx, but not the read
+		line, err := bufio.NewReader(s.proc.in).ReadString('\n')
+		confirmed <- err == nil && strings.EqualFold(strings.TrimSpace(line), "yes")
+	}()
+	select {
+	case yes := <-confirmed:
+		if yes {
+			return nil
+		}
+	case <-ctx.Done():
+	}
+	return fmt.Errorf("nothing was %s, because %w", verb, errDeclined)
+}
+
+// confirmRotations parses the value of --before, asks for confirmation, and returns a Rotator with that cutoff.
+func (c *connection) confirmRotations(ctx context.Context, t targets, before, question string) (fleet.Rotator, error) {
+	cutoff, err := fleet.ParseCutoff(before, t.vaultTime())
+	if err == nil {
+		err = c.confirm(ctx, question+" "+t.String()+"?", "rotated")
+	}
+	if err == nil && !c.dryRun {
+		if before == "now" { // printed first, so that it is known even if the process is killed
+			c.warn("To continue this run later without rotating anything twice, use --before %s", cutoff.UTC().Format(time.RFC3339))
+		}
+		fleet.WaitPast(ctx, cutoff, t.vaultTime())
+	}
+	return fleet.Rotator{Engine: c.engine, Cutoff: cutoff}, err
+}

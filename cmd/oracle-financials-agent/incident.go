@@ -1,0 +1,73 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+)
+
+func replaceCommand(s *settings) *cobra.Command {
+	var selection fleet.Selection
+	var before string
+	cmd := &cobra.Command{
+		Use:   "replace [NAME...] --before TIME",
+		Short: "After a leak, replace every password of the selected integrations",
+		Long: `Replaces every secret that a reader of an integration can have: the password, both passwords of a
+pair, and the password of its proxy. Applications fail until they read the new ones.
+
+Close the leak first. --before is a time after you closed it, or now. Secrets that were replaced
+after that time stay, so a second run with the same time does only the remaining work.
+
+The command cannot revoke tokens, which work until they expire. It does not replace a signer's key,
+a directory's secret, or users in a proxy's web configuration: see docs/runbook/leak.md.` + operatorHelp,
+		Example: `  oracle-financials-agent replace gl-prod --before now
+  oracle-financials-agent replace --owner treasury --before 2026-11-03T14:00Z --yes`,
+		Args: selectionArgs(&selection),
+		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+			rotator, err := c.confirmRotations(ctx, t, before, "Replace all passwords of")
+			if err != nil {
+				return nil, err
+			}
+			return c.runTasks(ctx, fleet.Tasks(t.selected, rotator.Replace(ctx, c.config.Mounts))), nil
+		}),
+	}
+	selectionFlags(cmd, &selection)
+	s.confirmFlags(cmd)
+	cmd.Flags().StringVar(&before, "before", "", "replace secrets from before this `TIME`: now, or such as 2026-11-03T14:00Z (required)")
+	return cmd
+}
+
+func recoverCommand(s *settings) *cobra.Command {
+	var selection fleet.Selection
+	var before string
+	cmd := &cobra.Command{
+		Use:   "recover --pod URL --before TIME",
+		Short: "Restore access to a pod after an environment refresh",
+		Long: `Gives every account of one pod a new password through its directory, including held accounts and
+both accounts of a pair. Then no password that was copied from the source pod works for them. It
+also tests signers, tokens and modules. If a directory cannot log in, or a user or role is missing,
+it names the repair: see docs/runbook/refresh.md.
+
+--before is a time after the end of the refresh, or now. Passwords that were rotated after that time
+stay, so a second run with the same time does only the remaining work.` + operatorHelp,
+		Example: `  oracle-financials-agent recover --pod abcd-test.fa.us2.oraclecloud.com --before 2026-11-03T14:00Z`,
+		Args:    selectionArgs(&selection),
+		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+			if err := fleet.CheckOnePod(t.selected); err != nil {
+				return nil, err
+			}
+			rotator, err := c.confirmRotations(ctx, t, before, "On "+t.selected[0].ServerURL+", replace all passwords of")
+			if err != nil {
+				return nil, err
+			}
+			signers := c.runTasks(ctx, fleet.CheckSigners(c.engine, t.selected))
+			return append(signers, c.runTasks(ctx, fleet.Tasks(t.selected, rotator.Recover))...), nil
+		}),
+	}
+	selectionFlags(cmd, &selection)
+	s.confirmFlags(cmd)
+	cmd.Flags().StringVar(&before, "before", "", "replace passwords from before this `TIME`: now, or such as 2026-11-03T14:00Z (required)")
+	return cmd
+}

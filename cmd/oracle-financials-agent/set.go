@@ -1,0 +1,38 @@
+package main
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+)
+
+func setCommand(s *settings) *cobra.Command {
+	var selection fleet.Selection
+	var fields engine.Fields
+	cmd := &cobra.Command{
+		Use:   "set [NAME...] FIELD=VALUE...",
+		Short: "Change fields of the selected integrations",
+		Long: `Patches each selected integration, like vault patch. The value null resets a field. The fields are
+owner, description, disabled, auto_rotate, policy, directory, signer, modules, probes, timeout,
+retry_attempts, paused_until, pause_reason, password_set_time, proxy_url, self_managed and
+accept_broad_privilege.` + operatorHelp,
+		Example: `  oracle-financials-agent set 'gl-*' owner=treasury
+  oracle-financials-agent set --pod abcd-test.fa.us2.oraclecloud.com auto_rotate=true --dry-run
+  oracle-financials-agent set gl-prod disabled=true`,
+		Args: func(_ *cobra.Command, args []string) (err error) {
+			if selection.Names, fields, err = fleet.ParseAssignments(args); err != nil {
+				return err
+			}
+			return selection.Validate()
+		},
+		RunE: s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
+			return c.runTasks(ctx, fleet.Tasks(t.selected, fleet.Set(c.engine, fields))), nil
+		}),
+	}
+	selectionFlags(cmd, &selection)
+	s.dryRunFlag(cmd)
+	return cmd
+}
