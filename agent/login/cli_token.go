@@ -22,33 +22,44 @@ import (
 // cliToken finds the token that the vault command would use: VAULT_TOKEN, then the token helper named in ~/.vault, then
 // ~/.vault-token. If there is none, requests are sent without a token, and a Vault Agent or Vault Proxy may add its own.
 type cliToken struct {
+	command   string // "vault" or "bao", for messages
+	variable  string // "VAULT_TOKEN" or "BAO_TOKEN", for messages
 	fromEnv   secret.Value
 	helper    string // path of the token helper
 	file      string // path of ~/.vault-token, or empty without a home directory
 	badConfig bool   // ~/.vault is invalid, so a token helper may have been missed
 }
 
-// tokenMethod returns the method that uses the token of the vault command.
-func tokenMethod() method {
-	command := &cliToken{fromEnv: secret.New(os.Getenv(api.EnvVaultToken))}
-	chosen := method{AuthMethod: &tokenLogin{command: command}, external: true}
-	if !command.fromEnv.IsZero() {
-		chosen.hint = "restart the agent with a new VAULT_TOKEN, or use an auth method that can log in again"
-		return chosen
+// tokenMethod returns the method that uses the token of the vault or bao command.
+func tokenMethod(openBao bool) (method, error) {
+	find, command, variable := vaultToken, "vault", api.EnvVaultToken
+	if openBao {
+		find, command, variable = openBaoToken, "bao", "BAO_TOKEN"
 	}
-	chosen.hint = "run vault login, or set VAULT_TOKEN to a new token"
-	home, err := os.UserHomeDir()
+	source, err := find()
 	if err != nil {
-		return chosen
+		return method{}, err
 	}
-	helper, err := cliconfig.DefaultTokenHelper()
-	if external, is := helper.(*tokenhelper.ExternalTokenHelper); is {
-		command.helper = external.Path()
-		return chosen
+	source.command, source.variable = command, variable
+	hint := "run " + command + " login, or set " + variable + " to a new token"
+	if !source.fromEnv.IsZero() {
+		hint = "restart the agent with a new " + variable + ", or use an auth method that can log in again"
 	}
-	command.badConfig, command.file = err != nil, filepath.Join(home, ".vault-token")
-	chosen.files = []string{command.file}
-	return chosen
+	return method{AuthMethod: &tokenLogin{command: source}, external: true, files: nonEmpty(source.file), hint: hint}, nil
+}
+
+// vaultToken returns the token source of the vault command.
+func vaultToken() (*cliToken, error) {
+	source := &cliToken{fromEnv: secret.New(os.Getenv(api.EnvVaultToken))}
+	if home, err := os.UserHomeDir(); err == nil && source.fromEnv.IsZero() {
+		helper, err := cliconfig.DefaultTokenHelper()
+		if external, ok := helper.(*tokenhelper.ExternalTokenHelper); ok {
+			source.helper = external.Path()
+		} else {
+			source.badConfig, source.file = err != nil, filepath.Join(home, ".vault-token")
+		}
+	}
+	return source, nil
 }
 
 // read returns the token, or the zero value if there is none.
@@ -75,17 +86,17 @@ func (c *cliToken) runHelper(ctx context.Context) (secret.Value, error) {
 	output, err := helper.Output()
 	if err != nil {
 		return secret.Value{}, &Failure{Reason: Unready, cause: err, Text: fmt.Sprintf("cannot log in: the token helper %s failed (%s): "+
-			"run it with the argument get to see the reason, or set VAULT_TOKEN", c.helper, oneLine(err.Error()))}
+			"run it with the argument get to see the reason, or set %s", c.helper, oneLine(err.Error()), c.variable)}
 	}
 	return secret.New(strings.TrimSpace(string(output))), nil
 }
 
 // missing returns the failure for a request that Vault denied because it had no token.
 func (c *cliToken) missing(cause error) *Failure {
-	text := "cannot log in: there is no token: set VAULT_TOKEN, run vault login, or choose another vault.auth.method; " +
+	text := "cannot log in: there is no token: set " + c.variable + ", run " + c.command + " login, or choose another vault.auth.method; " +
 		"a Vault Agent or Vault Proxy at this address adds its own with use_auto_auth_token in its api_proxy"
 	if c.helper != "" {
-		text = "cannot log in: the token helper " + c.helper + " has no token: run vault login, or set VAULT_TOKEN"
+		text = "cannot log in: the token helper " + c.helper + " has no token: run " + c.command + " login, or set " + c.variable
 	}
 	if c.badConfig { // omit the parse error: the file may belong to Ansible and hold a password
 		text += "; the agent cannot look for a token helper, because Vault's configuration file (~/.vault) is invalid: run vault token lookup to see the reason"

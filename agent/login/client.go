@@ -1,10 +1,12 @@
 package login
 
 import (
+	"cmp"
 	"crypto/tls"
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/hashicorp/vault/api"
@@ -20,10 +22,20 @@ const revokeTimeout = 5 * time.Second
 
 // newClient returns a Vault client without a token and without retries, and a function that closes its idle connections. Settings
 // in cfg override the environment. If wrap is not nil, it wraps the client's transport.
-func newClient(cfg config.Vault, wrap func(http.RoundTripper) http.RoundTripper) (client *api.Client, closeIdle func(), err error) {
+func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http.RoundTripper) (client *api.Client, closeIdle func(), err error) {
 	settings := api.DefaultConfig()
 	if settings.Error != nil {
 		return nil, nil, fmt.Errorf("read Vault's environment variables: %w", settings.Error)
+	}
+	transport, ok := settings.HttpClient.Transport.(*http.Transport)
+	if !ok {
+		return nil, nil, errors.New("the Vault client's transport cannot be configured")
+	}
+	if openBao {
+		if err := readOpenBaoEnvironment(settings, transport); err != nil {
+			return nil, nil, fmt.Errorf("read OpenBao's environment variables: %w", err)
+		}
+		cfg.Namespace = cmp.Or(cfg.Namespace, os.Getenv("BAO_NAMESPACE"))
 	}
 	settings.MaxRetries = 0
 	if cfg.Address != "" {
@@ -37,10 +49,6 @@ func newClient(cfg config.Vault, wrap func(http.RoundTripper) http.RoundTripper)
 		if err != nil {
 			return nil, nil, fmt.Errorf("vault.ca_cert: %w", err)
 		}
-	}
-	transport, ok := settings.HttpClient.Transport.(*http.Transport)
-	if !ok {
-		return nil, nil, errors.New("the Vault client's transport cannot be configured")
 	}
 	if cfg.Auth.Method == config.MethodCert {
 		transport.TLSClientConfig.GetClientCertificate = certificateLoader(cfg.Auth.ClientCert, cfg.Auth.ClientKey)

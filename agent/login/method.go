@@ -29,11 +29,11 @@ type method struct {
 	lockedHint string // advice if the role may be locked
 }
 
-func newMethod(auth config.Auth) (method, error) {
+func newMethod(auth config.Auth, openBao bool) (method, error) {
 	mount := strings.Trim(cmp.Or(auth.Mount, string(auth.Method)), "/")
 	switch auth.Method {
 	case config.MethodToken:
-		return tokenMethod(), nil
+		return tokenMethod(openBao)
 	case config.MethodTokenFile:
 		return method{
 			AuthMethod: &tokenLogin{file: auth.TokenFile}, files: []string{auth.TokenFile}, external: true, renewedElsewhere: true,
@@ -55,7 +55,8 @@ func newMethod(auth config.Auth) (method, error) {
 	case config.MethodJWT:
 		return method{
 			AuthMethod: &jwtLogin{mount: mount, auth: auth}, files: nonEmpty(auth.JWTFile),
-			hint: "check that the role " + auth.Role + " at auth/" + mount + " accepts the claims of the token in " + auth.JWTFile + ", and that the token has not expired",
+			hint: "check that the role " + auth.Role + " at auth/" + mount + " accepts the claims of the token in " + auth.JWTFile +
+				", and that the token has not expired",
 		}, nil
 	case config.MethodCert:
 		return method{

@@ -30,6 +30,7 @@ type Session struct {
 	rejected    chan struct{} // signals a 403; several signals are merged
 	lastRelogin time.Time     // time of the last login caused by a denied lookup
 	refused     ledger        // refusals that count towards the role's lockout
+	envNote     string        // added to login failures; see useOpenBao
 
 	mu      sync.Mutex
 	token   *token
@@ -54,22 +55,23 @@ func New(cfg config.Vault, logger hclog.Logger) (*Session, error) {
 
 // newSession is like New, but lets tests wrap the transport.
 func newSession(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripper) http.RoundTripper) (*Session, error) {
-	chosen, err := newMethod(cfg.Auth)
+	openBao, envNote := useOpenBao(cfg.Address)
+	chosen, err := newMethod(cfg.Auth, openBao)
 	if err != nil {
 		return nil, err
 	}
 	chosen.name = cfg.Auth.Method
-	client, _, err := newClient(cfg, wrap)
+	client, _, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err
 	}
-	authClient, closeIdle, err := newClient(cfg, wrap)
+	authClient, closeIdle, err := newClient(cfg, openBao, wrap)
 	if err != nil {
 		return nil, err
 	}
 	return &Session{
 		log: logger, method: chosen, client: client, authClient: authClient, closeIdle: closeIdle,
-		rejected: make(chan struct{}, 1), failure: errNoLogin,
+		rejected: make(chan struct{}, 1), failure: errNoLogin, envNote: envNote,
 	}, nil
 }
 
@@ -139,6 +141,9 @@ func (s *Session) Login(ctx context.Context) error {
 
 // fail records failure for Client, and returns it.
 func (s *Session) fail(failure *Failure) error {
+	if s.envNote != "" {
+		failure.Text += "; " + s.envNote
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.failure = failure

@@ -1,0 +1,108 @@
+package login
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/hashicorp/go-secure-stdlib/parseutil"
+	"github.com/hashicorp/hcl"
+	"github.com/hashicorp/vault/api"
+	"github.com/hashicorp/vault/api/tokenhelper"
+
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// useOpenBao reports whether the session reads OpenBao's environment variables in place of Vault's. The two sets are never mixed,
+// because they may describe different servers. The note explains the choice after a failed login; it is empty without OpenBao.
+func useOpenBao(address string) (use bool, note string) {
+	server, agent := os.Getenv("BAO_ADDR"), os.Getenv("BAO_AGENT_ADDR")
+	if server+agent+os.Getenv("BAO_TOKEN") == "" {
+		return false, ""
+	}
+	const ignored = "the BAO_ variables are ignored, because "
+	// A list, not a prefix: Kubernetes sets VAULT_PORT and others for any service named vault.
+	for _, name := range []string{
+		api.EnvVaultAddress, api.EnvVaultAgentAddr, api.EnvVaultToken, api.EnvVaultNamespace, api.EnvVaultHeaders, "VAULT_CONFIG_PATH",
+		api.EnvVaultCACert, api.EnvVaultCACertBytes, api.EnvVaultCAPath, api.EnvVaultClientCert, api.EnvVaultClientKey,
+		api.EnvVaultSkipVerify, api.EnvVaultTLSServerName, api.EnvHTTPProxy, api.EnvVaultProxyAddr, api.EnvVaultSRVLookup,
+	} {
+		if os.Getenv(name) != "" {
+			return false, ignored + name + " is set"
+		}
+	}
+	switch address = strings.TrimRight(address, "/"); {
+	case server+agent == "":
+		return false, ignored + "BAO_ADDR is not set"
+	case address != "" && address != strings.TrimRight(server, "/") && address != strings.TrimRight(agent, "/"):
+		return false, ignored + "vault.address or --address differs from BAO_ADDR"
+	}
+	return true, "the agent reads BAO_ variables in place of VAULT_ variables"
+}
+
+// readOpenBaoEnvironment applies OpenBao's connection variables. Vault's client reads only its own.
+func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (err error) {
+	settings.Address, settings.AgentAddress = cmp.Or(os.Getenv("BAO_ADDR"), settings.Address), os.Getenv("BAO_AGENT_ADDR")
+	tls := api.TLSConfig{
+		CACert: os.Getenv("BAO_CACERT"), CACertBytes: []byte(os.Getenv("BAO_CACERT_BYTES")), CAPath: os.Getenv("BAO_CAPATH"),
+		ClientCert: os.Getenv("BAO_CLIENT_CERT"), ClientKey: os.Getenv("BAO_CLIENT_KEY"), TLSServerName: os.Getenv("BAO_TLS_SERVER_NAME"),
+	}
+	for name, flag := range map[string]*bool{
+		"BAO_SKIP_VERIFY": &tls.Insecure, "BAO_SRV_LOOKUP": &settings.SRVLookup, "BAO_DISABLE_REDIRECTS": &settings.DisableRedirects,
+	} {
+		if *flag, err = strconv.ParseBool(cmp.Or(os.Getenv(name), strconv.FormatBool(*flag))); err != nil {
+			return fmt.Errorf("%s must be true or false", name)
+		}
+	}
+	timeout, err := parseutil.ParseDurationSecond(os.Getenv("BAO_CLIENT_TIMEOUT"))
+	if err != nil {
+		return errors.New("BAO_CLIENT_TIMEOUT must be a duration, such as 60s")
+	}
+	settings.Timeout = cmp.Or(timeout, settings.Timeout)
+	if text := cmp.Or(os.Getenv("BAO_PROXY_ADDR"), os.Getenv("BAO_HTTP_PROXY")); text != "" {
+		proxy, err := url.Parse(text)
+		if err != nil {
+			return errors.New("BAO_PROXY_ADDR or BAO_HTTP_PROXY must be a URL") // err may quote a password
+		}
+		transport.Proxy = http.ProxyURL(proxy)
+	}
+	return settings.ConfigureTLS(&tls)
+}
+
+// openBaoToken returns the token source of the bao command. It never uses Vault's token helper, but by default both commands store
+// their token in ~/.vault-token.
+func openBaoToken() (*cliToken, error) {
+	if token := secret.New(os.Getenv("BAO_TOKEN")); !token.IsZero() {
+		return &cliToken{fromEnv: token}, nil
+	}
+	configFile, tokenFile := os.Getenv("BAO_CONFIG_PATH"), os.Getenv("BAO_TOKEN_PATH")
+	if home, err := os.UserHomeDir(); err == nil {
+		configFile, tokenFile = cmp.Or(configFile, filepath.Join(home, ".bao")), cmp.Or(tokenFile, filepath.Join(home, ".vault-token"))
+		if rest, ok := strings.CutPrefix(configFile, "~/"); ok {
+			configFile = filepath.Join(home, rest)
+		}
+	}
+	var settings struct {
+		Helper string `hcl:"token_helper"`
+	}
+	text, err := os.ReadFile(configFile) //nolint:gosec // the user names the file
+	if err != nil && !errors.Is(err, fs.ErrNotExist) || hcl.Unmarshal(config.Text(text), &settings) != nil {
+		return nil, fmt.Errorf("cannot read OpenBao's configuration %s: run bao token lookup to see the reason, or set BAO_TOKEN", configFile)
+	}
+	if settings.Helper == "" {
+		return &cliToken{file: tokenFile}, nil
+	}
+	helper, err := tokenhelper.ExternalTokenHelperPath(settings.Helper)
+	if err != nil {
+		return nil, fmt.Errorf("cannot find the token helper (%w): correct %s, or set BAO_TOKEN", err, configFile)
+	}
+	return &cliToken{helper: helper}, nil
+}
