@@ -1,4 +1,10 @@
-// Package deploy has no code, only tests: that the systemd units are what systemd takes, and that the page on how to
-// install things names things that are there. What is in its folders is tested beside them, the chart and the container in
-// tools/chart.
+// Package deploy holds the files that operators install. Its tests check the systemd units and the paths in README.md. The chart and
+// the container image are tested in tools/chart.
 package deploy
+
+import _ "embed" // for WebhookSchema
+
+// WebhookSchema is the JSON Schema of the agent's webhook events. Tests validate every event against it.
+//
+//go:embed agent/webhook.schema.json
+var WebhookSchema string

@@ -23,7 +23,7 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 	before := p.ledger.Entries[i.Key]
 	e := before.countFlap(i.fingerprint(), p.now).markSent(i.fingerprint(), p.now).withNewID(base)
 	e.Fingerprint, e.State, e.Reason, e.Severity, e.Title, e.Mount, e.Name, e.URL = i.fingerprint(), i.State, i.Reason, i.Severity, i.Title, i.Mount, i.Name, i.URL
-	e.Since = i.Since
+	e.Since, e.About = i.Since, i.About
 	if e.Since.IsZero() {
 		e.Since = p.now
 	}
@@ -73,11 +73,8 @@ func mergeIncidents(all []Incident) Incident {
 	group := Incident{
 		State: first.State, Reason: first.Reason, Severity: first.Severity, Mount: first.Mount, URL: first.URL, Since: first.Since,
 		Key:   keyOf("together", first.Mount, hostOf(first.URL), first.fingerprint()),
-		Title: groupTitle(first.URL, len(all), first.State),
+		Title: groupTitle(first.URL, len(all), problemName(first.State, first.Reason)),
 		Text:  first.Text,
-	}
-	if first.State == string(account.StateOK) {
-		group.Title = groupTitle(first.URL, len(all), first.Reason)
 	}
 	for _, i := range all {
 		group.Members = append(group.Members, memberOf(i))
@@ -85,6 +82,7 @@ func mergeIncidents(all []Incident) Incident {
 			group.Since = i.Since
 		}
 	}
+	group.About = sharedAbout(group.Members)
 	return group
 }
 
@@ -109,16 +107,18 @@ func (p *planner) repeatGroup(key string, e Entry, left []string) {
 func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 	group := Incident{
 		Key: key, State: e.State, Severity: e.Severity, Mount: e.Mount, URL: e.URL, Since: e.Since,
-		Reason: e.Reason, Title: groupTitle(e.URL, len(left), strings.ToLower(e.label())),
+		Reason: e.Reason, Title: groupTitle(e.URL, len(left), problemName(e.State, e.Reason)),
 	}
 	for _, member := range left {
 		i, known := p.current[member]
 		if !known { // for example, the member's pod is unreachable at the moment
-			i = Incident{Key: member, Name: p.ledger.Entries[member].Name, State: p.ledger.Entries[member].State}
+			last := p.ledger.Entries[member]
+			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
 		}
 		group.Members = append(group.Members, memberOf(i))
 		group.Text, group.Reason = cmp.Or(group.Text, i.Text), cmp.Or(group.Reason, i.Reason)
 	}
+	group.About = sharedAbout(group.Members)
 	return group
 }
 
@@ -127,7 +127,7 @@ func (p *planner) resolved(key string, e Entry) receiver.Message {
 	return receiver.Message{
 		ID: e.ID + "/resolved", Key: key, Kind: receiver.Resolved, Severity: account.SeverityOK, State: p.seen.States[key],
 		Title: e.Title, Text: p.resolvedText(key, e), Time: p.now, Since: e.Since, Mount: e.Mount, Name: e.Name, ServerURL: e.URL,
-		MemberCount: len(e.Members), Was: e.alert(),
+		MemberCount: len(e.Members), Was: e.alert(), About: e.About,
 	}
 }
 
@@ -156,27 +156,15 @@ func (p *planner) resolvedText(key string, e Entry) string {
 		return "It was deleted."
 	case e.Name != "" && state != string(account.StateOK):
 		return fmt.Sprintf("The state is %s now, about which this receiver gets no notifications. The problem (%s) began at %s.",
-			withSpaces(state), strings.ToLower(e.label()), stamp(e.Since))
+			withSpaces(state), problemName(e.State, e.Reason), stamp(e.Since))
 	case e.Name != "":
-		return fmt.Sprintf("The state is ok now. The problem (%s) began at %s.", strings.ToLower(e.label()), stamp(e.Since))
+		return fmt.Sprintf("The state is ok now. The problem (%s) began at %s.", problemName(e.State, e.Reason), stamp(e.Since))
 	case e.State == StateSourceDown:
 		return "The mount can be read again."
 	case e.State == StateSweepLate:
 		return "The overdue checks and rotations have run."
 	}
-	return fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", strings.ToLower(e.label()), stamp(e.Since))
-}
-
-// label names the problem by its state, or by its reason if the state is ok.
-func (e Entry) label() string {
-	if e.State == string(account.StateOK) && e.Reason != "" {
-		return capital(withSpaces(e.Reason))
-	}
-	return capital(withSpaces(e.State))
-}
-
-func capital(text string) string {
-	return strings.ToUpper(text[:min(1, len(text))]) + text[min(1, len(text)):]
+	return fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", problemName(e.State, e.Reason), stamp(e.Since))
 }
 
 // reminderID returns the message ID of the latest reminder.
@@ -196,7 +184,7 @@ func baseID(i Incident, now time.Time) string {
 
 func messageOf(i Incident, kind receiver.Kind, id string, now time.Time) receiver.Message {
 	m := receiver.Message{
-		ID: id, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Time: now, Since: i.Since,
+		ID: id, Key: i.Key, Kind: kind, Severity: i.Severity, Title: i.Title, Text: i.Text, Time: now, Since: i.Since, About: i.About,
 		Mount: i.Mount, Name: i.Name, State: i.State, Reason: i.Reason, ServerURL: i.URL, Expiry: i.Expiry, MemberCount: len(i.Members),
 	}
 	if m.Since.IsZero() {
@@ -243,7 +231,7 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 			i = p.groupIncident(key, e, p.remaining(key, e))
 		case !active:
 			i = Incident{
-				Key: key, State: e.State, Severity: e.Severity, Title: e.Title, Mount: e.Mount, Name: e.Name, URL: e.URL, Since: e.Since,
+				Key: key, State: e.State, Severity: e.Severity, Title: e.Title, Mount: e.Mount, Name: e.Name, About: e.About, URL: e.URL, Since: e.Since,
 			}
 		}
 		open = append(open, messageOf(i, receiver.Trouble, e.ID, now))

@@ -21,30 +21,22 @@ func (p *planner) expiries() {
 	if p.quiet || severityRank(account.SeverityWarning) < severityRank(p.to.MinSeverity) {
 		return
 	}
-	groups := map[string][]Expiring{}
-	var order []string
+	var due []Expiring
 	for _, e := range p.seen.Expiries {
 		last := p.ledger.Expiries[e.Key]
 		if last.Day == e.day() && last.Threshold <= e.Threshold || p.postponed(e) {
 			continue
 		}
 		p.ledger.Expiries[e.Key] = Reminded{Day: e.day(), Threshold: e.Threshold, Mount: e.Mount}
-		if p.announcedToday(e.Key) {
-			continue
+		if !p.announcedToday(e.Key) {
+			due = append(due, e)
 		}
-		due := strings.Join([]string{e.Mount, hostOf(e.URL), e.day(), fmt.Sprint(e.Threshold)}, "\n")
-		if groups[due] == nil {
-			order = append(order, due)
-		}
-		groups[due] = append(groups[due], e)
 	}
-	for _, due := range order {
-		if all := groups[due]; len(all) > GroupAbove {
-			p.remindExpiryGroup(all)
-			continue
-		}
-		for _, e := range groups[due] {
-			p.remindExpiry(e)
+	for _, batch := range batches(due, func(e Expiring) string { return fmt.Sprintln(e.Mount, hostOf(e.URL), e.day(), e.Threshold) }) {
+		if len(batch) > 1 {
+			p.remindExpiryGroup(batch)
+		} else {
+			p.remindExpiry(batch[0])
 		}
 	}
 }
@@ -76,7 +68,7 @@ func (p *planner) remindExpiry(due Expiring) {
 		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
 		Severity: account.SeverityWarning, State: StateExpiry, Title: fmt.Sprintf("%s: password expires %s", due.Name, inDays(due.Threshold)),
 		Text: "The password expires on " + stamp(due.At) + ". Before that date, rotate it, or set a new one in Fusion and write it to integrations/" + due.Name + ".",
-		Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL, Expiry: &due.At,
+		Time: p.now, Since: p.now, Mount: due.Mount, Name: due.Name, ServerURL: due.URL, Expiry: &due.At, About: due.About,
 	}
 	e, known := p.ledger.Entries[due.Key]
 	if i, troubled := p.current[due.Key]; troubled {
@@ -106,14 +98,15 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 		Time:  p.now, Since: p.now, Mount: first.Mount, ServerURL: first.URL, Expiry: &first.At, MemberCount: len(all),
 	}
 	m.ID = fmt.Sprintf("%s/%d/%d", m.Key, first.Threshold, p.now.Unix())
-	var keys []string
+	var members []Member
 	for _, e := range all {
-		keys = append(keys, e.Key)
-		m.Members = append(m.Members, receiver.Member{Name: e.Name, State: p.seen.States[e.Key]})
+		member := receiver.Member{Name: e.Name, State: p.seen.States[e.Key], About: e.About}
+		members, m.Members = append(members, Member{Key: e.Key, Member: member}), append(m.Members, member)
 	}
+	m.About = sharedAbout(members)
 	m.Members = m.Members[:min(len(m.Members), receiver.MaxMembers)]
 	e := expiryEntry(p.ledger.Entries[m.Key], m, first.day(), p.now)
-	e.Members = keys
+	e.Members = keysOf(members)
 	p.ledger.Entries[m.Key], m.ID = e, e.ID
 	p.messages = append(p.messages, m)
 }
@@ -123,6 +116,7 @@ func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) En
 	e := before.markSent(StateExpiry+"/"+day, now).withNewID(m.ID)
 	e.Resolved, e.Repeats, e.Group, e.Own, e.Fingerprint, e.Day = false, 0, "", false, StateExpiry+"/"+day, day
 	e.State, e.Severity, e.Title, e.Mount, e.Name, e.URL, e.Since = m.State, m.Severity, m.Title, m.Mount, m.Name, m.ServerURL, now
+	e.About = m.About
 	return e
 }
 

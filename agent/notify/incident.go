@@ -9,9 +9,10 @@ import (
 
 // Message states that the agent adds to those of integrations, directories and signers.
 const (
-	StateSourceDown = "source_down" // a mount cannot be read
-	StateSweepLate  = "sweep_late"  // a mount's scheduled work is overdue
-	StateExpiry     = "expiry"      // a password expires soon, and nothing else is wrong
+	StateSourceDown   = "source_down"   // a mount cannot be read
+	StateSweepLate    = "sweep_late"    // a mount's scheduled work is overdue
+	StateExpiry       = "expiry"        // a password expires soon, and nothing else is wrong
+	StateRolesChanged = "roles_changed" // a user gained or lost roles in Oracle
 )
 
 // Incident is a current problem. It does not depend on the receiver.
@@ -27,6 +28,7 @@ type Incident struct {
 	Mount    string
 	Name     string // empty for a group or a mount
 	URL      string // address of the pod or identity domain
+	About    receiver.About
 	Expiry   *time.Time
 	Members  []Member // set for a group, sorted by name
 	// Groupable allows one message for many similar incidents that begin together.
@@ -63,6 +65,7 @@ type Expiring struct {
 	Mount     string
 	Name      string
 	URL       string
+	About     receiver.About
 }
 
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
@@ -72,6 +75,8 @@ func (e Expiring) day() string { return e.At.UTC().Format(time.DateOnly) }
 type Findings struct {
 	Incidents []Incident // sorted by key
 	Expiries  []Expiring // sorted by key
+	// RoleChanges holds the last change of each user's roles.
+	RoleChanges []Incident
 	// Covered maps an entry's key to the pod or signer incident that hides its state. The entry's own incident stays open.
 	Covered map[string]string
 	// Unread is the set of mounts that have not been read yet. Their incidents stay open.

@@ -14,6 +14,10 @@ import (
 type Ledger struct {
 	Entries  map[string]Entry    `json:"entries,omitempty"`  // by incident key
 	Expiries map[string]Reminded `json:"expiries,omitempty"` // by incident key
+	// Roles holds the time of each role change that already has a message, by key.
+	Roles map[string]time.Time `json:"roles,omitempty"`
+	// Delayed holds the messages about role changes until the quiet hours end.
+	Delayed []receiver.Message `json:"delayed,omitempty"`
 }
 
 // Entry records the latest messages about one incident key.
@@ -34,6 +38,8 @@ type Entry struct {
 	Changed     time.Time        `json:"changed"` // time of the last message that reported a change
 	Repeats     int              `json:"repeats,omitempty"`
 	Resolved    bool             `json:"over,omitempty"`
+	// About is stored for the resolved message, because the integration may have been deleted by then.
+	About receiver.About `json:"about,omitzero"`
 	// Gone is when the incident disappeared. It is set only while the resolved message is delayed.
 	Gone time.Time `json:"gone,omitzero"`
 	// Flaps counts how often in a row the same incident was announced again within a day.
@@ -92,9 +98,9 @@ type Reminded struct {
 // resolvedFingerprint is the key in Entry.Recent for a resolved message.
 const resolvedFingerprint = "over"
 
-// clone returns a copy with non-nil maps that the caller may modify.
+// clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
 func (l Ledger) clone() Ledger {
-	next := Ledger{Entries: maps.Clone(l.Entries), Expiries: maps.Clone(l.Expiries)}
+	next := Ledger{Entries: maps.Clone(l.Entries), Expiries: maps.Clone(l.Expiries), Roles: maps.Clone(l.Roles), Delayed: l.Delayed}
 	if next.Entries == nil {
 		next.Entries = map[string]Entry{}
 	}

@@ -57,6 +57,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 		troubled := seen.addSigners(mount, hosts, now)
 		for _, status := range mount.Statuses {
 			seen.addIntegration(status, hosts, troubled, now)
+			seen.addRoleChange(status, now)
 		}
 		for _, directory := range mount.Directories {
 			seen.addDirectory(directory, hosts)
@@ -97,7 +98,7 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	f.States[key] = string(status.State)
 	if threshold, near := reachedThreshold(status.Expiry, now); near && status.State != account.StatePaused {
 		f.Expiries = append(f.Expiries, Expiring{
-			Key: key, At: *status.Expiry, Threshold: threshold, Mount: status.Mount, Name: status.Name, URL: status.ServerURL,
+			Key: key, At: *status.Expiry, Threshold: threshold, Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
 		})
 	}
 	if status.Severity == account.SeverityOK {
@@ -111,14 +112,11 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	}
 	incident := Incident{
 		Key: key, Event: strconv.FormatInt(status.Seq, 10), State: string(status.State), Reason: string(status.Reason),
-		Severity: status.Severity, Title: titleOf(status.Name, string(status.State)), Text: status.Message,
-		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, Expiry: status.Expiry, Groupable: true,
+		Severity: status.Severity, Title: titleOf(status.Name, problemName(string(status.State), string(status.Reason))), Text: status.Message,
+		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status), Expiry: status.Expiry, Groupable: true,
 	}
 	if status.Since != nil {
 		incident.Since = *status.Since
-	}
-	if status.State == account.StateOK { // the integration works, so the reason names the problem
-		incident.Title = titleOf(status.Name, string(status.Reason))
 	}
 	if status.Reason == account.ReasonForeignFailures && status.AttemptsLeft != nil {
 		incident.Text += fmt.Sprintf(" Failed logins left before Oracle locks the account: %d.", *status.AttemptsLeft)
@@ -181,6 +179,7 @@ func (f *Findings) addHost(mount, host string, troubled []Incident) {
 			group.Since = member.Since
 		}
 	}
+	group.About = sharedAbout(group.Members)
 	if n := len(troubled); n > 1 {
 		group.Title = fmt.Sprintf("%s: %d unreachable", host, n)
 	}
@@ -188,7 +187,33 @@ func (f *Findings) addHost(mount, host string, troubled []Incident) {
 }
 
 func memberOf(i Incident) Member {
-	return Member{Key: i.Key, Member: receiver.Member{Name: i.Name, State: i.State, Reason: i.Reason}}
+	return Member{Key: i.Key, Member: receiver.Member{Name: i.Name, State: i.State, Reason: i.Reason, About: i.About}}
+}
+
+func aboutOf(status estate.Status) receiver.About {
+	return receiver.About{Owner: status.Owner, Description: status.Description}
+}
+
+// sharedAbout returns the owner of a group whose members all have the same one. A group of one keeps its description too.
+func sharedAbout(members []Member) receiver.About {
+	switch {
+	case len(members) == 1:
+		return members[0].About
+	case len(members) == 0, slices.ContainsFunc(members, func(m Member) bool { return m.Owner != members[0].Owner }):
+		return receiver.About{}
+	}
+	return receiver.About{Owner: members[0].Owner}
+}
+
+// problemName returns the words for a problem in titles. That is the state, unless the state alone would mislead.
+func problemName(state, reason string) string {
+	switch {
+	case reason == "disabled_in_vault":
+		return "disabled in Vault"
+	case state == string(account.StateOK) && reason != "":
+		return withSpaces(reason)
+	}
+	return withSpaces(state)
 }
 
 // reachedThreshold returns the smallest of Thresholds that a future expiry has reached.

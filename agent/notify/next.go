@@ -51,6 +51,7 @@ func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]re
 	p.endings()
 	p.expiries()
 	p.groups()
+	p.roleChanges()
 	p.prune()
 	return p.messages, p.ledger
 }
@@ -58,8 +59,8 @@ func Next(ledger Ledger, seen Findings, to config.Receiver, now time.Time) ([]re
 // consider decides whether a current incident needs an announcement, a reminder or no message.
 func (p *planner) consider(i Incident) {
 	e, known := p.ledger.Entries[i.Key]
-	if !e.Gone.IsZero() {
-		e.Gone = time.Time{}
+	if known && (!e.Gone.IsZero() || e.About != i.About) {
+		e.Gone, e.About = time.Time{}, i.About
 		p.ledger.Entries[i.Key] = e
 	}
 	switch {
@@ -80,27 +81,41 @@ func (p *planner) reminderDue(e Entry) bool {
 
 // announceNew announces the new incidents, and groups them if many are similar.
 func (p *planner) announceNew() {
-	alike := map[string][]Incident{}
+	similarity := func(i Incident) string {
+		if !i.Groupable {
+			return i.Key
+		}
+		return strings.Join([]string{i.Mount, hostOf(i.URL), i.fingerprint()}, "\n")
+	}
+	for _, batch := range batches(p.fresh, similarity) {
+		if len(batch) > 1 {
+			p.announceGroup(batch)
+		} else {
+			p.announce(batch[0])
+		}
+	}
+}
+
+// batches splits items into one batch for each message. Items share a batch if more than GroupAbove of them have the same key.
+func batches[T any](items []T, key func(T) string) [][]T {
+	groups := map[string][]T{}
 	var order []string
-	for _, i := range p.fresh {
-		key := i.Key
-		if i.Groupable {
-			key = strings.Join([]string{"alike", i.Mount, hostOf(i.URL), i.fingerprint()}, "\n")
+	for _, item := range items {
+		k := key(item)
+		if groups[k] == nil {
+			order = append(order, k)
 		}
-		if alike[key] == nil {
-			order = append(order, key)
-		}
-		alike[key] = append(alike[key], i)
+		groups[k] = append(groups[k], item)
 	}
-	for _, key := range order {
-		if all := alike[key]; len(all) > GroupAbove {
-			p.announceGroup(all)
-			continue
-		}
-		for _, i := range alike[key] {
-			p.announce(i)
+	var all [][]T
+	for _, k := range order {
+		if group := groups[k]; len(group) > GroupAbove {
+			all = append(all, group)
+		} else {
+			all = slices.AppendSeq(all, slices.Chunk(group, 1))
 		}
 	}
+	return all
 }
 
 // endings resolves the incidents that have disappeared. An incident whose state is unknown stays open.

@@ -103,7 +103,7 @@ func replaces(m, older receiver.Message) bool {
 		return true
 	case receiver.Reminder, receiver.Expiry, receiver.Resolved:
 		return older.Kind == receiver.Reminder || older.Kind == receiver.Expiry && m.Kind != receiver.Resolved
-	case receiver.Test:
+	case receiver.Roles, receiver.Test:
 	}
 	return false
 }

@@ -28,6 +28,7 @@ const (
 const (
 	alertTrouble = "OracleFinancialsTrouble"
 	alertExpiry  = "OracleFinancialsExpiryReminder"
+	alertRoles   = "OracleFinancialsRolesChanged"
 	alertTest    = "OracleFinancialsTest"
 )
 
@@ -77,7 +78,7 @@ func (a *alertmanager) Send(ctx context.Context, m Message) error {
 		a.firing[m.Key] = m.Severity
 	case Resolved:
 		delete(a.firing, m.Key)
-	case Expiry, Test:
+	case Expiry, Roles, Test:
 	}
 	return nil
 }
@@ -121,7 +122,7 @@ func encodeAlerts(all []alert) (payload, error) {
 // alerts returns the alert for m. If the severity has changed, it also returns the end of the previous alert.
 func alerts(m Message, before account.Severity, now time.Time) []alert {
 	switch m.Kind {
-	case Expiry, Test:
+	case Expiry, Roles, Test:
 		return []alert{newAlert(m, AlertClass{m.Kind, m.Severity}, now, now.Add(oneTimeFiresFor))}
 	case Resolved:
 		var ended []alert
@@ -167,7 +168,7 @@ func alertsToEnd(m Message, before account.Severity) []AlertClass {
 
 func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 	starts := m.Since
-	if starts.IsZero() || m.Kind == Expiry || m.Kind == Test {
+	if starts.IsZero() || m.Kind == Expiry || m.Kind == Roles || m.Kind == Test {
 		starts = m.Time
 	}
 	if starts.IsZero() || starts.After(now) {
@@ -186,7 +187,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 		StartsAt:    rfc3339(starts), EndsAt: rfc3339(ends), GeneratorURL: m.Link,
 	}
 	for _, fact := range m.facts() {
-		out.Annotations[strings.ReplaceAll(strings.ToLower(fact.label), " ", "_")] = fact.value
+		out.Annotations[fact.key()] = fact.value
 	}
 	delete(out.Annotations, "severity") // the severity is already a label
 	dropEmpty(out.Labels)
@@ -198,6 +199,8 @@ func alertName(kind Kind) string {
 	switch kind {
 	case Expiry:
 		return alertExpiry
+	case Roles:
+		return alertRoles
 	case Test:
 		return alertTest
 	case Trouble, Reminder, Resolved:

@@ -11,6 +11,20 @@ import (
 // fact is one row in a message's table of details.
 type fact struct{ label, value string }
 
+// The labels of the facts that users write.
+const (
+	labelOwner       = "Owner"
+	labelDescription = "Description"
+)
+
+// key returns the label as a field name. The name "description" is taken by the message's text in Alertmanager.
+func (f fact) key() string {
+	if f.label == labelDescription {
+		return "integration_description"
+	}
+	return strings.ReplaceAll(strings.ToLower(f.label), " ", "_")
+}
+
 // facts returns the non-empty details of the message.
 func (m Message) facts() []fact {
 	var facts []fact
@@ -27,6 +41,8 @@ func (m Message) facts() []fact {
 	if m.Expiry != nil {
 		add("Password expires", displayTime(*m.Expiry))
 	}
+	add(labelOwner, m.Owner)
+	add(labelDescription, m.Description)
 	return facts
 }
 
@@ -37,7 +53,7 @@ func (m Message) severityText() string {
 		return "resolved"
 	case Test:
 		return "test"
-	case Trouble, Reminder, Expiry:
+	case Trouble, Reminder, Expiry, Roles:
 	}
 	return string(m.Severity)
 }
@@ -66,7 +82,7 @@ func (m Message) heading() string {
 		return m.icon() + " Still: " + m.Title
 	case Test:
 		return m.icon() + " Test: " + m.Title
-	case Trouble, Expiry:
+	case Trouble, Expiry, Roles:
 	}
 	return m.icon() + " " + m.Title
 }
@@ -91,7 +107,11 @@ func (m Message) vaultPath() string {
 func (m Message) memberLines(limit int) []string {
 	var named []string
 	for _, member := range m.Members[:min(limit, len(m.Members))] {
-		named = append(named, strings.TrimSuffix(member.Name+": "+Message{State: member.State, Reason: member.Reason}.stateText(), ": "))
+		line := strings.TrimSuffix(member.Name+": "+Message{State: member.State, Reason: member.Reason}.stateText(), ": ")
+		if member.Owner != "" && member.Owner != m.Owner {
+			line += ", owner: " + member.Owner
+		}
+		named = append(named, line)
 	}
 	switch more := m.MemberCount - len(named); {
 	case more > 0 && len(named) > 0:

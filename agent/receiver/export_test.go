@@ -36,4 +36,4 @@ const (
 )
 
 // Kinds lists every kind.
-func Kinds() []Kind { return []Kind{Trouble, Reminder, Expiry, Resolved, Test} }
+func Kinds() []Kind { return []Kind{Trouble, Reminder, Expiry, Resolved, Roles, Test} }

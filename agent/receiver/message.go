@@ -20,6 +20,8 @@ const (
 	Expiry Kind = "expiry"
 	// Resolved announces the end of a problem.
 	Resolved Kind = "resolved"
+	// Roles announces that a user's roles in Oracle have changed. It is sent once and never resolved.
+	Roles Kind = "roles"
 	// Test checks that messages arrive.
 	Test Kind = "test"
 )
@@ -40,6 +42,7 @@ type Message struct {
 	State     string `json:"state,omitempty"`
 	Reason    string `json:"reason,omitempty"`
 	ServerURL string `json:"server_url,omitempty"`
+	About
 
 	Members     []Member `json:"members,omitempty"`      // the first MaxMembers members of a group
 	MemberCount int      `json:"member_count,omitempty"` // the full size of the group
@@ -62,6 +65,13 @@ type Member struct {
 	Name   string `json:"name"`
 	State  string `json:"state"`
 	Reason string `json:"reason"`
+	About
+}
+
+// About holds an integration's owner and description, which are free text. A group has an owner if all its members have the same.
+type About struct {
+	Owner       string `json:"owner,omitempty"`
+	Description string `json:"description,omitempty"`
 }
 
 // MaxMembers is the number of group members that a message lists by name.

@@ -62,7 +62,7 @@ func newPagerDutyPayload(m Message) *pagerDutyPayload {
 		p.Source = "oracle-financials-agent"
 	}
 	for _, fact := range m.facts() {
-		p.Details[strings.ReplaceAll(strings.ToLower(fact.label), " ", "_")] = fact.value
+		p.Details[fact.key()] = fact.value
 	}
 	if named := m.memberLines(MaxMembers); len(named) > 0 {
 		p.Details["integrations"] = named

@@ -65,17 +65,24 @@ func truncate(text string, limit int) string {
 // sanitized returns a copy of m whose text is safe to display. Every receiver's format is built from this copy.
 func (m Message) sanitized() Message {
 	m.Title, m.Text = oneLine(m.Title, maxTitle), cleanLines(m.Text, maxText)
-	m.Link = webLink(m.Link)
+	m.Link, m.About = webLink(m.Link), m.About.sanitized()
 	for _, field := range []*string{&m.Mount, &m.Name, &m.State, &m.Reason, &m.ServerURL} {
 		*field = oneLine(*field, maxName)
 	}
 	members := make([]Member, 0, min(len(m.Members), MaxMembers))
 	for _, member := range m.Members[:min(len(m.Members), MaxMembers)] {
-		members = append(members, Member{Name: oneLine(member.Name, maxName), State: oneLine(member.State, maxName), Reason: oneLine(member.Reason, maxName)})
+		members = append(members, Member{
+			Name: oneLine(member.Name, maxName), State: oneLine(member.State, maxName), Reason: oneLine(member.Reason, maxName),
+			About: member.sanitized(),
+		})
 	}
 	m.Members = members
 	m.MemberCount = max(m.MemberCount, len(m.Members))
 	return m
+}
+
+func (a About) sanitized() About {
+	return About{Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxName)}
 }
 
 // webLink returns link if it is a valid HTTP URL. Otherwise it returns "", so that the receiver still accepts the message.

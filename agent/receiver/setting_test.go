@@ -101,8 +101,9 @@ const hostile = "<!channel> <b>x</b> &amp; [click](https://evil.example) {{DATE(
 func nasty(times int) receiver.Message {
 	text := strings.Repeat(hostile+" ", times)
 	m := group(60)
+	m.About = receiver.About{Owner: text, Description: text}
 	for i := range m.Members {
-		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text}
+		m.Members[i] = receiver.Member{Name: text, State: text, Reason: text, About: m.About}
 	}
 	m.Title, m.Text, m.Mount, m.Name, m.State, m.Reason, m.ServerURL, m.ID, m.Key, m.Link = text, text, text, text, text, text, text, text, text, text
 	return m

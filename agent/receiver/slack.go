@@ -3,6 +3,7 @@ package receiver
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf16"
@@ -16,6 +17,9 @@ const (
 	slackText   = 3000
 	slackField  = 2000
 )
+
+// slackMembers is the number of group members in one section, so that their names and owners fit into slackText.
+const slackMembers = 10
 
 type slackMessage struct {
 	Text   string       `json:"text"` // fallback for push notifications and screen readers
@@ -33,6 +37,7 @@ type slackTextObject struct {
 	Type     string `json:"type"`
 	Text     string `json:"text"`
 	Verbatim bool   `json:"verbatim,omitempty"`
+	Emoji    *bool  `json:"emoji,omitempty"`
 }
 
 // encodeSlack returns a message for an incoming webhook.
@@ -42,11 +47,15 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	if m.Text != "" {
 		out.Blocks = append(out.Blocks, slackSection(slackEscaped(m.Text, slackText)))
 	}
-	if named := m.memberLines(MaxMembers); len(named) > 0 {
-		out.Blocks = append(out.Blocks, slackSection(slackEscaped("• "+strings.Join(named, "\n• "), slackText)))
+	for named := range slices.Chunk(m.memberLines(MaxMembers), slackMembers) {
+		out.Blocks = append(out.Blocks, slackBlock{Type: "section", Text: slackPlain("• "+strings.Join(named, "\n• "), slackText)})
 	}
 	table := slackBlock{Type: "section"}
 	for _, fact := range m.facts() {
+		if fact.label == labelOwner || fact.label == labelDescription {
+			table.Fields = append(table.Fields, *slackPlain(fact.label+"\n"+fact.value, slackField))
+			continue
+		}
 		table.Fields = append(table.Fields, slackTextObject{
 			Type: "mrkdwn", Verbatim: true,
 			Text: "*" + fact.label + "*\n" + slackEscaped(fact.value, slackField-len(fact.label)-3),
@@ -61,6 +70,11 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 		return payload{}, fmt.Errorf("write the message: %w", err)
 	}
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
+}
+
+// slackPlain returns a text object for text that users wrote. Slack's mrkdwn cannot escape *, _, ~ and `.
+func slackPlain(text string, limit int) *slackTextObject {
+	return &slackTextObject{Type: "plain_text", Text: slackEscaped(text, limit), Emoji: new(false)}
 }
 
 func slackSection(text string) slackBlock {

@@ -21,6 +21,8 @@ func eventType(kind Kind) string {
 		return "com.oracle-financials.reminder"
 	case Expiry:
 		return "com.oracle-financials.expiry"
+	case Roles:
+		return "com.oracle-financials.roles"
 	case Test:
 	}
 	return "com.oracle-financials.test"
@@ -55,6 +57,7 @@ type eventData struct {
 	Members     []Member `json:"members,omitempty"`
 	MemberCount int      `json:"member_count,omitempty"`
 	Link        string   `json:"link,omitempty"`
+	About
 }
 
 // encodeWebhook returns a signed CloudEvent.
@@ -83,7 +86,7 @@ func newEvent(m Message) event {
 		Data: eventData{
 			Kind: m.Kind, Key: quotedID(m.Key), Severity: string(m.Severity), Title: m.Title, Message: m.Text, Mount: m.Mount, Name: m.Name,
 			State: m.State, Reason: m.Reason, Since: rfc3339(m.Since), ServerURL: m.ServerURL,
-			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link,
+			Members: m.Members, MemberCount: m.MemberCount, Link: m.Link, About: m.About,
 		},
 	}
 	if m.Mount != "" {

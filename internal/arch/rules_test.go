@@ -38,7 +38,7 @@ var mayImport = map[string][]string{
 	"agent/proxy":                 {"agent/config", "agent/proxy/message", "agent/web", "client", "internal/secret"},
 	"agent/proxy/message":         {"internal/secret"},
 	"agent/receiver":              {"agent/config", "account", "internal/secret"},
-	"agent/receiver/receiverfake": {},
+	"agent/receiver/receiverfake": {"deploy"},
 	"agent/web":                   {"agent/estate", "account"},
 	"agent/output":                {"agent/estate", "account"},
 	"agent/estate":                {"account"},

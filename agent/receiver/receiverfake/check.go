@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"vault-plugin-secrets-oracle-financials/deploy"
 )
 
 // maxAge is the allowed difference between a signature's timestamp and the current time.
@@ -102,7 +104,9 @@ func keyBytes(key string) []byte {
 func checkSchema(kind string, body []byte) error {
 	file := "schema/" + kind + ".json"
 	text, err := schemas.ReadFile(file)
-	if err != nil {
+	if kind == "webhook" {
+		text = []byte(deploy.WebhookSchema)
+	} else if err != nil {
 		return fmt.Errorf("no receiver is of the type %q", kind)
 	}
 	document, err := jsonschema.UnmarshalJSON(bytes.NewReader(text))

@@ -1,0 +1,70 @@
+package notify
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// roleChangeMaxAge is how long a change of roles can be announced. The engine reports a change for the same time.
+const roleChangeMaxAge = 35 * account.Day
+
+// addRoleChange adds the last change of an integration's roles. Each change has its own key, so that its message neither replaces
+// another message nor joins an open alert.
+func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
+	change := status.RolesChange
+	if change == nil || now.Sub(change.Time) > roleChangeMaxAge {
+		return
+	}
+	text := "Roles changed in Oracle. If that was not planned, undo it in Fusion's Security Console."
+	if len(change.Added) > 0 {
+		text += "\nAdded: " + strings.Join(change.Added, ", ")
+	}
+	if len(change.Removed) > 0 {
+		text += "\nRemoved: " + strings.Join(change.Removed, ", ")
+	}
+	// The hash distinguishes two changes within one second.
+	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), sha256.Sum256(fmt.Append(nil, change.Added, change.Removed)))
+	f.RoleChanges = append(f.RoleChanges, Incident{
+		Key: keyOf("roles", status.Mount, status.Name, event), State: StateRolesChanged, Severity: account.SeverityWarning,
+		Title: titleOf(status.Name, StateRolesChanged), Text: text, Since: change.Time,
+		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
+	})
+}
+
+// roleChanges announces each change of roles once. During quiet hours the messages wait in the ledger, because the engine reports
+// only a user's last change, and a role that was granted and revoked overnight must still be announced.
+func (p *planner) roleChanges() {
+	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool { return p.now.Sub(at) > roleChangeMaxAge+account.Day })
+	var fresh []Incident
+	for _, i := range p.seen.RoleChanges {
+		if _, sent := p.ledger.Roles[i.Key]; !sent && severityRank(i.Severity) >= severityRank(p.to.MinSeverity) {
+			if p.ledger.Roles == nil {
+				p.ledger.Roles = map[string]time.Time{}
+			}
+			p.ledger.Roles[i.Key] = i.Since
+			fresh = append(fresh, i)
+		}
+	}
+	messages := slices.Clone(p.ledger.Delayed)
+	for _, batch := range batches(fresh, func(i Incident) string { return keyOf("roles", i.Mount, hostOf(i.URL), i.Text) }) {
+		i := batch[0]
+		if len(batch) > 1 {
+			i = mergeIncidents(batch)
+			i.Key, i.Title = batch[0].Key+"/group", fmt.Sprintf("%s: roles of %d users changed", hostOf(i.URL), len(batch))
+		}
+		messages = append(messages, messageOf(i, receiver.Roles, i.Key, p.now))
+	}
+	if p.quiet {
+		p.ledger.Delayed = messages
+	} else {
+		p.messages, p.ledger.Delayed = append(p.messages, messages...), nil
+	}
+}

@@ -1,0 +1,84 @@
+package notify_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// restarting returns a function that expects n messages at a time after start. The ledger is stored and reloaded after each call.
+func restarting(t *testing.T, to config.Receiver) func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
+	var state notify.State
+	return func(n int, after time.Duration, statuses ...estate.Status) []receiver.Message {
+		t.Helper()
+		now := start.Add(after)
+		messages, ledger := notify.Next(state.Receivers["a"].Ledger, notify.Look(estateOf(statuses...), nil, now), to, now)
+		data, err := notify.State{Receivers: map[string]notify.Outbox{"a": {Ledger: ledger}}}.Encode()
+		if err == nil {
+			state, err = notify.Decode(data)
+		}
+		if err != nil || len(messages) != n {
+			t.Fatalf("after %s: want %d messages, got %+v, %v", after, n, messages, err)
+		}
+		return messages
+	}
+}
+
+func gains(s *estate.Status) {
+	s.RolesChange = &estate.RolesChange{Time: start, Added: []string{"ADMIN"}}
+}
+
+func loses(s *estate.Status) {
+	s.RolesChange = &estate.RolesChange{Time: start, Removed: []string{"ADMIN"}}
+}
+
+func TestRoleChangeIsSentOnce(t *testing.T) {
+	t.Parallel()
+	expect := restarting(t, everything())
+	status := one("gl", account.StateOK, 2, gains)
+	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" || !strings.Contains(m.Text, "Added: ADMIN") {
+		t.Errorf("got %+v", m)
+	}
+	expect(0, time.Minute) // the row is missing for a moment
+	for days := range time.Duration(50) {
+		expect(0, time.Hour+days*day, status)
+	}
+}
+
+func TestRoleChangesSurviveQuietHoursAndLaterMessages(t *testing.T) {
+	t.Parallel()
+	to := everything()
+	to.QuietHours = []config.QuietHours{{From: 0, To: 13 * 60, TimeZone: "UTC"}}
+	expect := restarting(t, to)
+	expect(0, 0, one("gl", account.StateOK, 2, gains))
+	expect(0, time.Hour, one("gl", account.StateOK, 3, loses))
+	box, _, _ := notify.Outbox{}.With(expect(2, 3*time.Hour, one("gl", account.StateOK, 3, loses))...)
+	box, _, _ = box.With(expect(1, 4*time.Hour, one("gl", account.StateLocked, 4, loses))...)
+	if len(box.Pending) != 3 || box.Pending[0].ID == box.Pending[1].ID {
+		t.Errorf("pending: %+v", box.Pending)
+	}
+}
+
+func TestRoleChangesAreGroupedAndFiltered(t *testing.T) {
+	t.Parallel()
+	to, statuses := everything(), append(many(20, account.StateOK, 2, gains), one("z", account.StateOK, 2, loses))
+	if got := restarting(t, to)(2, 0, statuses...); got[0].MemberCount != 20 || got[1].Name != "z" {
+		t.Errorf("got %+v", got)
+	}
+	to.MinSeverity = account.SeverityCritical
+	restarting(t, to)(0, 0, statuses...)
+}
+
+// A failed rotation or a change of roles raises event_seq without changing the state.
+func TestEventWithoutNewStateRepeatsNothing(t *testing.T) {
+	t.Parallel()
+	expect := restarting(t, everything())
+	expect(1, 0, one("ap", account.StateOK, 1), one("gl", account.StateLocked, 1))
+	expect(0, time.Hour, one("ap", account.StateOK, 2), one("gl", account.StateLocked, 2))
+}
