@@ -1,5 +1,5 @@
-// Package engine asks the engine's paths over Vault's API and says what came of it.
+// Package engine is the agent's client for the secrets engine. It sends requests over an existing Vault session, and makes no
+// decisions about integrations.
 //
-// It never logs in and decides nothing about an integration. Its one invariant: every failure is a Fault whose text is one
-// sentence that says what to do next, and whose kind is of a closed list.
+// Every failed request returns a *Fault, which has a Kind and a one-sentence message with the next step.
 package engine

@@ -14,42 +14,40 @@ import (
 )
 
 const (
-	// requestTimeout is longer than the 45 seconds within which the engine answers every request, by what Vault and the way
-	// to it may add. Who is cut off earlier would not learn what came of a rotation.
+	// requestTimeout is the engine's limit of 45 seconds, plus a margin for Vault and the network. A shorter timeout could lose the
+	// result of a rotation.
 	requestTimeout = 55 * time.Second
-	// maxWait is the longest that a sweep may be asked to wait; the engine refuses more.
+	// maxWait is the largest wait that the sweep path accepts.
 	maxWait = 10 * time.Second
 )
 
-// namePattern is the names of integrations. It is looked at before anything is sent, because a name becomes part of a path,
-// and "../creds/x" is a path, too.
 var namePattern = regexp.MustCompile(`^\w[\w.-]*$`)
 
 // Vault is the session that carries the requests.
 type Vault interface {
-	// Client is a client with the present token, or why there is none.
+	// Client returns a client with the current token, or an error if the session is not logged in.
 	Client() (*api.Client, error)
-	// Rejected hears that the token was answered with a 403.
+	// Rejected tells the session that Vault responded with a 403.
 	Rejected()
 }
 
-// Engine asks the mounts of the engine. It keeps nothing of what they answer.
+// Engine sends requests to mounts of the secrets engine. It caches no responses.
 type Engine struct {
 	vault     Vault
-	pageSizes sync.Map // of mounts: how large a page of the report may be
+	pageSizes sync.Map // the report page size that last worked, by mount
 }
 
-// New is an engine that is asked through a session.
+// New returns an Engine that uses the session.
 func New(vault Vault) *Engine { return &Engine{vault: vault} }
 
-// SweepRequest is what a sweep is asked for.
+// SweepRequest holds the parameters of a sweep.
 type SweepRequest struct {
-	Wait   time.Duration // how long the answer may wait for the work; full seconds, 10 at most
-	DryRun bool          // only say what would run, and why
-	Limit  int           // 0 is all
+	Wait   time.Duration // how long the response may wait for the sweep, in whole seconds up to 10
+	DryRun bool          // only list the work that is due
+	Limit  int           // the maximum number of integrations, or 0 for no limit
 }
 
-// Sweep starts what is due, or joins the sweep that runs, and says how far it got.
+// Sweep starts the work that is due or joins a running sweep, and returns its progress.
 func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
 	var data json.RawMessage
 	_, err := e.Write(ctx, mount, "sweep", Fields{
@@ -65,26 +63,26 @@ func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) 
 	return progress, nil
 }
 
-// Status reads what is known of one integration.
+// Status returns the last known status of an integration.
 func (e *Engine) Status(ctx context.Context, mount, name string) (estate.Status, error) {
-	asked, err := about(mount, "status", "read", name)
+	req, err := integrationRequest(mount, "status", "read", name)
 	if err != nil {
 		return estate.Status{}, err
 	}
-	data, err := e.read(ctx, asked, nil)
+	data, err := e.read(ctx, req, nil)
 	if err != nil {
 		return estate.Status{}, err
 	}
-	return asked.status(data)
+	return req.status(data)
 }
 
 // History reads the last events of one integration.
 func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Event, error) {
-	asked, err := about(mount, "history", "read", name)
+	req, err := integrationRequest(mount, "history", "read", name)
 	if err != nil {
 		return nil, err
 	}
-	data, err := e.read(ctx, asked, nil)
+	data, err := e.read(ctx, req, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -95,45 +93,45 @@ func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Even
 	return events, nil
 }
 
-// Check checks one integration now, and gives the warnings of the answer with its status.
+// Check checks an integration now, and returns its status and the warnings of the response.
 func (e *Engine) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	return e.act(ctx, mount, "check", name)
+	return e.writeForStatus(ctx, mount, "check", name)
 }
 
-// Rotate gives one integration a new password now, and the warnings of the answer with its status. What is not settled
-// when it answers goes on.
+// Rotate rotates an integration's password, and returns its status and the warnings of the response. The rotation may still be
+// running.
 func (e *Engine) Rotate(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	return e.act(ctx, mount, "rotate", name)
+	return e.writeForStatus(ctx, mount, "rotate", name)
 }
 
-// act writes to a path that answers with the status. Nothing is sent along: force is not the agent's to send.
-func (e *Engine) act(ctx context.Context, mount, verb, name string) (estate.Status, []string, error) {
-	asked, err := about(mount, verb, "update", name)
+// writeForStatus writes to a path that responds with a status. The body is empty, because the agent's policy forbids force.
+func (e *Engine) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
+	req, err := integrationRequest(mount, path, "update", name)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
 	var data json.RawMessage
-	warnings, err := e.Write(ctx, mount, asked.path, nil, &data)
+	warnings, err := e.Write(ctx, mount, req.path, nil, &data)
 	if err != nil {
 		return estate.Status{}, nil, err
 	}
-	status, err := asked.status(data)
+	status, err := req.status(data)
 	return status, warnings, err
 }
 
-// about is a request that names an integration.
-func about(mount, path, verb, name string) (ask, error) {
+// integrationRequest returns a request for path/name, or a Fault if the name is invalid.
+func integrationRequest(mount, path, capability, name string) (call, error) {
 	if !namePattern.MatchString(name) {
-		return ask{}, &Fault{Kind: Refused, Text: fmt.Sprintf("%q is not a valid integration name: vault list %s/status shows the names", name, mount)}
+		return call{}, &Fault{Kind: Refused, Text: fmt.Sprintf("%q is not a valid integration name: vault list %s/status shows the names", name, mount)}
 	}
-	return ask{mount: mount, path: path + "/" + name, verb: verb, name: name}, nil
+	return call{mount: mount, path: path + "/" + name, capability: capability, name: name}, nil
 }
 
-// status reads the answer of a path that answers with the status.
-func (a ask) status(data []byte) (estate.Status, error) {
-	status, err := estate.ReadStatus(a.mount, a.name, data)
+// status decodes a response that holds a status.
+func (c call) status(data []byte) (estate.Status, error) {
+	status, err := estate.ReadStatus(c.mount, c.name, data)
 	if err == nil && status.State == "" {
-		err = fmt.Errorf("read the status of %s/%s: it has no state", a.mount, a.name)
+		err = fmt.Errorf("read the status of %s/%s: it has no state", c.mount, c.name)
 	}
 	if err != nil {
 		return estate.Status{}, unreadable(err)
@@ -141,7 +139,7 @@ func (a ask) status(data []byte) (estate.Status, error) {
 	return status, nil
 }
 
-// unreadable is the fault of an answer that is not what the engine answers.
+// unreadable returns the Fault for a response that cannot be decoded.
 func unreadable(err error) *Fault {
 	return &Fault{Kind: Broken, cause: err, Text: err.Error() + "; check the mount, and check that the agent and the engine have the same version"}
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -13,41 +14,38 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// Kind is what stood between the agent and an answer of the engine.
+// Kind classifies a failed request.
 type Kind string
 
 // The kinds of a fault.
 const (
-	// Unreachable is no answer of Vault's, or none in time.
+	// Unreachable means that Vault did not respond in time.
 	Unreachable Kind = "unreachable"
-	// Sealed is a Vault that waits to be unsealed.
+	// Sealed means that Vault is sealed.
 	Sealed Kind = "sealed"
-	// Standby is a node that is not the active one and reaches none.
+	// Standby means that a standby node cannot reach the active node.
 	Standby Kind = "standby"
-	// Denied is a token that Vault does not take, or that may not do this; or no login at all.
+	// Denied means that the token is missing or invalid, or lacks the permission.
 	Denied Kind = "denied"
-	// NotFound is a mount that is not there, or a name that the engine does not know.
+	// NotFound means that the mount or the entry does not exist.
 	NotFound Kind = "not_found"
-	// Refused is a mistake in what was asked, in the engine's own words.
+	// Refused means that the request is invalid. The message is usually the engine's own.
 	Refused Kind = "refused"
-	// Broken is an answer that the agent cannot make sense of.
+	// Broken means any other error, or a response that cannot be decoded.
 	Broken Kind = "broken"
 )
 
-// Kinds lists every kind.
-func Kinds() []Kind { return []Kind{Unreachable, Sealed, Standby, Denied, NotFound, Refused, Broken} }
-
-// Fault is a request that brought no answer to work with.
-type Fault struct { //nolint:errname // the contract of the agent's packages calls it so
+// Fault is the error of a failed request.
+type Fault struct { //nolint:errname // the agent's output calls failed requests faults
 	Kind  Kind
-	Text  string // one sentence for people, with what to do next
+	Text  string // one sentence, with the next step
 	cause error
 }
 
-// Error is the sentence.
+// Error returns f.Text.
 func (f *Fault) Error() string { return f.Text }
 
-// Unwrap is what lay under it.
+// Unwrap returns the underlying error.
 func (f *Fault) Unwrap() error { return f.cause }
 
 // IsKind reports whether err is a Fault of one of the kinds.
@@ -56,18 +54,17 @@ func IsKind(err error, kinds ...Kind) bool {
 	return errors.As(err, &fault) && slices.Contains(kinds, fault.Kind)
 }
 
-// ask is one request, for what is said of its failure.
-type ask struct {
-	mount string
-	path  string // below the mount: report, sweep, check/gl-prod
-	verb  string // the capability that it takes: read or update
-	name  string // of the integration; empty for the mount as a whole
+// call describes a request, for sending it and for error messages.
+type call struct {
+	mount      string
+	path       string // relative to the mount, such as check/gl-prod
+	capability string // as in a Vault policy, such as read or update
+	name       string // the name of the entry, or empty if the path has none
 }
 
-// where is the path in full.
-func (a ask) where() string { return a.mount + "/" + a.path }
+func (c call) fullPath() string { return c.mount + "/" + c.path }
 
-// noLogin is the fault of a session that has no token.
+// noLogin returns the Fault for a session without a token.
 func noLogin(err error) *Fault {
 	var failure *login.Failure
 	if !errors.As(err, &failure) {
@@ -76,7 +73,7 @@ func noLogin(err error) *Fault {
 	return &Fault{Kind: kindOf(failure.Reason), Text: failure.Text, cause: err}
 }
 
-// kindOf is what the session's reason is here.
+// kindOf converts the reason of a failed login to a Kind.
 func kindOf(reason login.Reason) Kind {
 	switch reason {
 	case login.Unreachable:
@@ -91,51 +88,52 @@ func kindOf(reason login.Reason) Kind {
 	return Broken
 }
 
-// fault says what an error of the API's client means for a request.
-func (a ask) fault(err error) *Fault {
+// fault converts an error of Vault's client to a Fault.
+func (c call) fault(err error) *Fault {
 	if unavailable := login.Unavailable(err); unavailable != nil {
 		return &Fault{Kind: kindOf(unavailable.Reason), Text: unavailable.Text, cause: err}
 	}
-	var answer *api.ResponseError
-	if errors.As(err, &answer) {
-		return a.refusal(answer)
+	var response *api.ResponseError
+	if errors.As(err, &response) {
+		return c.refusal(response)
 	}
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
 		return &Fault{Kind: Broken, Text: login.NotVault, cause: err}
 	}
-	return &Fault{Kind: Broken, Text: fmt.Sprintf("the answer of %s cannot be used: %v", a.where(), err), cause: err}
+	return &Fault{Kind: Broken, Text: fmt.Sprintf("the answer of %s cannot be used: %v", c.fullPath(), err), cause: err}
 }
 
-// refusal reads an answer that is not a 2xx, and speaks of this request.
-func (a ask) refusal(answer *api.ResponseError) *Fault {
-	words := login.Words(answer)
+// refusal converts a response with an error status to a Fault.
+func (c call) refusal(response *api.ResponseError) *Fault {
+	message := login.Words(response)
 	fail := func(kind Kind, format string, values ...any) *Fault {
-		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: answer}
+		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}
 	switch {
-	case answer.StatusCode == http.StatusForbidden && strings.Contains(words, "invalid token"):
+	case response.StatusCode == http.StatusForbidden && strings.Contains(message, "invalid token"):
 		return fail(Denied, "the agent's Vault token is no longer valid: the daemon logs in again by itself; if you ran a command, run it again")
-	case answer.StatusCode == http.StatusForbidden:
-		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount; if the engine was moved, correct mounts", a.verb, a.where(), a.policy())
-	case answer.StatusCode == http.StatusNotFound && strings.Contains(words, "no handler for route"):
-		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", a.mount)
-	case answer.StatusCode == http.StatusNotFound && a.name != "" && words != "":
-		return fail(NotFound, "%s (mount %s)", words, a.mount)
-	case answer.StatusCode == http.StatusNotFound, answer.StatusCode == http.StatusMethodNotAllowed:
-		return fail(NotFound, "%s answered, but not like this engine: check the mount, and check that the engine's version supports %s", a.mount, a.verbPath())
-	case answer.StatusCode == http.StatusBadRequest && words != "":
-		return fail(Refused, "%s", words)
-	case isUnaudited(answer):
+	case response.StatusCode == http.StatusForbidden:
+		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",
+			c.capability, c.fullPath(), c.policy())
+	case response.StatusCode == http.StatusNotFound && strings.Contains(message, "no handler for route"):
+		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)
+	case response.StatusCode == http.StatusNotFound && c.name != "" && message != "":
+		return fail(NotFound, "%s (mount %s)", message, c.mount)
+	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusMethodNotAllowed:
+		return fail(NotFound, "%s answered, but not like this engine: check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
+	case response.StatusCode == http.StatusBadRequest && message != "":
+		return fail(Refused, "%s", message)
+	case isUnaudited(response):
 		return fail(Broken, "Vault answered 500 for %s (%s): usually no audit device could record the response, because it is full, unavailable, or writes to syslog, "+
-			"which rejects large entries: check Vault's log, and add an audit device of type file", a.where(), words)
+			"which rejects large entries: check Vault's log, and add an audit device of type file", c.fullPath(), message)
 	}
-	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", answer.StatusCode, a.where(), orNothing(words))
+	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
 }
 
 // policy returns the shipped policy that allows the request.
-func (a ask) policy() string {
-	switch a.verbPath() {
+func (c call) policy() string {
+	switch c.firstSegment() {
 	case "report", "sweep", "status", "history", "check":
 		return "deploy/policies/agent.hcl"
 	case "audit":
@@ -146,15 +144,8 @@ func (a ask) policy() string {
 	return "deploy/policies/operator.hcl"
 }
 
-// verbPath is the path without a name.
-func (a ask) verbPath() string {
-	head, _, _ := strings.Cut(a.path, "/")
+// firstSegment returns the path without the entry's name.
+func (c call) firstSegment() string {
+	head, _, _ := strings.Cut(c.path, "/")
 	return head
-}
-
-func orNothing(words string) string {
-	if words == "" {
-		return "without a message"
-	}
-	return words
 }

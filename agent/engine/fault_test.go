@@ -93,7 +93,7 @@ func TestAFaultSaysWhatToDoNext(t *testing.T) {
 			reached[fault.Kind] = true
 		})
 	}
-	for _, kind := range engine.Kinds() {
+	for _, kind := range []engine.Kind{engine.Unreachable, engine.Sealed, engine.Standby, engine.Denied, engine.NotFound, engine.Refused, engine.Broken} {
 		if !reached[kind] {
 			t.Errorf("no case is of the kind %s", kind)
 		}

@@ -14,20 +14,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// PageSize is how many statuses one answer of report holds at most: the engine's own default, about 1 MB.
+// PageSize is the largest number of statuses in a page of the report. It is the engine's default, and yields about 1 MB.
 const PageSize = 500
 
-// smallestPage is where making pages smaller ends: what Vault cannot give in this size has another cause.
+// smallestPage is the smallest page size to try. If such a page fails, its size is not the cause.
 const smallestPage = 4
 
-// IsLast says whether no page follows one of a report.
+// IsLast reports whether page is the last page of a report.
 func IsLast(page estate.Report) bool { return !page.More && len(page.Statuses) < PageSize }
 
-// Report reads one page of a mount's report: what changed since a revision, or with an empty one all of it; after the name
-// that ended the page before.
+// Report reads one page of a mount's report. If since is a revision, the report holds only later changes. The argument after is
+// the last name of the previous page.
 //
-// Vault gives no answer that none of its audit devices can take, and one that writes to syslog takes no large one. So after
-// such a failure it is asked for a fifth, three times at most; the size that worked is kept for the mount.
+// Vault withholds a response that no audit device can record, and syslog rejects large entries. After such a failure, Report
+// retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
 func (e *Engine) Report(ctx context.Context, mount, since, after string) (estate.Report, error) {
 	for size := e.pageSize(mount); ; size /= 5 {
 		page, err := e.page(ctx, mount, since, after, size)
@@ -55,7 +55,7 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 	if after != "" {
 		query.Set("after", after)
 	}
-	data, err := e.read(ctx, ask{mount: mount, path: "report", verb: "read"}, query)
+	data, err := e.read(ctx, call{mount: mount, path: "report", capability: "read"}, query)
 	if err != nil {
 		return estate.Report{}, err
 	}
@@ -67,9 +67,9 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 	return report, nil
 }
 
-// isUnaudited says whether Vault may have withheld an answer because it could not be audited. It says no more than this, and
-// its log says the rest.
+// isUnaudited reports whether Vault may have withheld a response because it could not be audited. Vault then responds only with
+// "internal error", and logs the cause.
 func isUnaudited(err error) bool {
-	var answer *api.ResponseError
-	return errors.As(err, &answer) && answer.StatusCode == http.StatusInternalServerError && strings.EqualFold(login.Words(answer), "internal error")
+	var response *api.ResponseError
+	return errors.As(err, &response) && response.StatusCode == http.StatusInternalServerError && strings.EqualFold(login.Words(response), "internal error")
 }

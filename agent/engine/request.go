@@ -82,33 +82,33 @@ func (e *Engine) change(ctx context.Context, mount, path, capability string, fie
 // ValidName reports whether name can be the name of an entry. Names become part of a path, so "../creds/x" must not pass.
 func ValidName(name string) bool { return namePattern.MatchString(name) }
 
-func newRequest(mount, path, capability string) (ask, error) {
+func newRequest(mount, path, capability string) (call, error) {
 	segments := strings.Split(path, "/")
 	if slices.ContainsFunc(segments, func(segment string) bool { return !ValidName(segment) }) {
-		return ask{}, &Fault{Kind: Refused, Text: "the name is not valid: use letters, digits, _, - and ."}
+		return call{}, &Fault{Kind: Refused, Text: "the name is not valid: use letters, digits, _, - and ."}
 	}
-	return ask{mount: mount, path: path, verb: capability, name: strings.Join(segments[1:], "/")}, nil
+	return call{mount: mount, path: path, capability: capability, name: strings.Join(segments[1:], "/")}, nil
 }
 
-func (a ask) decode(data []byte, out any) error {
+func (c call) decode(data []byte, out any) error {
 	if data == nil {
-		return unreadable(fmt.Errorf("read what %s answered: it has no data", a.where()))
+		return unreadable(fmt.Errorf("read what %s answered: it has no data", c.fullPath()))
 	}
 	if err := json.Unmarshal(data, out); err != nil {
-		return unreadable(fmt.Errorf("read what %s answered: %w", a.where(), err))
+		return unreadable(fmt.Errorf("read what %s answered: %w", c.fullPath(), err))
 	}
 	return nil
 }
 
 // read returns the data of the response undecoded, so that numbers keep their precision.
-func (e *Engine) read(ctx context.Context, req ask, query url.Values) ([]byte, error) {
+func (e *Engine) read(ctx context.Context, req call, query url.Values) ([]byte, error) {
 	client, err := e.vault.Client()
 	if err != nil {
 		return nil, noLogin(err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	response, err := client.Logical().ReadRawWithDataWithContext(ctx, req.where(), query)
+	response, err := client.Logical().ReadRawWithDataWithContext(ctx, req.fullPath(), query)
 	if response != nil {
 		defer response.Body.Close()
 	}
@@ -130,7 +130,7 @@ func (e *Engine) read(ctx context.Context, req ask, query url.Values) ([]byte, e
 
 // write sends a request once, and returns the data and warnings of the response. It avoids the raw writes of Vault's client,
 // which cancel their context before the caller can read the body.
-func (e *Engine) write(ctx context.Context, req ask, fields Fields) (data []byte, warnings []string, err error) {
+func (e *Engine) write(ctx context.Context, req call, fields Fields) (data []byte, warnings []string, err error) {
 	client, err := e.vault.Client()
 	if err != nil {
 		return nil, nil, noLogin(err)
@@ -138,7 +138,7 @@ func (e *Engine) write(ctx context.Context, req ask, fields Fields) (data []byte
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	send := client.Logical().WriteWithContext
-	if req.verb == "patch" {
+	if req.capability == "patch" {
 		send = client.Logical().JSONMergePatch
 	}
 	body := Fields{}
@@ -148,7 +148,7 @@ func (e *Engine) write(ctx context.Context, req ask, fields Fields) (data []byte
 			body[name] = hidden.Reveal()
 		}
 	}
-	response, err := send(ctx, req.where(), body)
+	response, err := send(ctx, req.fullPath(), body)
 	switch {
 	case err != nil:
 		return nil, nil, e.failed(client, req, err)
@@ -164,7 +164,7 @@ func (e *Engine) write(ctx context.Context, req ask, fields Fields) (data []byte
 }
 
 // failed converts the error of a request to a Fault, and reports a 403 to the session.
-func (e *Engine) failed(client *api.Client, req ask, err error) *Fault {
+func (e *Engine) failed(client *api.Client, req call, err error) *Fault {
 	fault := req.fault(err)
 	if fault.Kind == Denied {
 		e.vault.Rejected()

@@ -4,22 +4,18 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 )
 
-// wellFormed is what the engine takes for a name.
-var wellFormed = regexp.MustCompile(`^\w[\w.-]*$`)
-
-// Resolve finds the integrations that are meant: a name where only one of the mounts has it, else mount/name. Each is
-// given once. With one mount nobody is asked.
-func Resolve(ctx context.Context, asked Engine, mounts, texts []string) ([]Name, error) {
+// Resolve converts arguments of the form NAME or MOUNT/NAME to distinct names. With several mounts, it looks up each bare NAME,
+// which must exist in exactly one of them.
+func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Name, error) {
 	var names []Name
 	for _, text := range texts {
-		name, err := resolve(ctx, asked, mounts, text)
+		name, err := resolve(ctx, e, mounts, text)
 		if err != nil {
 			return nil, err
 		}
@@ -30,7 +26,7 @@ func Resolve(ctx context.Context, asked Engine, mounts, texts []string) ([]Name,
 	return names, nil
 }
 
-func resolve(ctx context.Context, asked Engine, mounts []string, text string) (Name, error) {
+func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name, error) {
 	name, err := split(mounts, text)
 	switch {
 	case err != nil || name.Mount != "":
@@ -40,7 +36,7 @@ func resolve(ctx context.Context, asked Engine, mounts []string, text string) (N
 	}
 	var found []Name
 	for _, mount := range mounts {
-		_, err := asked.Status(ctx, mount, name.Name)
+		_, err := e.Status(ctx, mount, name.Name)
 		switch {
 		case err == nil:
 			found = append(found, Name{mount, name.Name})
@@ -57,12 +53,12 @@ func resolve(ctx context.Context, asked Engine, mounts []string, text string) (N
 	return Name{}, fmt.Errorf("%s exists in several mounts: use %s", name.Name, alternatives(found))
 }
 
-// split separates a name from its mount, if it has one. What is not well formed is not repeated: it may be anything.
+// split separates a name from its optional mount. Errors do not quote malformed text, which may be a misplaced secret.
 func split(mounts []string, text string) (Name, error) {
 	at := strings.LastIndex(text, "/")
 	mount, name := strings.Trim(text[:max(at, 0)], "/"), text[at+1:]
 	switch {
-	case !wellFormed.MatchString(name):
+	case !engine.ValidName(name):
 		return Name{}, errors.New("NAME is not a valid integration name: use letters, digits, _, - and . and put the mount and a slash before it if several mounts are configured")
 	case at < 0:
 		return Name{Name: name}, nil

@@ -7,12 +7,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Read reads the whole of every mount. One that could not be read is down, and its fault says why.
-func Read(ctx context.Context, asked Engine, mounts []string) []estate.Mount {
+// Read reads the full report of each mount. A mount that cannot be read is marked as down, with the reason.
+func Read(ctx context.Context, e Engine, mounts []string) []estate.Mount {
 	var read []estate.Mount
 	for _, path := range mounts {
 		mount := estate.Mount{Path: path}
-		pages, err := pages(ctx, asked, path)
+		pages, err := readPages(ctx, e, path)
 		if err != nil {
 			read = append(read, mount.Down(err.Error()))
 			continue
@@ -22,18 +22,18 @@ func Read(ctx context.Context, asked Engine, mounts []string) []estate.Mount {
 	return read
 }
 
-// pages reads a report from its first page to its last.
-func pages(ctx context.Context, asked Engine, mount string) ([]estate.Report, error) {
+// readPages reads all pages of a mount's report.
+func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, error) {
 	var read []estate.Report
 	after, rows := "", 0
 	for {
-		page, err := asked.Report(ctx, mount, "", after)
+		page, err := e.Report(ctx, mount, "", after)
 		if err != nil {
 			return nil, err
 		}
 		read = append(read, page)
 		rows += len(page.Statuses)
-		// After a full one more may follow, also where counts say less: some were deleted.
+		// Another page may follow a full one even if the total is reached, because deletions lower the total.
 		if len(page.Statuses) == 0 || engine.IsLast(page) && rows >= total(page) {
 			return read, nil
 		}
@@ -41,7 +41,7 @@ func pages(ctx context.Context, asked Engine, mount string) ([]estate.Report, er
 	}
 }
 
-// total is how many integrations the mount has.
+// total returns the number of integrations in the mount.
 func total(page estate.Report) int {
 	sum := 0
 	for _, n := range page.Counts {

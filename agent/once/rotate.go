@@ -10,57 +10,54 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// rotatePause is how often a rotation that goes on is asked after.
+// rotatePause is the interval at which an open rotation is polled.
 const rotatePause = 2 * time.Second
 
-// Outcome is what came of a rotation. The list is closed.
+// Outcome is how a rotation ended.
 type Outcome string
 
 // The outcomes.
 const (
 	Rotated    Outcome = "rotated"    // a new password is served
-	Nothing    Outcome = "nothing"    // the old one is served on
-	Unresolved Outcome = "unresolved" // which password is live waits for a person
-	GoesOn     Outcome = "goes_on"    // not settled within the time; the engine carries on
+	NotRotated Outcome = "nothing"    // the old password is still served
+	Unresolved Outcome = "unresolved" // an operator must name the valid password
+	Running    Outcome = "goes_on"    // the time limit ended, and the engine continues the rotation
 )
 
-// Outcomes lists every outcome.
-func Outcomes() []Outcome { return []Outcome{Rotated, Nothing, Unresolved, GoesOn} }
-
-// Rotation is what is known at the end of a rotation.
+// Rotation is the result of Rotate.
 type Rotation struct {
 	Status  estate.Status
 	Outcome Outcome
 }
 
-// Told is what is seen on the way: a phase, and with the first one the warnings of the answer.
-type Told struct {
+// Update reports a new phase of a rotation. The first update also carries the warnings of the engine's response.
+type Update struct {
 	Phase    account.Phase
 	Warnings []string
 }
 
-// Rotate gives an integration a new password and waits until it is settled, as far as the context allows. It tells every
-// phase that it sees. An error says that nothing was asked, or that what became of it is not known.
-func Rotate(ctx context.Context, asked Engine, name Name, tell func(Told)) (Rotation, error) {
-	before, err := asked.Status(ctx, name.Mount, name.Name)
+// Rotate rotates an integration's password, and waits until the rotation or ctx ends. It calls report for each new phase. An
+// error means that the rotation did not start, or that its result is unknown.
+func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rotation, error) {
+	before, err := e.Status(ctx, name.Mount, name.Name)
 	if err != nil {
 		return Rotation{}, err
 	}
-	now, warnings, err := asked.Rotate(ctx, name.Mount, name.Name)
+	now, warnings, err := e.Rotate(ctx, name.Mount, name.Name)
 	if err != nil {
-		return refused(ctx, asked, name, tell, err)
+		return classifyError(ctx, e, name, report, err)
 	}
-	tell(Told{now.Phase, warnings})
+	report(Update{now.Phase, warnings})
 	result := Rotation{Status: now}
 	for {
 		result.Outcome = outcome(before, result.Status)
-		if result.Outcome != GoesOn || !Sleep(ctx, rotatePause) {
+		if result.Outcome != Running || !Sleep(ctx, rotatePause) {
 			return result, nil
 		}
-		switch now, err := asked.Status(ctx, name.Mount, name.Name); {
+		switch now, err := e.Status(ctx, name.Mount, name.Name); {
 		case err == nil:
 			if now.Phase != result.Status.Phase {
-				tell(Told{Phase: now.Phase})
+				report(Update{Phase: now.Phase})
 			}
 			result.Status = now
 		case !engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.Standby):
@@ -69,35 +66,35 @@ func Rotate(ctx context.Context, asked Engine, name Name, tell func(Told)) (Rota
 	}
 }
 
-// refused tells a rotation that was begun and came to nothing, which the engine answers with an error and keeps in the
-// status, from one that was never begun, or of which nothing is known.
-func refused(ctx context.Context, asked Engine, name Name, tell func(Told), why error) (Rotation, error) {
-	if !engine.IsKind(why, engine.Refused) {
-		return Rotation{}, why
+// classifyError handles an error from the rotate path. If the status records the same error, the rotation started and failed,
+// and the outcome is NotRotated. Otherwise classifyError returns the error.
+func classifyError(ctx context.Context, e Engine, name Name, report func(Update), rotateErr error) (Rotation, error) {
+	if !engine.IsKind(rotateErr, engine.Refused) {
+		return Rotation{}, rotateErr
 	}
-	now, err := asked.Status(ctx, name.Mount, name.Name)
+	now, err := e.Status(ctx, name.Mount, name.Name)
 	_, words, _ := strings.Cut(now.RotationError, ": ")
-	if err != nil || words == "" || !strings.Contains(why.Error(), words) {
-		return Rotation{}, why // the refusal is what matters
+	if err != nil || words == "" || !strings.Contains(rotateErr.Error(), words) {
+		return Rotation{}, rotateErr // the original error is more useful than that of the status read
 	}
-	tell(Told{Phase: now.Phase, Warnings: []string{why.Error()}})
-	return Rotation{Status: now, Outcome: Nothing}, nil
+	report(Update{Phase: now.Phase, Warnings: []string{rotateErr.Error()}})
+	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// outcome is what a status says of a rotation that began from another.
+// outcome compares the current status with the one from before the rotation.
 func outcome(before, now estate.Status) Outcome {
 	switch now.Phase {
 	case account.PhaseUnresolved:
 		return Unresolved
 	case account.PhasePrepared, account.PhaseSent, account.PhaseUnverified:
-		return GoesOn
+		return Running
 	case account.PhaseIdle:
 	}
-	carriedOn := before.Phase != account.PhaseIdle && before.Phase != "" // by this one, as it had served the new password
-	if now.Version > before.Version || promoted(before, now) || carriedOn && now.RotationError == "" {
+	resumed := before.Phase != account.PhaseIdle && before.Phase != "" // an open rotation may have raised the version earlier
+	if now.Version > before.Version || promoted(before, now) || resumed && now.RotationError == "" {
 		return Rotated
 	}
-	return Nothing
+	return NotRotated
 }
 
 func promoted(before, now estate.Status) bool {

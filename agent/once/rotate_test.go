@@ -46,20 +46,20 @@ func TestRotate(t *testing.T) {
 	}{
 		"at once":                                         {answers{in(idle, 3), in(idle, 4)}, once.Rotated, "", "idle!", 0},
 		"it goes on, and is done":                         {answers{in(idle, 3), in(prepared, 3), in(sent, 3), in(sent, 3), in(idle, 4)}, once.Rotated, "", "prepared! sent idle", 6 * time.Second},
-		"it comes to nothing":                             {answers{in(idle, 3, promotedAt(1)), in(idle, 3, promotedAt(1), failed)}, once.Nothing, "", "idle!", 0},
-		"it comes to nothing later":                       {answers{in(idle, 3), in(sent, 3), in(idle, 3, failed)}, once.Nothing, "", "sent! idle", 2 * time.Second},
+		"it comes to nothing":                             {answers{in(idle, 3, promotedAt(1)), in(idle, 3, promotedAt(1), failed)}, once.NotRotated, "", "idle!", 0},
+		"it comes to nothing later":                       {answers{in(idle, 3), in(sent, 3), in(idle, 3, failed)}, once.NotRotated, "", "sent! idle", 2 * time.Second},
 		"nobody knows":                                    {answers{in(idle, 3), in(sent, 3), in(unresolved, 3)}, once.Unresolved, "", "sent! unresolved", 2 * time.Second},
-		"not verified in time":                            {answers{in(idle, 3), in(unverified, 4)}, once.GoesOn, "", "unverified!", time.Minute},
+		"not verified in time":                            {answers{in(idle, 3), in(unverified, 4)}, once.Running, "", "unverified!", time.Minute},
 		"what was served is verified":                     {answers{in(unverified, 4), in(unverified, 4), in(idle, 4)}, once.Rotated, "", "unverified! idle", 2 * time.Second},
-		"an older one that ends in failure is no success": {answers{in(sent, 3), in(sent, 3), in(idle, 3, failed)}, once.Nothing, "", "sent! idle", 2 * time.Second},
+		"an older one that ends in failure is no success": {answers{in(sent, 3), in(sent, 3), in(idle, 3, failed)}, once.NotRotated, "", "sent! idle", 2 * time.Second},
 		"a pair's other account is promoted":              {answers{in(idle, 3, promotedAt(1)), in(idle, 3, promotedAt(2))}, once.Rotated, "", "idle!", 0},
 		"the first promotion":                             {answers{in(idle, 3), in(idle, 3, promotedAt(2))}, once.Rotated, "", "idle!", 0},
-		"an engine that says no phase":                    {answers{in("", 3), in("", 3)}, once.Nothing, "", "!", 0},
+		"an engine that says no phase":                    {answers{in("", 3), in("", 3)}, once.NotRotated, "", "!", 0},
 		"Vault is away for a moment": {
 			answers{in(idle, 3), in(sent, 3), fault(engine.Unreachable), fault(engine.Sealed), fault(engine.Standby), in(idle, 4)},
 			once.Rotated, "", "sent! idle", 8 * time.Second,
 		},
-		"Vault stays away":           {answers{in(idle, 3), in(sent, 3), fault(engine.Sealed)}, once.GoesOn, "", "sent!", time.Minute},
+		"Vault stays away":           {answers{in(idle, 3), in(sent, 3), fault(engine.Sealed)}, once.Running, "", "sent!", time.Minute},
 		"it was deleted meanwhile":   {answers{in(idle, 3), in(sent, 3), fault(engine.NotFound)}, "", "not_found it is", "sent!", 2 * time.Second},
 		"the engine refuses":         {answers{in(idle, 3), fault(engine.Refused)}, "", "refused it is", "", 0},
 		"it is not there: not begun": {answers{fault(engine.NotFound)}, "", "not_found it is", "", 0},
@@ -87,13 +87,13 @@ func TestRotate(t *testing.T) {
 				defer cancel()
 				begun := time.Now()
 				var told []string
-				result, err := once.Rotate(ctx, asked, once.Name{Mount: "of", Name: "gl"}, func(s once.Told) {
+				result, err := once.Rotate(ctx, asked, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) {
 					told = append(told, string(s.Phase)+strings.Join(s.Warnings, ""))
 				})
 				if wrong := fmt.Sprint(err); test.wrong != "" && wrong != test.wrong || test.wrong == "" && err != nil {
 					t.Errorf("error %v, want %q", err, test.wrong)
 				}
-				if test.wrong == "" && (result.Outcome != test.want || !slices.Contains(once.Outcomes(), result.Outcome)) {
+				if test.wrong == "" && (result.Outcome != test.want || !slices.Contains([]once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running}, result.Outcome)) {
 					t.Errorf("outcome %s, want %s", result.Outcome, test.want)
 				}
 				if got := strings.Join(told, " "); got != test.told || time.Since(begun) != test.lasts {
@@ -113,7 +113,7 @@ func TestARotationThatCameToNothingIsAnOutcome(t *testing.T) {
 	t.Parallel()
 	why := &engine.Fault{Kind: engine.Refused, Text: "nothing was rotated: the rules refused it (HTTP 400)"}
 	for stored, want := range map[string]once.Outcome{
-		"policy_refused: the rules refused it (HTTP 400)": once.Nothing,
+		"policy_refused: the rules refused it (HTTP 400)": once.NotRotated,
 		"directory_refused: it may not":                   "", // of an earlier one
 		"":                                                "",
 	} {
@@ -126,8 +126,8 @@ func TestARotationThatCameToNothingIsAnOutcome(t *testing.T) {
 			},
 		}
 		told := ""
-		result, err := once.Rotate(t.Context(), asked, once.Name{Mount: "of", Name: "gl"}, func(s once.Told) { told += strings.Join(s.Warnings, "") })
-		if result.Outcome != want || (err == nil) != (want == once.Nothing) || (told == why.Text) != (want == once.Nothing) {
+		result, err := once.Rotate(t.Context(), asked, once.Name{Mount: "of", Name: "gl"}, func(s once.Update) { told += strings.Join(s.Warnings, "") })
+		if result.Outcome != want || (err == nil) != (want == once.NotRotated) || (told == why.Text) != (want == once.NotRotated) {
 			t.Errorf("%q: outcome %q, error %v, told %q", stored, result.Outcome, err, told)
 		}
 	}

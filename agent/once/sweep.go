@@ -11,32 +11,32 @@ import (
 )
 
 const (
-	// sweepWait is how long the engine may wait with its answer: the longest that it takes.
+	// sweepWait is how long the engine may delay its response. It is the largest value that the engine accepts.
 	sweepWait = 10 * time.Second
-	// sweepPause keeps an engine that answers at once from being asked in a tight loop.
+	// sweepPause is the shortest interval between two requests.
 	sweepPause = time.Second
 )
 
-// Swept is what became of the sweep of one mount.
+// Swept is the result of one mount's sweep.
 type Swept struct {
 	Mount    string
-	Progress estate.Progress // the zero value where the mount could not be asked
-	Asked    bool
-	Fault    string // empty: it came to its end
+	Progress estate.Progress // valid only if Started is set
+	Started  bool
+	Fault    string // why the sweep did not finish, or empty if it did
 }
 
-// Sweep runs one sweep of every mount to its end, all at once, and tells what each has come to so far.
-func Sweep(ctx context.Context, asked Engine, mounts []string, dryRun bool, tell func(estate.Progress)) []Swept {
+// Sweep sweeps all mounts concurrently, and waits until they finish. It calls report with each mount's progress.
+func Sweep(ctx context.Context, e Engine, mounts []string, dryRun bool, report func(estate.Progress)) []Swept {
 	swept := make([]Swept, len(mounts))
 	var running sync.WaitGroup
 	for i, mount := range mounts {
-		running.Go(func() { swept[i] = sweep(ctx, asked, mount, dryRun, tell) })
+		running.Go(func() { swept[i] = sweep(ctx, e, mount, dryRun, report) })
 	}
 	running.Wait()
 	return swept
 }
 
-func sweep(ctx context.Context, asked Engine, mount string, dryRun bool, tell func(estate.Progress)) Swept {
+func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func(estate.Progress)) Swept {
 	swept := Swept{Mount: mount}
 	request := engine.SweepRequest{Wait: sweepWait}
 	if dryRun {
@@ -44,37 +44,37 @@ func sweep(ctx context.Context, asked Engine, mount string, dryRun bool, tell fu
 	}
 	for {
 		begun := time.Now()
-		progress, err := asked.Sweep(ctx, mount, request)
+		progress, err := e.Sweep(ctx, mount, request)
 		if err != nil {
-			swept.Fault = unfinished(ctx, swept.Asked, err)
+			swept.Fault = whyUnfinished(ctx, swept.Started, err)
 			return swept
 		}
-		if swept.Asked && !continues(swept.Progress, progress) {
-			swept.Progress.Remaining = 0 // it ended between two questions, and this is the next one
+		if swept.Started && !sameSweep(swept.Progress, progress) {
+			swept.Progress.Remaining = 0 // the sweep ended between two requests, and the response describes a new one
 			return swept
 		}
-		swept.Asked, swept.Progress = true, progress
-		tell(progress)
+		swept.Started, swept.Progress = true, progress
+		report(progress)
 		if dryRun || progress.Remaining == 0 {
 			return swept
 		}
 		if !Sleep(ctx, sweepPause-time.Since(begun)) {
-			swept.Fault = unfinished(ctx, true, ctx.Err())
+			swept.Fault = whyUnfinished(ctx, true, ctx.Err())
 			return swept
 		}
 	}
 }
 
-// unfinished says why a sweep was not seen to its end.
-func unfinished(ctx context.Context, asked bool, err error) string {
-	if asked && ctx.Err() != nil {
+// whyUnfinished explains why the wait for a sweep ended early.
+func whyUnfinished(ctx context.Context, started bool, err error) string {
+	if started && ctx.Err() != nil {
 		return "the sweep was still running when " + WhyEnded(ctx) + ": it continues in Vault, and the command status shows its result"
 	}
 	return err.Error()
 }
 
-// continues says whether an answer speaks of the same sweep as the one before: what has a result keeps one.
-func continues(before, now estate.Progress) bool {
+// sameSweep reports whether two responses describe the same sweep. A sweep never drops a result.
+func sameSweep(before, now estate.Progress) bool {
 	for _, result := range before.Results {
 		if !slices.ContainsFunc(now.Results, func(r estate.SweptName) bool { return r.Name == result.Name }) {
 			return false

@@ -36,27 +36,27 @@ func TestSweepToItsEnd(t *testing.T) {
 		lasts   time.Duration
 	}{
 		"nothing is due": {
-			answers: []estate.Progress{progress(0, 0)}, want: once.Swept{Asked: true, Progress: progress(0, 0)}, asks: 1,
+			answers: []estate.Progress{progress(0, 0)}, want: once.Swept{Started: true, Progress: progress(0, 0)}, asks: 1,
 		},
 		"it is asked until nothing remains": {
 			answers: []estate.Progress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")}, takes: 10 * time.Second,
-			want: once.Swept{Asked: true, Progress: progress(3, 0, "a", "b", "c")}, asks: 3, lasts: 30 * time.Second,
+			want: once.Swept{Started: true, Progress: progress(3, 0, "a", "b", "c")}, asks: 3, lasts: 30 * time.Second,
 		},
 		"an engine that answers at once is not pressed": {
 			answers: []estate.Progress{progress(3, 3), progress(3, 1, "a", "b"), progress(3, 0, "a", "b", "c")},
-			want:    once.Swept{Asked: true, Progress: progress(3, 0, "a", "b", "c")}, asks: 3, lasts: 2 * time.Second,
+			want:    once.Swept{Started: true, Progress: progress(3, 0, "a", "b", "c")}, asks: 3, lasts: 2 * time.Second,
 		},
 		"it ended between two questions, and the next one is not followed": {
 			answers: []estate.Progress{progress(3, 1, "a", "b"), progress(2, 2)}, takes: 10 * time.Second,
-			want: once.Swept{Asked: true, Progress: progress(3, 0, "a", "b")}, asks: 2, lasts: 20 * time.Second,
+			want: once.Swept{Started: true, Progress: progress(3, 0, "a", "b")}, asks: 2, lasts: 20 * time.Second,
 		},
 		"a dry run is one question": {
-			dryRun: true, answers: []estate.Progress{progress(3, 3)}, want: once.Swept{Asked: true, Progress: progress(3, 3)}, asks: 1,
+			dryRun: true, answers: []estate.Progress{progress(3, 3)}, want: once.Swept{Started: true, Progress: progress(3, 3)}, asks: 1,
 		},
 		"it cannot be asked": {fails: fault(engine.Denied), want: once.Swept{Fault: "denied it is"}, asks: 1},
 		"it cannot be asked any more": {
 			answers: []estate.Progress{progress(3, 1, "a", "b")}, fails: fault(engine.Sealed), takes: 10 * time.Second,
-			want: once.Swept{Asked: true, Progress: progress(3, 1, "a", "b"), Fault: "sealed it is"}, asks: 2, lasts: 20 * time.Second,
+			want: once.Swept{Started: true, Progress: progress(3, 1, "a", "b"), Fault: "sealed it is"}, asks: 2, lasts: 20 * time.Second,
 		},
 		"the time is over before the first answer": {
 			answers: []estate.Progress{progress(3, 3)}, takes: 2 * time.Minute,
@@ -64,11 +64,11 @@ func TestSweepToItsEnd(t *testing.T) {
 		},
 		"the time is over while it goes on": {
 			answers: []estate.Progress{progress(3, 1, "a", "b")}, takes: 40 * time.Second,
-			want: once.Swept{Asked: true, Progress: progress(3, 1, "a", "b"), Fault: goesOn}, asks: 2, lasts: time.Minute,
+			want: once.Swept{Started: true, Progress: progress(3, 1, "a", "b"), Fault: goesOn}, asks: 2, lasts: time.Minute,
 		},
 		"the time is over between two questions": {
 			answers: []estate.Progress{progress(3, 1, "a", "b")}, takes: 59900 * time.Millisecond,
-			want: once.Swept{Asked: true, Progress: progress(3, 1, "a", "b"), Fault: goesOn}, asks: 2, lasts: time.Minute,
+			want: once.Swept{Started: true, Progress: progress(3, 1, "a", "b"), Fault: goesOn}, asks: 2, lasts: time.Minute,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -103,7 +103,7 @@ func TestSweepToItsEnd(t *testing.T) {
 						t.Errorf("asked for %+v, want %+v", request, want)
 					}
 				}
-				if test.want.Asked == (told == 0) {
+				if test.want.Started == (told == 0) {
 					t.Errorf("told %d times", told)
 				}
 			})
@@ -123,9 +123,9 @@ func TestMountsAreSweptAtOnce(t *testing.T) {
 		begun := time.Now()
 		swept := once.Sweep(t.Context(), asked, []string{"of", "og", "oh"}, false, func(estate.Progress) {})
 		want := []once.Swept{
-			{Mount: "of", Asked: true, Progress: progress(1, 0, "of")},
+			{Mount: "of", Started: true, Progress: progress(1, 0, "of")},
 			{Mount: "og", Fault: "not_found it is"},
-			{Mount: "oh", Asked: true, Progress: progress(1, 0, "oh")},
+			{Mount: "oh", Started: true, Progress: progress(1, 0, "oh")},
 		}
 		if diff := cmp.Diff(want, swept); diff != "" {
 			t.Error(diff)

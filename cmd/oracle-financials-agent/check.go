@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// checkTime is how long check may take by itself.
+// checkTime is the default time limit of check.
 const checkTime = 15 * time.Minute
 
 func checkCommand(s *settings) *cobra.Command {

@@ -41,7 +41,7 @@ func TestTogether(t *testing.T) {
 					time.AfterFunc(test.endedBy, end)
 				}
 				begun, told := time.Now(), 0
-				err := together(ctx, end, test.parts, func() { told++ })
+				err := runAll(ctx, end, test.parts, func() { told++ })
 				if !errors.Is(err, test.want) || test.want == nil && err != nil {
 					t.Errorf("error %v, want %v", err, test.want)
 				}
@@ -59,7 +59,7 @@ func TestReloadsGoOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, end := context.WithCancel(t.Context())
 		signals, reloads := make(chan os.Signal, 1), 0
-		go systemd{log: hclog.NewNullLogger()}.reloads(ctx, signals, func() error { reloads++; return errors.New("bad") })
+		go systemd{log: hclog.NewNullLogger()}.reloadOn(ctx, signals, func() error { reloads++; return errors.New("bad") })
 		for range 3 {
 			signals <- syscall.SIGHUP
 			synctest.Wait()

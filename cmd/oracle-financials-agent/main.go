@@ -1,5 +1,5 @@
-// Command oracle-financials-agent watches the Oracle integration users that Vault holds: once, as a command with an exit
-// code, or as a daemon with metrics. It never reads or chooses a password. Run it with --help.
+// Command oracle-financials-agent monitors and manages the Oracle integration users in Vault. It runs single commands, a daemon
+// with metrics and notifications, or a proxy. Run it with --help.
 package main
 
 import (
@@ -11,7 +11,7 @@ import (
 
 func main() { os.Exit(start()) }
 
-// start is the program with the process around it; it returns the exit code.
+// start runs the program with the process's arguments, streams and signals, and returns the exit code.
 func start() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

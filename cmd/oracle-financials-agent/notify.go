@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// testTime is how long trying all receivers may take by itself: all are tried at once.
+// testTime is the default time limit of notify test, which tries all receivers concurrently.
 const testTime = 40 * time.Second
 
 func notifyCommand(s *settings) *cobra.Command {
@@ -78,7 +78,7 @@ func (s *settings) notifyTest(ctx context.Context, names []string) error {
 	return finish(s.proc.out, func(w io.Writer) error { return tried.Write(w, format) }, tried.ExitCode())
 }
 
-// chosenReceivers are the named receivers, or without names all of them.
+// chosenReceivers returns the named receivers, or all of them if names is empty.
 func chosenReceivers(all []config.Receiver, names []string) ([]config.Receiver, error) {
 	if len(all) == 0 {
 		return nil, errors.New("no receivers are configured: add them to the file that --config names (see docs/receivers.md)")
@@ -105,7 +105,7 @@ func receiverNames(all []config.Receiver) []string {
 	return names
 }
 
-// tryReceiver sends one message once.
+// tryReceiver sends one message, without a retry.
 func tryReceiver(ctx context.Context, to config.Receiver, message receiver.Message) output.Delivery {
 	tried := output.Delivery{Receiver: to.Name, Type: string(to.Type), Taken: true}
 	made, err := receiver.New(to, receiver.NewClient())

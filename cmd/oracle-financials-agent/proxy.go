@@ -16,8 +16,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 )
 
-// firstAccess is how long the first reading of the integration's access may take: what is missing shows at the start.
-const firstAccess = time.Minute
+// firstReadTime limits the first read of the credential, which reveals a wrong configuration at startup.
+const firstReadTime = time.Minute
 
 func proxyCommand(s *settings) *cobra.Command {
 	var p config.Proxy
@@ -57,18 +57,18 @@ has an entry for this integration under proxies, it supplies the settings that n
 	flags.StringVar(&p.PublicURL, "public-url", "", "`URL` of the proxy in links, if a load balancer is in front of it")
 	flags.IntVar(&p.MaxInFlight, "max-in-flight", 0, "`NUMBER` of requests that may wait for Oracle at a time (default 3 with a password, 32 with a token)")
 	for _, flag := range []string{"listen", "web-config-file"} {
-		_ = flags.SetAnnotation(flag, ofCommand, []string{"proxy"}) // fails for a flag that is not there
+		_ = flags.SetAnnotation(flag, localFlag, []string{"proxy"}) // fails only for an unknown flag
 	}
 	return cmd
 }
 
-// proxy runs one proxy until it is told to end.
+// proxy runs one proxy until ctx ends.
 func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	loaded, err := s.load()
 	if err != nil {
 		return err
 	}
-	p = s.described(p, loaded)
+	p = s.mergeProxy(p, loaded)
 	if err := p.Check(); err != nil {
 		return err
 	}
@@ -78,7 +78,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 		return err
 	}
 	session.Remember(cacheDir())
-	vault := &logical{}
+	vault := &sessionReader{}
 	vault.session.Store(session)
 	server, err := proxy.Open(ctx, p, vault, log, nil)
 	if err != nil {
@@ -89,7 +89,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 		return err
 	}
 	defer session.Leave(context.WithoutCancel(ctx))
-	first, cancel := context.WithTimeout(ctx, firstAccess)
+	first, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()
 	if err := server.Ready(first); err != nil {
 		return err
@@ -97,14 +97,14 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	ctx, end := context.WithCancel(ctx)
 	defer end()
 	go session.Run(ctx)
-	under := systemd{log: log}
-	under.tell(ready)
-	defer under.tell(stopping)
+	manager := systemd{log: log}
+	manager.notify(ready)
+	defer manager.notify(stopping)
 	return server.Run(ctx)
 }
 
-// described is what the flags say of a proxy, and for the rest the configuration where it describes this integration's.
-func (s *settings) described(p config.Proxy, loaded config.Config) config.Proxy {
+// mergeProxy returns the configured proxy of the integration, overridden by the flags in p. If none is configured, it returns p.
+func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy {
 	if len(loaded.Mounts) == 1 {
 		p.Mount = loaded.Mounts[0]
 	}
@@ -116,8 +116,8 @@ func (s *settings) described(p config.Proxy, loaded config.Config) config.Proxy 
 	}
 	known := loaded.Proxies[at]
 	for _, key := range []struct {
-		flag       string
-		said, into *string
+		flag        string
+		value, into *string
 	}{
 		{"listen", &p.Listen, &known.Listen},
 		{"login", (*string)(&p.Login), (*string)(&known.Login)},
@@ -126,7 +126,7 @@ func (s *settings) described(p config.Proxy, loaded config.Config) config.Proxy 
 		{"public-url", &p.PublicURL, &known.PublicURL},
 	} {
 		if s.flags.Changed(key.flag) {
-			*key.into = *key.said
+			*key.into = *key.value
 		}
 	}
 	if s.flags.Changed("max-in-flight") {
@@ -135,13 +135,15 @@ func (s *settings) described(p config.Proxy, loaded config.Config) config.Proxy 
 	return known
 }
 
-// proxies opens those of the configuration, as parts of the daemon. Vault may be away at the start, as for all the daemon does.
-func proxies(ctx context.Context, configured []config.Proxy, vault *logical, registry prometheus.Registerer, log hclog.Logger) ([]func(context.Context) error, error) {
+// openProxies opens the configured proxies, and returns a function that runs each. Vault need not be available yet.
+func openProxies(
+	ctx context.Context, configured []config.Proxy, vault *sessionReader, registry prometheus.Registerer, log hclog.Logger,
+) ([]func(context.Context) error, error) {
 	var parts []func(context.Context) error
 	counts, opened := metrics.NewProxyRequests(), map[metrics.ProxyName][]metrics.Proxy{}
 	for _, p := range configured {
 		for _, result := range proxy.Results() {
-			counts.WithLabelValues(p.Mount, p.Name, string(result)) // a counter that begins at nothing shows its first step
+			counts.WithLabelValues(p.Mount, p.Name, string(result)) // exports 0, so that Prometheus sees the first increase
 		}
 		counted := func(result proxy.Result) { counts.WithLabelValues(p.Mount, p.Name, string(result)).Inc() }
 		server, err := proxy.Open(ctx, p, vault, log.Named("proxy"), counted)
@@ -163,9 +165,9 @@ func proxies(ctx context.Context, configured []config.Proxy, vault *logical, reg
 	return parts, nil
 }
 
-// untilReady tries for a while: the daemon logs in to Vault at the same time.
+// untilReady retries the first read for firstReadTime, because the daemon may not have logged in to Vault yet.
 func untilReady(ctx context.Context, server *proxy.Server) error {
-	first, cancel := context.WithTimeout(ctx, firstAccess)
+	first, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()
 	for {
 		err := server.Ready(first)

@@ -17,19 +17,19 @@ import (
 
 const program = "oracle-financials-agent"
 
-// process are what the program reads and writes.
+// process holds the program's environment and standard streams.
 type process struct {
 	environ  func(string) string
 	in       *os.File
 	out, err io.Writer
 }
 
-// exitError ends the program without another word: the answer has said everything.
+// exitError ends the program with an exit code and no further message.
 type exitError int
 
 func (e exitError) Error() string { return fmt.Sprintf("exit code %d", int(e)) }
 
-// run is the program without its process: it returns the exit code.
+// run executes a command line, and returns the exit code.
 func run(ctx context.Context, args []string, proc process) int {
 	s := &settings{proc: proc}
 	root := rootCommand(s) //nolint:contextcheck // cobra hands the context on to each command
@@ -49,7 +49,7 @@ func run(ctx context.Context, args []string, proc process) int {
 		s.warn("%s: %s", program, line)
 	}
 	if s.output == string(output.Nagios) {
-		_ = output.NagiosFault(proc.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // a pipe that is gone can't be told so
+		_ = output.NagiosFault(proc.out, strings.ReplaceAll(err.Error(), "\n", "; ")) // there is nowhere to report a failed write
 	}
 	return output.ExitUnknown
 }
@@ -88,7 +88,7 @@ func rootCommand(s *settings) *cobra.Command {
 
 		SuggestionsMinimumDistance: 2,
 	}
-	root.SetFlagErrorFunc(wrongFlag)
+	root.SetFlagErrorFunc(flagError)
 	root.PersistentPreRun = func(cmd *cobra.Command, _ []string) { s.flags = cmd.Flags() }
 	s.define(root)
 	root.AddCommand(
@@ -100,14 +100,14 @@ func rootCommand(s *settings) *cobra.Command {
 	return root
 }
 
-// word is what a command can look like. What does not is not repeated: it may have been meant for another place.
-var word = regexp.MustCompile(`^[a-z]{1,16}$`)
+// commandPattern matches text that could be a command. Errors do not quote other text, which may be a misplaced secret.
+var commandPattern = regexp.MustCompile(`^[a-z]{1,16}$`)
 
 func noSuchCommand(cmd *cobra.Command, args []string) error {
 	if len(args) == 0 {
 		return nil
 	}
-	if !word.MatchString(args[0]) {
+	if !commandPattern.MatchString(args[0]) {
 		return fmt.Errorf("unknown command: %s --help lists the commands", program)
 	}
 	if near := cmd.SuggestionsFor(args[0]); len(near) > 0 {
@@ -116,11 +116,11 @@ func noSuchCommand(cmd *cobra.Command, args []string) error {
 	return fmt.Errorf("unknown command %q: %s --help lists the commands", args[0], program)
 }
 
-// wrongFlag says what is wrong with a flag without repeating its value.
-func wrongFlag(cmd *cobra.Command, err error) error {
+// flagError describes an invalid flag without quoting its value, which may be a secret.
+func flagError(cmd *cobra.Command, err error) error {
 	var (
 		unknown  *pflag.NotExistError
-		lacking  *pflag.ValueRequiredError
+		missing  *pflag.ValueRequiredError
 		invalid  *pflag.InvalidValueError
 		sentence = "a flag is malformed"
 	)
@@ -131,16 +131,16 @@ func wrongFlag(cmd *cobra.Command, err error) error {
 		sentence = "unknown flag --" + unknown.GetSpecifiedName()
 	case errors.As(err, &unknown):
 		sentence = "unknown short flag"
-	case errors.As(err, &lacking):
-		sentence = "--" + lacking.GetSpecifiedName() + " needs a value"
+	case errors.As(err, &missing):
+		sentence = "--" + missing.GetSpecifiedName() + " needs a value"
 	case errors.As(err, &invalid):
-		sentence = fmt.Sprintf("--%s has an invalid value: it must be a %s", invalid.GetFlag().Name, kindOf(invalid.GetFlag()))
+		sentence = fmt.Sprintf("--%s has an invalid value: it must be a %s", invalid.GetFlag().Name, expectedValue(invalid.GetFlag()))
 	}
 	return fmt.Errorf("%s: see %s --help", sentence, cmd.CommandPath())
 }
 
-// kindOf is what a flag takes.
-func kindOf(flag *pflag.Flag) string {
+// expectedValue describes the values that a flag accepts.
+func expectedValue(flag *pflag.Flag) string {
 	if flag.Value.Type() == "duration" {
 		return "duration, such as 90s or 15m"
 	}
@@ -150,7 +150,7 @@ func kindOf(flag *pflag.Flag) string {
 	return "switch, without a value or with true or false"
 }
 
-// noArguments is the check of a command that takes none.
+// noArguments is like cobra.NoArgs, but does not quote the argument, which may be a secret.
 func noArguments(cmd *cobra.Command, args []string) error {
 	if len(args) > 0 {
 		return fmt.Errorf("%s takes no arguments: see %s --help", cmd.Name(), cmd.CommandPath())

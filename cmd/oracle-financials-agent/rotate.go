@@ -89,23 +89,23 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 		return err
 	}
 	name := names[0]
-	result, err := once.Rotate(ctx, c.engine, name, func(told once.Told) {
-		if words := output.PhaseWords(told.Phase); words != "" { // else it has ended, and its outcome follows
+	result, err := once.Rotate(ctx, c.engine, name, func(update once.Update) {
+		if words := output.PhaseWords(update.Phase); words != "" { // a finished rotation has no phase to print
 			c.warn("%s: %s", c.label(name), words)
 		}
-		for _, warning := range told.Warnings {
+		for _, warning := range update.Warnings {
 			c.warn("%s: %s", c.label(name), warning)
 		}
 	})
 	if err != nil {
 		return explainLostResponse(name, err)
 	}
-	c.warn("%s: %s", c.label(name), outcomeWords(result))
+	c.warn("%s: %s", c.label(name), describeOutcome(result))
 	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now(), Statuses: []estate.Status{result.Status}}
-	return c.showWith(shown, rotateCode(result))
+	return c.showWithCode(shown, rotateCode(result))
 }
 
-// explainLostResponse says of a lost answer that the rotation may have begun.
+// explainLostResponse adds to a network error that the rotation may have started.
 func explainLostResponse(name once.Name, err error) error {
 	if engine.IsKind(err, engine.Unreachable) {
 		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again", err, program, name.Mount, name.Name)
@@ -113,34 +113,33 @@ func explainLostResponse(name once.Name, err error) error {
 	return err
 }
 
-// outcomeWords tells an outcome to a person.
-func outcomeWords(result once.Rotation) string {
+func describeOutcome(result once.Rotation) string {
 	switch result.Outcome {
 	case once.Rotated:
 		return fmt.Sprintf("rotated; version %d is the current password", result.Status.Version)
-	case once.Nothing:
+	case once.NotRotated:
 		if result.Status.RotationError != "" {
 			return "not rotated, the old password stays current: " + result.Status.RotationError
 		}
 		return "not rotated, the old password stays current"
 	case once.Unresolved:
 		return "it is not known which password is current: follow the steps in the message below"
-	case once.GoesOn:
+	case once.Running:
 	}
 	return "not finished yet; the rotation continues in Vault, and the command status shows its result"
 }
 
-// rotateCode is the exit code of a rotation.
+// rotateCode returns the exit code for the rotation of one named integration.
 func rotateCode(result once.Rotation) int {
 	code := output.ExitCode([]estate.Status{result.Status})
 	switch result.Outcome {
 	case once.Rotated:
 		return code
-	case once.Nothing:
+	case once.NotRotated:
 		return max(code, output.ExitWarning)
 	case once.Unresolved:
 		return output.ExitCritical
-	case once.GoesOn:
+	case once.Running:
 		if code == output.ExitCritical {
 			return code
 		}

@@ -13,11 +13,11 @@ func TestExitCodeOfARotation(t *testing.T) {
 	severities := []account.Severity{account.SeverityOK, account.SeverityWarning, account.SeverityCritical, account.SeverityUnknown}
 	codes := map[once.Outcome][]int{ // by the severity of the status after it
 		once.Rotated:    {0, 1, 2, 3},
-		once.Nothing:    {1, 1, 2, 3},
+		once.NotRotated: {1, 1, 2, 3},
 		once.Unresolved: {2, 2, 2, 2},
-		once.GoesOn:     {3, 3, 2, 3},
+		once.Running:    {3, 3, 2, 3},
 	}
-	for _, outcome := range once.Outcomes() {
+	for _, outcome := range []once.Outcome{once.Rotated, once.NotRotated, once.Unresolved, once.Running} {
 		if len(codes[outcome]) != len(severities) {
 			t.Fatalf("%s has no exit codes here", outcome)
 		}

@@ -50,55 +50,55 @@ ready, reloading and stopping, and it notifies the watchdog while its main loop 
 	return cmd
 }
 
-// run is the daemon with everything around it.
+// run runs the daemon with its notifier, HTTP server and proxies until ctx ends.
 func (s *settings) run(ctx context.Context) error {
 	loaded, err := s.load()
 	if err != nil {
 		return err
 	}
 	log := s.logger(loaded)
-	var told *telling
-	vault := &logical{}
+	var notifying *notifyingAgent
+	vault := &sessionReader{}
 	daemon, err := agent.New(agent.Options{
-		Load: s.load, Connect: connect(log, vault), Log: log, Adopted: func(c config.Config) { told.adopt(c) },
+		Load: s.load, Connect: connector(log, vault), Log: log, Adopted: func(c config.Config) { notifying.reconfigure(c) },
 	})
 	if err != nil {
 		return err
 	}
-	if told, err = newTelling(daemon, log.Named("notify")); err != nil {
+	if notifying, err = newNotifyingAgent(daemon, log.Named("notify")); err != nil {
 		return err
 	}
-	build := builtAs()
+	build := buildVersion()
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(
-		metrics.New(told, metrics.Version{Version: build.Version, Commit: build.Commit}),
+		metrics.New(notifying, metrics.Version{Version: build.Version, Commit: build.Commit}),
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
 	handler := web.New(daemon, page.New(daemon, daemon, log), registry, log)
 
-	ctx, end := context.WithCancel(ctx)
-	defer end()
-	parts := []func(context.Context) error{daemon.Run, told.run}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	parts := []func(context.Context) error{daemon.Run, notifying.run}
 	if loaded.Serves() {
 		listener, err := web.Listen(ctx, loaded.Listen, loaded.WebConfigFile)
 		if err != nil {
-			return err // before systemd is told that all is well, and before Vault is asked for a token
+			return err // fail before reporting readiness to systemd, and before logging in to Vault
 		}
 		parts = append(parts, func(ctx context.Context) error {
 			return web.Serve(ctx, listener, loaded.WebConfigFile, handler, log)
 		})
 	}
-	passing, err := proxies(ctx, loaded.Proxies, vault, registry, log)
+	proxies, err := openProxies(ctx, loaded.Proxies, vault, registry, log)
 	if err != nil {
 		return err
 	}
-	parts = append(parts, passing...)
+	parts = append(parts, proxies...)
 	log.Info("started", "version", build.Version, "mounts", loaded.Mounts, "interval", loaded.Interval.String(), "receivers", receiverNames(loaded.Receivers))
-	under := systemd{log: log}
-	go under.watch(ctx, daemon.Healthy)
-	go under.reloads(ctx, hangups(ctx), daemon.Reload)
-	under.tell(ready)
-	err = together(ctx, end, parts, func() { under.tell(stopping) })
+	manager := systemd{log: log}
+	go manager.watch(ctx, daemon.Healthy)
+	go manager.reloadOn(ctx, hangups(ctx), daemon.Reload)
+	manager.notify(ready)
+	err = runAll(ctx, cancel, parts, func() { manager.notify(stopping) })
 	if err != nil {
 		return fmt.Errorf("the agent stopped: %w", err)
 	}
@@ -106,8 +106,8 @@ func (s *settings) run(ctx context.Context) error {
 	return nil
 }
 
-// connect gives the daemon its way to Vault under a configuration, and its proxies, too.
-func connect(log hclog.Logger, vault *logical) func(config.Config) (agent.Connection, error) {
+// connector returns the function with which the daemon opens a Vault session. The proxies share each new session.
+func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agent.Connection, error) {
 	return func(c config.Config) (agent.Connection, error) {
 		session, err := login.New(c.Vault, log.Named("login"))
 		if err != nil {
@@ -119,9 +119,9 @@ func connect(log hclog.Logger, vault *logical) func(config.Config) (agent.Connec
 	}
 }
 
-// together runs the parts until the context ends or one of them does, tells that it is ending, and waits for all. The error
-// is that of the part that ended by itself.
-func together(ctx context.Context, end context.CancelFunc, parts []func(context.Context) error, ending func()) error {
+// runAll runs the parts until ctx ends or one part returns. It then calls onStop, cancels the others and waits for them. It
+// returns the error of the part that caused the stop, if any.
+func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context.Context) error, onStop func()) error {
 	ended := make(chan error, len(parts))
 	var running sync.WaitGroup
 	for _, part := range parts {
@@ -132,13 +132,13 @@ func together(ctx context.Context, end context.CancelFunc, parts []func(context.
 	case <-ctx.Done():
 	case err = <-ended:
 	}
-	ending()
-	end()
+	onStop()
+	cancel()
 	running.Wait()
 	return err
 }
 
-// hangups are the SIGHUPs until the context ends.
+// hangups returns a channel that receives each SIGHUP until ctx ends.
 func hangups(ctx context.Context) <-chan os.Signal {
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, syscall.SIGHUP)

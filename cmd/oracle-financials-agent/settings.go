@@ -21,10 +21,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// settings are the flags of every command, and what the program runs in.
+// settings holds the process and the flags that commands share.
 type settings struct {
 	proc  process
-	flags *pflag.FlagSet // of the command that runs: those that were given are looked up here
+	flags *pflag.FlagSet // the flags of the running command
 
 	config    string
 	output    string
@@ -36,11 +36,11 @@ type settings struct {
 	dryRun    bool
 }
 
-// ofCommand marks a flag that means its own command's, and not the configuration.
-const ofCommand = "of command"
+// localFlag is the annotation of a flag that does not override the configuration key of the same name.
+const localFlag = "of command"
 
-// plainFlags are the flags that set a plain key of the configuration, and the key.
-func plainFlags() map[string]string {
+// configFlags maps flags to the configuration keys that they override.
+func configFlags() map[string]string {
 	return map[string]string{
 		"log-level": "log_level", "log-format": "log_format", "listen": "listen", "external-url": "external_url", "interval": "interval",
 		"state-dir": "state_dir", "web-config-file": "web_config_file",
@@ -61,7 +61,7 @@ func (s *settings) define(root *cobra.Command) {
 	for flag, list := range map[string][]string{
 		"output": texts(output.Formats()), "log-level": config.LogLevels(), "log-format": config.LogFormats(),
 	} {
-		_ = root.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(list, cobra.ShellCompDirectiveNoFileComp)) // fails for a flag that is not there
+		_ = root.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(list, cobra.ShellCompDirectiveNoFileComp)) // fails only for an unknown flag
 	}
 }
 
@@ -73,7 +73,7 @@ func texts[T ~string](list []T) []string {
 	return texts
 }
 
-// load reads the configuration, with what flags say before what the environment and the file say.
+// load reads the configuration. Flags override the file and the environment.
 func (s *settings) load() (config.Config, error) {
 	loaded, err := config.Load(s.config, s.proc.environ)
 	if err != nil {
@@ -90,8 +90,8 @@ func (s *settings) load() (config.Config, error) {
 			return config.Config{}, err
 		}
 	}
-	for flag, key := range plainFlags() {
-		if given := s.flags.Lookup(flag); given != nil && given.Changed && given.Annotations[ofCommand] == nil {
+	for flag, key := range configFlags() {
+		if given := s.flags.Lookup(flag); given != nil && given.Changed && given.Annotations[localFlag] == nil {
 			if err := loaded.Set("--"+flag, key, given.Value.String()); err != nil {
 				return config.Config{}, err
 			}
@@ -100,10 +100,9 @@ func (s *settings) load() (config.Config, error) {
 	return loaded, loaded.Check()
 }
 
-// format is what --output says.
 func (s *settings) format() (output.Format, error) { return output.ParseFormat(s.output) }
 
-// logger logs to standard error.
+// logger returns a logger that writes to standard error.
 func (s *settings) logger(c config.Config) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{
 		Name: program, Level: hclog.LevelFromString(c.LogLevel), Output: s.proc.err, JSONFormat: c.LogFormat == "json",
@@ -111,7 +110,7 @@ func (s *settings) logger(c config.Config) hclog.Logger {
 	})
 }
 
-// connection is a command that has logged in to Vault.
+// connection holds the state of a command that has logged in to Vault.
 type connection struct {
 	*settings
 	config config.Config
@@ -119,7 +118,8 @@ type connection struct {
 	format output.Format
 }
 
-// ask loads, logs in and gives what a command needs to ask the engine, with a context that ends with its time.
+// connect loads the configuration and logs in to Vault. The returned context ends after limit, or after --timeout if that is
+// set. The returned function cancels the context and closes the session.
 func (s *settings) connect(ctx context.Context, limit time.Duration) (*connection, context.Context, context.CancelFunc, error) {
 	format, err := s.format()
 	if err != nil {
@@ -152,7 +152,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 	return &connection{settings: s, config: loaded, engine: engine.New(session), format: format}, bounded, leave, nil
 }
 
-// cacheDir is the folder in which commands remember something for the next one; empty where their user has no home.
+// cacheDir returns the directory in which commands record refused Vault logins, or "" if the user has no cache directory.
 func cacheDir() string {
 	dir, err := os.UserCacheDir()
 	if err != nil {
@@ -161,17 +161,17 @@ func cacheDir() string {
 	return filepath.Join(dir, program)
 }
 
-// names finds which integrations the arguments mean.
+// names resolves arguments of the form NAME or MOUNT/NAME.
 func (c *connection) names(ctx context.Context, texts []string) ([]once.Name, error) {
 	return once.Resolve(ctx, c.engine, c.config.Mounts, texts)
 }
 
-// warn says something beside the answer, on a line of its own.
+// warn prints one line to standard error.
 func (s *settings) warn(format string, args ...any) {
 	fmt.Fprintln(s.proc.err, output.Line(fmt.Sprintf(format, args...)))
 }
 
-// called is the name by which an integration can be asked for.
+// label returns the name of an integration, prefixed with its mount if several mounts are configured.
 func (c *connection) label(name once.Name) string {
 	if len(c.config.Mounts) > 1 {
 		return name.Mount + "/" + name.Name
@@ -179,7 +179,7 @@ func (c *connection) label(name once.Name) string {
 	return name.Name
 }
 
-// finish writes an answer, and ends the program with its exit code.
+// finish writes the output, and returns an exitError unless code is 0.
 func finish(w io.Writer, write func(io.Writer) error, code int) error {
 	if err := write(w); err != nil {
 		return fmt.Errorf("write the output: %w", err)

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// estateOfMounts is what was read of whole mounts.
+// estateOfMounts returns the statuses of all mounts, and a fault for each mount that is down.
 func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now()}
 	for _, mount := range mounts {
@@ -37,7 +37,7 @@ func (c *connection) readSelected(ctx context.Context, selection fleet.Selection
 	return shown, err
 }
 
-// estateOfAnswers is what was learned of integrations that were asked one by one.
+// estateOfAnswers returns the status or fault of each answer.
 func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now()}
 	for _, answer := range answers {
@@ -50,15 +50,15 @@ func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 	return shown
 }
 
-// show writes the estate, says what could not be asked, and ends with the exit code of the worst.
-func (c *connection) show(shown output.Estate) error { return c.showWith(shown, shown.ExitCode()) }
+// show prints the statuses and faults, and ends with the exit code of the worst severity.
+func (c *connection) show(shown output.Estate) error { return c.showWithCode(shown, shown.ExitCode()) }
 
-func (c *connection) showWith(shown output.Estate, code int) error {
+func (c *connection) showWithCode(shown output.Estate, code int) error {
 	c.printFaults(shown.Faults)
 	return finish(c.proc.out, func(w io.Writer) error { return shown.Write(w, c.format, style(w, c.proc.environ)) }, code)
 }
 
-// printFaults says on standard error what could not be asked.
+// printFaults prints the failed requests to standard error.
 func (c *connection) printFaults(faults []output.Fault) {
 	for _, fault := range faults {
 		where := fault.Mount

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// statusTime is how long status may take by itself.
+// statusTime is the default time limit of status.
 const statusTime = time.Minute
 
 func statusCommand(s *settings) *cobra.Command {

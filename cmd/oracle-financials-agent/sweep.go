@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// sweepTime is how long sweep may take by itself.
+	// sweepTime is the default time limit of sweep.
 	sweepTime = 15 * time.Minute
-	// reportTime is how long reading the estate may take after it, on top.
+	// reportTime is the additional time for reading the statuses after a sweep.
 	reportTime = time.Minute
 )
 
@@ -60,7 +60,7 @@ sweep --dry-run.`,
 	}
 }
 
-// sweep runs or plans a sweep, and then reads the estate for the exit code.
+// sweep runs or plans a sweep, and then reads all statuses to compute the exit code.
 func (s *settings) sweep(ctx context.Context, dryRun bool) error {
 	c, bounded, cancel, err := s.connect(ctx, sweepTime)
 	if err != nil {
@@ -74,7 +74,7 @@ func (s *settings) sweep(ctx context.Context, dryRun bool) error {
 	defer done()
 	answer := output.Sweep{DryRun: dryRun, Estate: c.estateOfMounts(once.Read(reading, c.engine, c.config.Mounts))}
 	for _, mount := range swept {
-		if mount.Asked {
+		if mount.Started {
 			answer.Progresses = append(answer.Progresses, mount.Progress)
 		}
 		fault := output.Fault{Mount: mount.Mount, Message: mount.Fault}
@@ -86,7 +86,7 @@ func (s *settings) sweep(ctx context.Context, dryRun bool) error {
 	return finish(c.proc.out, func(w io.Writer) error { return answer.Write(w, c.format, style(w, c.proc.environ)) }, answer.Estate.ExitCode())
 }
 
-// sweepProgress shows on a bar how far all mounts are.
+// sweepProgress returns a callback that shows the combined progress of all mounts on bar.
 func sweepProgress(bar *output.Progress) func(estate.Progress) {
 	var mu sync.Mutex
 	mounts := map[string]estate.Progress{}

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// What systemd is told, as sd_notify(3) has it.
+// The states of sd_notify(3).
 const (
 	ready     = daemon.SdNotifyReady
 	reloading = daemon.SdNotifyReloading
@@ -17,16 +17,16 @@ const (
 	alive     = daemon.SdNotifyWatchdog
 )
 
-// systemd is who started the daemon, if it is that at all: elsewhere nothing is told and nothing is watched.
+// systemd reports the daemon's state to the service manager. Outside systemd, the reports have no effect.
 type systemd struct{ log hclog.Logger }
 
-func (s systemd) tell(state string) {
+func (s systemd) notify(state string) {
 	if _, err := daemon.SdNotify(false, state); err != nil {
 		s.log.Warn("systemd was not notified", "state", state, "error", err)
 	}
 }
 
-// watch feeds the watchdog, if there is one, for as long as the daemon is healthy.
+// watch notifies the watchdog, if one is enabled, while the daemon is healthy.
 func (s systemd) watch(ctx context.Context, healthy func() bool) {
 	limit, err := daemon.SdWatchdogEnabled(false)
 	if err != nil || limit <= 0 {
@@ -36,7 +36,7 @@ func (s systemd) watch(ctx context.Context, healthy func() bool) {
 	defer ticker.Stop()
 	for {
 		if healthy() {
-			s.tell(alive)
+			s.notify(alive)
 		}
 		select {
 		case <-ctx.Done():
@@ -46,16 +46,16 @@ func (s systemd) watch(ctx context.Context, healthy func() bool) {
 	}
 }
 
-// reloads loads the configuration again at every signal. What is wrong with it the daemon logs.
-func (s systemd) reloads(ctx context.Context, signals <-chan os.Signal, reload func() error) {
+// reloadOn reloads the configuration at each signal.
+func (s systemd) reloadOn(ctx context.Context, signals <-chan os.Signal, reload func() error) {
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-signals:
-			s.tell(reloading + "\n" + daemon.SdNotifyMonotonicUsec())
-			_ = reload() // logged there; the old configuration is in force
-			s.tell(ready)
+			s.notify(reloading + "\n" + daemon.SdNotifyMonotonicUsec())
+			_ = reload() // reload logs its error, and keeps the old configuration
+			s.notify(ready)
 		}
 	}
 }

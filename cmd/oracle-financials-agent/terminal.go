@@ -9,11 +9,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// fallbackWidth is taken for a terminal that does not tell its own.
+// fallbackWidth is the width of a terminal that does not report one.
 const fallbackWidth = 80
 
-// style is what a place can show: colours and a width only on a terminal, and no colours where NO_COLOR is set or the
-// terminal has none.
+// style returns the output style for w. Only a terminal has a width and colours, and NO_COLOR or TERM=dumb turns colours off.
 func style(w io.Writer, environ func(string) string) output.Style {
 	width, terminal := terminalWidth(w)
 	if !terminal {
@@ -22,7 +21,7 @@ func style(w io.Writer, environ func(string) string) output.Style {
 	return output.Style{Colour: environ("NO_COLOR") == "" && environ("TERM") != "dumb", Width: width}
 }
 
-// terminalWidth says whether something is a terminal, and how wide it is.
+// terminalWidth returns the width of w, and reports whether w is a terminal.
 func terminalWidth(w io.Writer) (width int, terminal bool) {
 	file, isFile := w.(*os.File)
 	if !isFile || !term.IsTerminal(int(file.Fd())) {
@@ -35,7 +34,7 @@ func terminalWidth(w io.Writer) (width int, terminal bool) {
 	return width, true
 }
 
-// progress is a bar for people who look at a terminal; nil for everybody else.
+// progress returns a progress bar, or nil unless standard error is a terminal and the format is text.
 func (c *connection) progress(total int) *output.Progress {
 	width, terminal := terminalWidth(c.proc.err)
 	if !terminal || c.format != output.Text || c.proc.environ("TERM") == "dumb" {

@@ -14,11 +14,11 @@ import (
 // Set by the linker: -X main.version=v1.2.3
 var version, commit, buildTime string
 
-// unreleased is the version of a build that nobody gave one.
+// unreleased is the version of a build without version information.
 const unreleased = "v0.1.0-dev"
 
-// builtAs says which build this is: what the linker was given, else what Go recorded.
-func builtAs() output.Version {
+// buildVersion returns the version that the linker set, or else the one that Go recorded.
+func buildVersion() output.Version {
 	v := output.Version{Name: program, Version: version, Commit: commit, BuildTime: buildTime, Go: runtime.Version()}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
@@ -51,7 +51,7 @@ func versionCommand(s *settings) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return finish(s.proc.out, func(w io.Writer) error { return builtAs().Write(w, format) }, output.ExitOK)
+			return finish(s.proc.out, func(w io.Writer) error { return buildVersion().Write(w, format) }, output.ExitOK)
 		},
 	}
 }

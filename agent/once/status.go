@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Engine is what can be asked.
+// Engine is the part of engine.Engine that this package uses.
 type Engine interface {
 	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error)
@@ -21,25 +21,19 @@ type Engine interface {
 
 var _ Engine = (*engine.Engine)(nil)
 
-// Name is an integration of a mount.
+// Name identifies an integration.
 type Name struct{ Mount, Name string }
 
-// Fault is a mount, or one integration of it, that could not be asked.
-type Fault struct {
-	Name        // its Name is empty: the whole mount
-	Text string // one sentence with what to do next
-}
-
-// Answer is what was learned of one integration.
+// Answer is the result of a request for one integration.
 type Answer struct {
 	Name
 	Status   estate.Status
 	Warnings []string
-	Fault    string // empty: it was answered
+	Fault    string // why the request failed, or empty if it succeeded
 }
 
-// atOnce is how many integrations are asked for at a time. The engine bounds what reaches Oracle by itself.
-const atOnce = 8
+// maxReads limits the number of concurrent status reads.
+const maxReads = 8
 
 // WhyEnded returns a clause that explains why the context of a command ended.
 func WhyEnded(ctx context.Context) string {
@@ -50,13 +44,13 @@ func WhyEnded(ctx context.Context) string {
 }
 
 // Statuses returns the last known status of each integration, in the order of names.
-func Statuses(ctx context.Context, asked Engine, names []Name) []Answer {
+func Statuses(ctx context.Context, e Engine, names []Name) []Answer {
 	answers := make([]Answer, len(names))
 	var group errgroup.Group
-	group.SetLimit(atOnce)
+	group.SetLimit(maxReads)
 	for i, name := range names {
 		group.Go(func() error {
-			status, err := asked.Status(ctx, name.Mount, name.Name)
+			status, err := e.Status(ctx, name.Mount, name.Name)
 			answers[i] = answer(ctx, name, status, nil, err)
 			return nil
 		})
@@ -66,8 +60,8 @@ func Statuses(ctx context.Context, asked Engine, names []Name) []Answer {
 }
 
 // Check checks one integration in Oracle now.
-func Check(ctx context.Context, asked Engine, name Name) Answer {
-	status, warnings, err := asked.Check(ctx, name.Mount, name.Name)
+func Check(ctx context.Context, e Engine, name Name) Answer {
+	status, warnings, err := e.Check(ctx, name.Mount, name.Name)
 	return answer(ctx, name, status, warnings, err)
 }
 

@@ -14,21 +14,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// logical reads Vault with the present token of the newest session.
-type logical struct{ session atomic.Pointer[login.Session] }
+// sessionReader reads from Vault with the current token of the newest session.
+type sessionReader struct{ session atomic.Pointer[login.Session] }
 
 // ReadWithContext implements client.Vault.
-func (l *logical) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
+func (l *sessionReader) ReadWithContext(ctx context.Context, path string) (*api.Secret, error) {
 	return l.ReadWithDataWithContext(ctx, path, nil)
 }
 
-// ReadWithDataWithContext is how package client asks for a token that lives long enough.
-func (l *logical) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
+// ReadWithDataWithContext reads with query parameters, which package client uses to request a minimum token lifetime.
+func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
 	session := l.session.Load()
 	vault, err := session.Client()
 	var failure *login.Failure
 	if errors.As(err, &failure) && (failure.Reason == login.Refused || failure.Reason == login.Unready) {
-		// Without a token the permission is gone, so the proxy must not take this for an outage.
+		// A refused login means that access was withdrawn. Report a 403, because the proxy keeps working during an outage.
 		return nil, vaultError{failure.Text, &api.ResponseError{StatusCode: http.StatusForbidden}}
 	}
 	if err != nil {
@@ -40,12 +40,12 @@ func (l *logical) ReadWithDataWithContext(ctx context.Context, path string, argu
 		session.Rejected()
 	}
 	if err != nil {
-		return nil, vaultError{inWords(err), err}
+		return nil, vaultError{describeVaultError(err), err}
 	}
 	return answer, nil
 }
 
-// vaultError is an error of Vault's in one sentence, with the answer below it: package client looks at its status.
+// vaultError is a one-sentence error. It wraps Vault's response, whose status code package client inspects.
 type vaultError struct {
 	text  string
 	cause error
@@ -54,9 +54,9 @@ type vaultError struct {
 func (f vaultError) Error() string { return f.text }
 func (f vaultError) Unwrap() error { return f.cause }
 
-func inWords(err error) string {
-	if away := login.Unavailable(err); away != nil {
-		return away.Text
+func describeVaultError(err error) string {
+	if unavailable := login.Unavailable(err); unavailable != nil {
+		return unavailable.Text
 	}
 	var answer *api.ResponseError
 	switch {

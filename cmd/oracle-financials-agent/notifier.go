@@ -1,0 +1,130 @@
+package main
+
+import (
+	"context"
+	"net/url"
+	"reflect"
+	"strings"
+	"sync"
+
+	"github.com/hashicorp/go-hclog"
+
+	"vault-plugin-secrets-oracle-financials/agent"
+	"vault-plugin-secrets-oracle-financials/agent/config"
+	"vault-plugin-secrets-oracle-financials/agent/metrics"
+	"vault-plugin-secrets-oracle-financials/agent/notify"
+	"vault-plugin-secrets-oracle-financials/agent/receiver"
+)
+
+// notifyingAgent combines the daemon with its notifier, and implements metrics.Source.
+type notifyingAgent struct {
+	*agent.Agent
+
+	notifier *notify.Notifier
+	log      hclog.Logger
+
+	mu      sync.Mutex
+	targets []notify.To // reused while their settings are unchanged, because a receiver may keep state
+}
+
+func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, error) {
+	a := &notifyingAgent{Agent: daemon, log: log}
+	loaded := daemon.Config()
+	to, err := a.receivers(loaded)
+	if err != nil {
+		return nil, err
+	}
+	a.notifier, err = notify.New(notify.Options{
+		Source: daemon.Snapshot, Disk: diskOf(loaded.StateDir), Log: log, Link: a.link,
+		Every: min(notify.LookEvery, loaded.Interval), // the statuses change only once per interval
+	}, to)
+	return a, err
+}
+
+func diskOf(dir string) notify.Disk {
+	if dir == "" {
+		return notify.Nowhere{}
+	}
+	return notify.Dir(dir)
+}
+
+// reconfigure switches the notifier to the receivers of a new configuration.
+func (a *notifyingAgent) reconfigure(c config.Config) {
+	to, err := a.receivers(c)
+	if err != nil { // only for an unknown type, which validation rejects
+		a.log.Error("the receivers were not changed", "error", err)
+		return
+	}
+	a.notifier.Use(to)
+}
+
+func (a *notifyingAgent) receivers(c config.Config) ([]notify.To, error) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	var all []notify.To
+	for _, settings := range c.Receivers {
+		to, known := a.known(settings)
+		if !known {
+			made, err := receiver.New(settings, receiver.NewClient())
+			if err != nil {
+				return nil, err
+			}
+			to = notify.To{Settings: settings, Receiver: made}
+		}
+		all = append(all, to)
+	}
+	a.targets = all
+	return all, nil
+}
+
+func (a *notifyingAgent) known(settings config.Receiver) (notify.To, bool) {
+	for _, to := range a.targets {
+		if reflect.DeepEqual(to.Settings, settings) {
+			return to, true
+		}
+	}
+	return notify.To{}, false
+}
+
+// link returns the URL of an integration's page, or of the overview for any other subject. It returns "" without external_url.
+func (a *notifyingAgent) link(mount, name string) string {
+	base := a.Config().ExternalURL
+	switch {
+	case base == "":
+		return ""
+	case name == "" || strings.Contains(name, "/"):
+		return base + "/"
+	}
+	at, err := url.JoinPath(base, "integrations", mount, name)
+	if err != nil {
+		return base + "/"
+	}
+	return at
+}
+
+// run sends notifications until ctx ends.
+func (a *notifyingAgent) run(ctx context.Context) error {
+	a.notifier.Run(ctx)
+	return nil
+}
+
+// Waiting implements metrics.Source.
+func (a *notifyingAgent) Waiting() []metrics.Waiting {
+	var all []metrics.Waiting
+	for _, w := range a.notifier.Waiting() {
+		all = append(all, metrics.Waiting{Receiver: w.Receiver, Count: w.Count, Since: w.Since})
+	}
+	return all
+}
+
+// Stored implements metrics.Source.
+func (a *notifyingAgent) Stored() bool { return a.notifier.Fault() == "" }
+
+// Notifications implements metrics.Source.
+func (a *notifyingAgent) Notifications() []metrics.Notification {
+	var all []metrics.Notification
+	for _, c := range a.notifier.Counts() {
+		all = append(all, metrics.Notification{Receiver: c.Receiver, Result: string(c.Result), Count: c.Count})
+	}
+	return all
+}
