@@ -45,7 +45,7 @@ func TestTheEngineIsUnderstoodOnTheWayOffAPassword(t *testing.T) {
 	if known, step = report(0); step != estate.StepReaders || len(known.Statuses[0].Usage.Readers) != 1 {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
 	}
-	if _, step = report(estate.ReadFor + time.Hour); step != estate.StepRemove {
+	if _, step = report(account.UsageWindow + time.Hour); step != estate.StepRemove {
 		t.Errorf("a week later: %s", step)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
