@@ -1,6 +1,5 @@
-// Package estate is what the agent knows: every integration of every mount, as the engine last reported it.
+// Package estate holds the integrations, directories and signers of every mount, as the engine last reported them.
 //
-// It is for reading a report and for what follows from several: merging changes, the worst state, what is shown first.
-// It asks nobody and keeps no time of its own. Its one invariant: what the engine did not say stays unsaid, so that a
-// time that is not known is absent and never zero.
+// It parses and merges reports, and ranks and groups problems. It does no I/O and never reads the clock. A time that the engine did
+// not report is a nil pointer, not the zero time.
 package estate

@@ -8,12 +8,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Event is one change of what is shown of an integration, as the engine's history answers it.
+// Event is an entry in an integration's history.
 type Event struct {
 	Seq               int64             `json:"seq"`
 	Time              time.Time         `json:"time"`
 	Kind              account.EventKind `json:"kind"`
-	FromState         account.State     `json:"from_state"` // empty: the first event
+	FromState         account.State     `json:"from_state"` // empty for the first event
 	ToState           account.State     `json:"to_state"`
 	Reason            account.Reason    `json:"reason"`
 	CredentialVersion int64             `json:"credential_version"`
@@ -24,13 +24,13 @@ type Event struct {
 	RolesRemoved      []string          `json:"roles_removed,omitempty"`
 }
 
-// ReadHistory reads the data of an answer of an integration's history path.
+// ReadHistory parses the data of a response from history/NAME.
 func ReadHistory(mount, name string, data []byte) ([]Event, error) {
-	var said struct {
+	var raw struct {
 		Events []Event `json:"events"`
 	}
-	if err := json.Unmarshal(data, &said); err != nil {
+	if err := json.Unmarshal(data, &raw); err != nil {
 		return nil, fmt.Errorf("read the history of %s/%s: %w", mount, name, err)
 	}
-	return said.Events, nil
+	return raw.Events, nil
 }

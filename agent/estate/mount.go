@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -9,28 +10,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Mount is one mount of the engine, as far as the agent has read it. It is a value: With gives another.
+// Mount is the last known state of one mount of the engine. Its methods never modify the receiver.
 type Mount struct {
-	Path        string // without a slash at its end; on Vault Enterprise the namespace stands before it
+	Path        string // no trailing slash; includes the namespace on Vault Enterprise
 	Statuses    []Status
 	Directories []Directory
 	Signers     []Signer
 	Counts      map[account.State]int
-	Access      map[account.Access]int // how many integrations have which; nil: an engine without tokens
-	PasswordEnd *time.Time             // when Oracle ends password logins; nil: never, as far as is known
+	Access      map[account.Access]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordEnd *time.Time             // the deadline for password logins, or nil if none is set
 	Sweep       Sweep
-	Revision    string // empty: never read to its end
+	Revision    string // empty until a complete report has been read
 	Version     string
-	Generated   time.Time // of the last report, by the engine's clock
-	ReadAt      time.Time // when the last report was read to its end, by the agent's own clock; zero: never
-	// Up: the last attempt to read it succeeded. What is shown stays what was known when it does not.
+	Generated   time.Time // the time of the last report, by the engine's clock
+	ReadAt      time.Time // the time of the last complete read by the agent's clock, or zero
+	// Up reports whether the last read succeeded. After a failure, the mount keeps its earlier data.
 	Up    bool
-	Fault string // why not, for people
-	// SweepFault is why no sweep could be started although the report could be read, for people.
+	Fault string // the error message of the last read
+	// SweepFault is the error message if the report could be read but no sweep could be started.
 	SweepFault string
 }
 
-// With is the mount after a report was read to its end, all its pages in their order.
+// With returns a copy of m updated with a report. The caller passes all pages of the report, in order.
 func (m Mount) With(pages ...Report) Mount {
 	first, last := pages[0], pages[len(pages)-1]
 	known := map[string]Status{}
@@ -54,19 +55,19 @@ func (m Mount) With(pages ...Report) Mount {
 	return m
 }
 
-// Down is the mount after an attempt to read it that failed: what was known stands.
+// Down returns a copy of m that records a failed read.
 func (m Mount) Down(fault string) Mount {
 	m.Up, m.Fault = false, fault
 	return m
 }
 
-// Snapshot is the whole estate at one time. It is never changed: readers keep it as long as they like.
+// Snapshot is the state of all mounts at one time. It is immutable, so callers may retain it.
 type Snapshot struct {
 	Mounts []Mount // in the order of the configuration
 	Taken  time.Time
 }
 
-// All gives every integration of every mount, by mount and name.
+// All returns the integrations of all mounts, ordered by mount and name.
 func (s Snapshot) All() []Status {
 	var all []Status
 	for _, mount := range s.Mounts {
@@ -75,15 +76,15 @@ func (s Snapshot) All() []Status {
 	return all
 }
 
-// Read says whether every mount has been read at least once.
+// Read reports whether every mount has been read at least once.
 func (s Snapshot) Read() bool {
 	return len(s.Mounts) > 0 && !slices.ContainsFunc(s.Mounts, func(m Mount) bool { return m.Revision == "" })
 }
 
-// severities orders them by what an exit code speaks of first: critical, warning, unknown, ok.
+// severities lists the severities from worst to best.
 var severities = []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
 
-// Worst is the worst severity of several; ok of none.
+// Worst returns the worst severity of the statuses, or ok if there are none.
 func Worst(statuses []Status) account.Severity {
 	worst := len(severities) - 1
 	for _, status := range statuses {
@@ -94,7 +95,7 @@ func Worst(statuses []Status) account.Severity {
 	return severities[worst]
 }
 
-// rank orders severities, the worst first. One that this agent does not know counts as unknown.
+// rank returns the index of severity in severities. An unrecognized severity ranks as unknown.
 func rank(severity account.Severity) int {
 	if at := slices.Index(severities, severity); at >= 0 {
 		return at
@@ -102,24 +103,15 @@ func rank(severity account.Severity) int {
 	return slices.Index(severities, account.SeverityUnknown)
 }
 
-// ByUrgency orders what needs a hand first: by severity, then by expiry, then by mount and name.
+// ByUrgency returns a copy of statuses sorted by severity (worst first), expiry, mount and name.
 func ByUrgency(statuses []Status) []Status {
 	return slices.SortedStableFunc(slices.Values(statuses), func(a, z Status) int {
-		if d := rank(a.Severity) - rank(z.Severity); d != 0 {
-			return d
-		}
-		if d := byExpiry(a.Expiry, z.Expiry); d != 0 {
-			return d
-		}
-		if d := strings.Compare(a.Mount, z.Mount); d != 0 {
-			return d
-		}
-		return strings.Compare(a.Name, z.Name)
+		return cmp.Or(rank(a.Severity)-rank(z.Severity), CompareTimes(a.Expiry, z.Expiry), strings.Compare(a.Mount, z.Mount), strings.Compare(a.Name, z.Name))
 	})
 }
 
-// byExpiry puts what expires first first, and what never does last.
-func byExpiry(a, z *time.Time) int {
+// CompareTimes compares two optional times. A nil time sorts last.
+func CompareTimes(a, z *time.Time) int {
 	switch {
 	case a == nil && z == nil:
 		return 0

@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Token is how access by tokens is, of an integration with a signer.
+// Token is the status of an integration's token access.
 type Token struct {
 	Signer   string           `json:"signer"`
 	State    account.State    `json:"state"`
@@ -18,21 +18,21 @@ type Token struct {
 	CertificateEnd *time.Time `json:"certificate_expiry_time"`
 }
 
-// Usage is who reads the password.
+// Usage describes the reads of an integration's password.
 type Usage struct {
-	Since    *time.Time `json:"since"` // since when the engine's process counts
+	Since    *time.Time `json:"since"` // the time at which the plugin process started counting
 	LastRead *time.Time `json:"password_last_read_time"`
 	Readers  []Reader   `json:"password_readers"` // the latest first, at most 20
 }
 
-// Reader is one who reads a password, as Vault shows it.
+// Reader is a Vault client that has read a password.
 type Reader struct {
 	Name   string    `json:"display_name"`
 	Entity string    `json:"entity_id"`
-	Time   time.Time `json:"time"` // of the last read
+	Time   time.Time `json:"time"` // the client's last read
 }
 
-// StillReads are those who read the password within account.UsageWindow, the latest first.
+// StillReads returns the clients that read the password within account.UsageWindow, the latest first.
 func (u Usage) StillReads(now time.Time) []Reader {
 	var still []Reader
 	for _, reader := range u.Readers {
@@ -43,20 +43,20 @@ func (u Usage) StillReads(now time.Time) []Reader {
 	return still
 }
 
-// Step is what comes next on the way of an integration from its password to tokens. The list is closed.
+// Step is the next action in an integration's migration from a password to tokens.
 type Step string
 
 // The steps, in their order.
 const (
-	StepUnknown Step = ""        // an older engine, which has no tokens
+	StepUnknown Step = ""        // the engine is too old to support tokens
 	StepEnable  Step = "enable"  // the integration is disabled in Vault
-	StepSigner  Step = "signer"  // none names this user: without one there is no token
-	StepToken   Step = "token"   // it has a signer, and the token does not work
+	StepSigner  Step = "signer"  // the integration needs a signer
+	StepToken   Step = "token"   // the integration has a signer, but its token does not work
 	StepVerify  Step = "verify"  // no check has tested the token yet, or the pod is unreachable
-	StepReaders Step = "readers" // the token works, and somebody still reads the password
-	StepWait    Step = "wait"    // nobody reads it, as far as is known, and that is not known for long enough
-	StepRemove  Step = "remove"  // nobody reads it any more: remove it
-	StepDone    Step = "done"    // there is no password
+	StepReaders Step = "readers" // the token works, but clients still read the password
+	StepWait    Step = "wait"    // no read is known, but counting started too recently to be sure
+	StepRemove  Step = "remove"  // the password is no longer read and can be removed
+	StepDone    Step = "done"    // the token works, and no password is stored
 )
 
 // Steps lists every step.
@@ -64,7 +64,7 @@ func Steps() []Step {
 	return []Step{StepUnknown, StepEnable, StepSigner, StepToken, StepVerify, StepReaders, StepWait, StepRemove, StepDone}
 }
 
-// NextStep is how far the move of an integration is.
+// NextStep returns the next step in the integration's migration to tokens.
 func (s Status) NextStep(now time.Time) Step {
 	switch {
 	case s.Access == "":

@@ -9,32 +9,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Report is one answer of a mount's report path: a page of a full one, or what changed.
+// Report is one page of a response from a mount's report path. It holds either the full state or only changes.
 type Report struct {
 	Generated   time.Time
-	Revision    string // to be sent back as since, that of the first page
-	Full        bool   // take it as a new beginning, even where since was sent
+	Revision    string // the next poll sends the first page's revision as "since"
+	Full        bool   // the report replaces all earlier data, even if "since" was sent
 	Counts      map[account.State]int
 	Statuses    []Status // ordered by name
-	More        bool     // it holds as many as were asked for, so that another page may follow
+	More        bool     // the page is full, so another may follow
 	Directories []Directory
 	Signers     []Signer
-	Access      map[account.Access]int // how many integrations have which; nil: an engine without tokens
-	PasswordEnd *time.Time             // when Oracle ends password logins; nil: never, as far as is known
+	Access      map[account.Access]int // integrations per kind of access; nil if the engine does not support tokens
+	PasswordEnd *time.Time             // the deadline for password logins, or nil if none is set
 	Deleted     []string
 	Sweep       Sweep
-	Version     string // the engine's
+	Version     string // the engine's version
 }
 
-// Sweep is how the engine's own clock does.
+// Sweep is the state of the engine's scheduler.
 type Sweep struct {
 	Started  *time.Time `json:"last_started_time,omitempty"`
 	Finished *time.Time `json:"last_finished_time,omitempty"`
-	Lag      int        `json:"lag_seconds"` // how long the longest overdue has waited, in seconds
+	Lag      int        `json:"lag_seconds"` // the age of the oldest overdue task
 	Due      int        `json:"due"`
 }
 
-// Directory is one directory, as its read shows it.
+// Directory is the status of a directory.
 type Directory struct {
 	Mount string `json:"-"`
 	Name  string `json:"name"`
@@ -51,15 +51,15 @@ type Directory struct {
 	Said json.RawMessage `json:"-"`
 }
 
-// What a rotation of its own secret makes of a directory's state.
+// States that the agent derives from the rotation of a directory's own secret.
 const (
-	// DirectoryUnresolved is after one that could not be settled, whatever the directory answered last.
+	// DirectoryUnresolved means that a rotation left it unclear which secret is valid. It overrides all other states.
 	DirectoryUnresolved = account.DirectoryState(account.StateUnresolved)
-	// DirectoryRotationFailed is after one that failed, where nothing else is wrong: the old secret works, until it ends.
+	// DirectoryRotationFailed means that a rotation failed. The old secret works until it expires.
 	DirectoryRotationFailed account.DirectoryState = "rotation_failed"
 )
 
-// DirectoryStates lists what Standing may be.
+// DirectoryStates returns the possible results of Directory.Standing.
 func DirectoryStates() []account.DirectoryState {
 	return []account.DirectoryState{
 		account.DirectoryOK, account.DirectoryHeld, account.DirectoryRejected, account.DirectoryForbidden, account.DirectoryUnreachable,
@@ -67,22 +67,22 @@ func DirectoryStates() []account.DirectoryState {
 	}
 }
 
-// Standing is the state that people are told: what the directory answered last, or what became of a rotation of its secret.
+// Standing returns the state to display: d.State, unless a rotation of the directory's secret failed or is unresolved.
 func (d Directory) Standing() account.DirectoryState {
-	well := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
+	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
 	why, _, failed := strings.Cut(d.RotationError, ": ")
 	switch {
 	case d.Phase == account.PhaseUnresolved:
 		return DirectoryUnresolved
-	case well && failed && why != string(account.StoppedByPerson): // who ended it knows
+	case healthy && failed && why != string(account.StoppedByPerson): // a rotation that an operator stopped needs no alert
 		return DirectoryRotationFailed
 	}
 	return d.State
 }
 
-// ReadReport reads the data of one answer of a mount's report path.
+// ReadReport parses the data of a response from a mount's report path.
 func ReadReport(mount string, data []byte) (Report, error) {
-	var said struct {
+	var raw struct {
 		Generated    time.Time              `json:"generated_time"`
 		Revision     string                 `json:"revision"`
 		Full         bool                   `json:"full"`
@@ -96,18 +96,18 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		Sweep        Sweep                  `json:"sweep"`
 		Version      string                 `json:"version"`
 	}
-	if err := json.Unmarshal(data, &said); err != nil {
+	if err := json.Unmarshal(data, &raw); err != nil {
 		return Report{}, fmt.Errorf("read the report of %s: %w", mount, err)
 	}
-	if said.Revision == "" {
+	if raw.Revision == "" {
 		return Report{}, fmt.Errorf("read the report of %s: it has no revision, so another plugin may be mounted there "+
 			"(vault secrets list shows it)", mount)
 	}
 	report := Report{
-		Generated: said.Generated, Revision: said.Revision, Full: said.Full, Counts: said.Counts, Deleted: said.Deleted,
-		Sweep: said.Sweep, Version: said.Version, Access: said.Access, PasswordEnd: said.PasswordEnd,
+		Generated: raw.Generated, Revision: raw.Revision, Full: raw.Full, Counts: raw.Counts, Deleted: raw.Deleted,
+		Sweep: raw.Sweep, Version: raw.Version, Access: raw.Access, PasswordEnd: raw.PasswordEnd,
 	}
-	for _, row := range said.Integrations {
+	for _, row := range raw.Integrations {
 		status, err := ReadStatus(mount, "", row)
 		if err != nil {
 			return Report{}, err
@@ -117,14 +117,14 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		}
 		report.Statuses = append(report.Statuses, status)
 	}
-	for _, row := range said.Directories {
+	for _, row := range raw.Directories {
 		directory := Directory{Mount: mount, Said: row}
 		if err := json.Unmarshal(row, &directory); err != nil {
 			return Report{}, fmt.Errorf("read the report of %s: a directory: %w", mount, err)
 		}
 		report.Directories = append(report.Directories, directory)
 	}
-	signers, err := readSigners(mount, said.Signers)
+	signers, err := readSigners(mount, raw.Signers)
 	if err != nil {
 		return Report{}, err
 	}

@@ -8,12 +8,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Signer is one key that an identity domain trusts to name users, as its read shows it.
+// Signer is the status of a signer, which gets tokens for users from an identity domain.
 type Signer struct {
 	Mount string `json:"-"`
 	Name  string `json:"name"`
 
-	URL          string              `json:"url"` // of the identity domain
+	URL          string              `json:"url"` // the identity domain's address
 	State        account.SignerState `json:"state"`
 	Disabled     bool                `json:"disabled"`
 	StateSince   *time.Time          `json:"state_since"`
@@ -29,20 +29,20 @@ type Signer struct {
 	Said json.RawMessage `json:"-"`
 }
 
-// Certificate is that of one of a signer's keys.
+// Certificate describes the certificate of one of a signer's keys.
 type Certificate struct {
-	Alias    string           `json:"alias"` // in Oracle, too
+	Alias    string           `json:"alias"` // the certificate's name in the identity domain
 	Phase    account.KeyPhase `json:"phase"`
 	NotAfter *time.Time       `json:"not_after"`
 }
 
-// Permits says whether the signer may name the user of an integration, by the engine's own rule.
+// Permits reports whether the signer's allowlists cover the integration.
 func (s Signer) Permits(status Status) bool {
 	rule := account.Signer{AllowedUsernames: s.AllowedUsernames, AllowedServerHosts: s.AllowedServerHosts, AllowedIntegrations: s.AllowedIntegrations}
 	return rule.Serves(status.Name, status.Username, status.ServerURL) == nil
 }
 
-// CertificateEnds is when the certificate ends with which tokens are got; nil while there is none.
+// CertificateEnds returns the expiry of the current certificate, or nil if there is none.
 func (s Signer) CertificateEnds() *time.Time {
 	for _, c := range s.Certificates {
 		if c.Phase == account.KeyCurrent {
@@ -52,8 +52,8 @@ func (s Signer) CertificateEnds() *time.Time {
 	return nil
 }
 
-// CertificateDue is when somebody should know that the certificate ends, because no next one is trusted yet: by the engine's own
-// rule, so that its reasons and the agent's alerts begin together. Nil while there is no certificate.
+// CertificateDue returns the time from which to warn that the current certificate expires, or nil if there is none. It uses the
+// engine's rule, so that the engine and the agent start warning together.
 func (s Signer) CertificateDue() *time.Time {
 	ends := s.CertificateEnds()
 	if ends == nil {
@@ -66,17 +66,16 @@ func (s Signer) CertificateDue() *time.Time {
 	return &due
 }
 
-// What is wrong with the certificate of a signer, next to the states of a signer.
+// States that the agent derives from the expiry of a signer's certificate.
 const (
-	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring) // and no next one is trusted yet
+	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring) // no successor is trusted yet
 	SignerCertificateExpired  = account.SignerState(account.ReasonCertificateExpired)
 )
 
 // SignerDisabled is the standing of a signer that is disabled in Vault.
 const SignerDisabled account.SignerState = "disabled"
 
-// Standing is the state that people are told: how the domain answered last, or that a certificate ends which should have been
-// followed by another.
+// Standing returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
 func (s Signer) Standing(now time.Time) account.SignerState {
 	ends, due := s.CertificateEnds(), s.CertificateDue()
 	switch {
@@ -90,7 +89,7 @@ func (s Signer) Standing(now time.Time) account.SignerState {
 	return s.State
 }
 
-// Since is when the standing began; zero: an engine that does not say so answers.
+// Since returns the time at which the current standing began, or zero if that is unknown.
 func (s Signer) Since(now time.Time) time.Time {
 	since := s.StateSince
 	switch s.Standing(now) { //nolint:exhaustive // the others are the engine's own states
@@ -107,7 +106,7 @@ func (s Signer) Since(now time.Time) time.Time {
 	return *since
 }
 
-// SignerSeverity is how much a standing of a signer matters.
+// SignerSeverity returns the severity of a result of Signer.Standing.
 func SignerSeverity(standing account.SignerState) account.Severity {
 	switch standing {
 	case account.SignerOK:
@@ -116,7 +115,7 @@ func SignerSeverity(standing account.SignerState) account.Severity {
 		return account.SeverityCritical
 	case account.SignerUnreachable, SignerCertificateExpiring, SignerDisabled:
 		return account.SeverityWarning
-	case account.SignerUnproven: // somebody is setting it up
+	case account.SignerUnproven: // the signer is still being set up
 	}
 	return account.SeverityUnknown
 }
@@ -139,7 +138,7 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	return all
 }
 
-// SignersFault names the signer that is to blame for all that is wrong with an integration; empty: none is.
+// SignersFault returns the name of the signer if it is the only cause of the integration's problem, and otherwise "".
 func (s Status) SignersFault() string {
 	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
 		return ""

@@ -9,10 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Status is one integration, as status and report show it. What this agent does not know of a newer engine is kept in
-// Said.
+// Status is the status of an integration, as returned by the status and report paths.
 type Status struct {
-	Mount string `json:"-"` // without a slash at its end
+	Mount string `json:"-"` // no trailing slash
 	Name  string `json:"name"`
 
 	State      account.State      `json:"state"`
@@ -55,11 +54,11 @@ type Status struct {
 	Modules       map[string]Module `json:"modules"`
 	Warnings      []string          `json:"warnings"`
 
-	Access account.Access `json:"access"` // empty: an engine without tokens
-	Token  *Token         `json:"token"`  // nil: it has no signer
+	Access account.Access `json:"access"` // empty if the engine does not support tokens
+	Token  *Token         `json:"token"`  // nil if the integration has no signer
 	Usage  Usage          `json:"usage"`
 
-	// Said is everything the engine said of it, for whoever reads it on: /api/v1/report and --output json.
+	// Said is the engine's raw JSON. The agent's JSON outputs use it, so they include fields added by a newer engine.
 	Said json.RawMessage `json:"-"`
 }
 
@@ -87,23 +86,22 @@ func (c RolesChange) String() string {
 	return strings.Join(parts, "; ")
 }
 
-// Module is what one finance module answered.
+// Module is the result of probing one finance module.
 type Module struct {
 	Result     string `json:"result"` // accessible, empty, forbidden, not_found or error
 	HTTPStatus int    `json:"http_status"`
 	Probe      string `json:"probe"`
 }
 
-// Accessible says whether the user may work with the module, rows or none.
+// Accessible reports whether the user has access to the module, even if it returned no rows.
 func (m Module) Accessible() bool { return m.Result == "accessible" || m.Result == "empty" }
 
-// ReadStatus reads one integration of a mount, as status, check, rotate and report answer it. The name is what was asked
-// for where the answer does not repeat it.
-func ReadStatus(mount, name string, said []byte) (Status, error) {
+// ReadStatus parses a status from the status, check, rotate or report path. It uses name if the JSON contains none.
+func ReadStatus(mount, name string, raw []byte) (Status, error) {
 	status := Status{Mount: mount, Name: name}
-	if err := json.Unmarshal(said, &status); err != nil {
+	if err := json.Unmarshal(raw, &status); err != nil {
 		return Status{}, fmt.Errorf("read the status of %s/%s: %w", mount, name, err)
 	}
-	status.Said = json.RawMessage(said)
+	status.Said = json.RawMessage(raw)
 	return status, nil
 }

@@ -8,28 +8,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Progress is what a sweep has come to so far, or, of a dry run, what it would do.
+// Progress holds the results of a sweep so far, or the plan of a dry run.
 type Progress struct {
 	Mount     string      `json:"-"`
 	Due       int         `json:"due"`
 	Checked   int         `json:"checked"`
 	Rotated   int         `json:"rotated"`
 	Skipped   int         `json:"skipped"`
-	Failed    int         `json:"failed"` // checks that could not be made or stored, and rotations that came to nothing
+	Failed    int         `json:"failed"` // checks that could not be run or stored, and failed rotations
 	Remaining int         `json:"remaining"`
 	Results   []SweptName `json:"results"`
 }
 
-// SweptName is what a sweep did, or would do, about one integration or directory.
+// SweptName is a sweep's action on one integration or directory.
 type SweptName struct {
-	Name     string        `json:"name"`   // of a directory: with "directory/" before it
+	Name     string        `json:"name"`   // directories have the prefix "directory/"
 	Action   string        `json:"action"` // check, rotate or skip
 	State    account.State `json:"state"`
 	Reason   string        `json:"reason"`
 	DueSince *time.Time    `json:"due_since"`
 }
 
-// ReadProgress reads the answer of a mount's sweep path.
+// ReadProgress parses the data of a response from a mount's sweep path.
 func ReadProgress(mount string, data []byte) (Progress, error) {
 	progress := Progress{Mount: mount}
 	if err := json.Unmarshal(data, &progress); err != nil {

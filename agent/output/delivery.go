@@ -7,24 +7,24 @@ import (
 	"time"
 )
 
-// NotifyTestSchema is the schema of what Deliveries writes as JSON.
+// NotifyTestSchema identifies the JSON format of Deliveries.
 const NotifyTestSchema = "oracle-financials.notify-test/v1"
 
-// Delivery is what became of one message that tries a receiver.
+// Delivery is the result of sending a test message to a receiver.
 type Delivery struct {
 	Receiver string `json:"name"`
 	Type     string `json:"type"`
 	Taken    bool   `json:"delivered"`
-	Message  string `json:"message,omitempty"` // why it was not, with what to do next
+	Message  string `json:"message,omitempty"` // the error message if the delivery failed
 }
 
-// Deliveries is what became of all of them.
+// Deliveries holds the test results of all receivers.
 type Deliveries struct {
 	All []Delivery
 	Now time.Time
 }
 
-// ExitCode is 0 when every receiver took its message, else 3: whoever did not could not be told.
+// ExitCode returns ExitOK if every receiver accepted its message, and otherwise ExitUnknown.
 func (d Deliveries) ExitCode() int {
 	if d.taken() < len(d.All) {
 		return ExitUnknown
@@ -42,7 +42,7 @@ func (d Deliveries) taken() int {
 	return n
 }
 
-// Write writes one line for each receiver, in the format said.
+// Write writes the result of each receiver in format f.
 func (d Deliveries) Write(w io.Writer, f Format) error {
 	if f == JSON {
 		return writeJSON(w, struct {
@@ -56,13 +56,13 @@ func (d Deliveries) Write(w io.Writer, f Format) error {
 		fmt.Fprintf(&text, "%s - %d of %d receivers accepted a test message\n", service(d.ExitCode()), d.taken(), len(d.All))
 	}
 	for _, delivery := range d.All {
-		said := "delivered"
+		result := "delivered"
 		if !delivery.Taken {
-			said = "not delivered: " + plain(delivery.Message)
+			result = "not delivered: " + plain(delivery.Message)
 		}
-		line := fmt.Sprintf("%s (%s): %s", delivery.Receiver, delivery.Type, said)
+		line := fmt.Sprintf("%s (%s): %s", delivery.Receiver, delivery.Type, result)
 		if f == Nagios {
-			line = harmless(line)
+			line = nagiosText(line)
 		}
 		fmt.Fprintln(&text, line)
 	}

@@ -1,6 +1,5 @@
-// Package output writes what the agent's commands answer: tables for people, JSON for programs, Nagios text for monitoring,
-// and the exit code that goes with it.
+// Package output formats the results of the agent's commands as tables, JSON or Nagios text, and chooses their exit codes.
 //
-// It asks nobody and decides nothing about an integration: it shows what the engine said. Its one invariant: what others
-// wrote reaches a terminal or a monitoring system only as plain text, without control characters.
+// It sends no requests and shows the engine's verdicts unchanged. It removes control characters from untrusted text before that
+// text reaches a terminal or a monitoring system.
 package output

@@ -107,7 +107,7 @@ ar              skip    paused   paused     -`
 		t.Errorf("without an estate: %s", text)
 	}
 	var plan strings.Builder
-	if err := output.Plan(&plan, output.Text, done.Progresses[1:]); err != nil || plan.String() != "og: 0 due, 0 skipped; nothing was changed\n" {
+	if err := (output.Sweep{Progresses: done.Progresses[1:], DryRun: true}).Write(&plan, output.Text, output.Style{}); err != nil || plan.String() != "og: 0 due, 0 skipped; nothing was changed\n" {
 		t.Errorf("plan: %q, %v", &plan, err)
 	}
 }

@@ -10,33 +10,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Fault is a mount, or one integration of it, that could not be asked.
+// Fault is a failed request for a mount or an integration.
 type Fault struct {
 	Mount   string `json:"mount"`
-	Name    string `json:"name,omitempty"` // empty: the whole mount
-	Message string `json:"message"`        // one sentence with what to do next
+	Name    string `json:"name,omitempty"` // empty if the whole mount failed
+	Message string `json:"message"`        // the error and the next step
 }
 
-// Estate is what a command has to show.
+// Estate holds the statuses and errors that a command prints.
 type Estate struct {
 	Statuses []estate.Status
 	Faults   []Fault
-	Mounts   []string // those that are configured: with more than one, names are shown with their mount
+	Mounts   []string // the configured mounts; if there are several, names are prefixed with their mount
 	Now      time.Time
 }
 
-// Style is what the place that is written to can show. The zero value is a file.
+// Style describes the capabilities of a terminal. The zero value suits a file.
 type Style struct {
 	Colour bool
-	Width  int // in columns; 0: no bound
+	Width  int // in columns, or 0 for no limit
 }
 
-// Status writes statuses as a table, as JSON or for Nagios.
-func Status(w io.Writer, f Format, statuses []estate.Status, now time.Time) error {
-	return Estate{Statuses: statuses, Now: now}.Write(w, f, Style{})
-}
-
-// Write writes it in one of the formats.
+// Write writes the statuses in format f.
 func (e Estate) Write(w io.Writer, f Format, style Style) error {
 	switch f {
 	case JSON:
@@ -48,16 +43,10 @@ func (e Estate) Write(w io.Writer, f Format, style Style) error {
 	return e.text(w, style)
 }
 
-// ExitCode speaks of the worst that is known. What could not be asked may be worse than anything but critical.
-func (e Estate) ExitCode() int {
-	code := ExitCode(e.Statuses)
-	if len(e.Faults) > 0 && code != ExitCritical {
-		return ExitUnknown
-	}
-	return code
-}
+// ExitCode returns the exit code for the worst severity.
+func (e Estate) ExitCode() int { return codeOf(e.severity()) }
 
-// severity is what the exit code speaks of.
+// severity returns the worst severity. A failed request may hide a critical state, so it turns ok and warning into unknown.
 func (e Estate) severity() account.Severity {
 	worst := estate.Worst(e.Statuses)
 	if len(e.Faults) > 0 && worst != account.SeverityCritical {
@@ -66,7 +55,7 @@ func (e Estate) severity() account.Severity {
 	return worst
 }
 
-// label is the name by which a status is asked for.
+// label returns an integration's name as commands accept it.
 func (e Estate) label(mount, name string) string {
 	if e.severalMounts() && mount != "" {
 		return plain(mount + "/" + name)
@@ -81,7 +70,7 @@ func (e Estate) severalMounts() bool {
 	return slices.ContainsFunc(e.Statuses, func(s estate.Status) bool { return s.Mount != e.Statuses[0].Mount })
 }
 
-// tally counts the statuses of each severity; one that this agent does not know counts as unknown.
+// tally counts the statuses by severity. An unrecognized severity counts as unknown.
 func (e Estate) tally() map[account.Severity]int {
 	counts := map[account.Severity]int{}
 	for _, status := range e.Statuses {
@@ -90,7 +79,7 @@ func (e Estate) tally() map[account.Severity]int {
 	return counts
 }
 
-// count is a number with its noun.
+// count formats n with the singular or plural of noun.
 func count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun

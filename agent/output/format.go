@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Format is how an answer is written. The list is closed.
+// Format is an output format.
 type Format string
 
 // The formats.
@@ -22,7 +22,7 @@ const (
 // Formats lists every format.
 func Formats() []Format { return []Format{Text, JSON, Nagios} }
 
-// ParseFormat reads the name of a format.
+// ParseFormat returns the format with the given name.
 func ParseFormat(name string) (Format, error) {
 	if format := Format(name); slices.Contains(Formats(), format) {
 		return format, nil
@@ -38,15 +38,15 @@ func formatNames() string {
 	return strings.Join(names[:len(names)-1], ", ") + " or " + names[len(names)-1]
 }
 
-// The exit codes, as monitoring plugins have them.
+// The exit codes follow the convention for monitoring plugins.
 const (
 	ExitOK       = 0
 	ExitWarning  = 1
 	ExitCritical = 2
-	ExitUnknown  = 3 // also: Vault that cannot be asked, wrong usage, a bad configuration
+	ExitUnknown  = 3 // also used if Vault is unreachable, or the arguments or configuration are invalid
 )
 
-// ExitCode speaks of the worst: critical 2, else warning 1, else unknown 3, else 0.
+// ExitCode returns the exit code for the worst severity of the statuses.
 func ExitCode(statuses []estate.Status) int { return codeOf(estate.Worst(statuses)) }
 
 func codeOf(severity account.Severity) int {

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// The schemas of what is written as JSON. A field may be added to one; nothing else of it changes.
+// These names identify the JSON formats. A format may gain fields, but its existing fields never change.
 const (
 	StatusSchema = "oracle-financials.status/v1"
 	SweepSchema  = "oracle-financials.sweep/v1"
@@ -33,13 +33,12 @@ type problemDocument struct {
 	Names    []string         `json:"names"`
 }
 
-// json writes every status as the engine said it, with its mount and name.
 func (e Estate) json(w io.Writer) error {
 	document := statusDocument{
 		Schema: StatusSchema, Generated: stamp(e.Now), Integrations: []map[string]json.RawMessage{}, Faults: e.Faults,
 	}
 	for _, status := range e.Statuses {
-		integration, err := said(status)
+		integration, err := jsonFields(status)
 		if err != nil {
 			return err
 		}
@@ -58,8 +57,8 @@ func (e Estate) json(w io.Writer) error {
 	return writeJSON(w, document)
 }
 
-// said is what the engine said of an integration, what this agent does not know of it included.
-func said(s estate.Status) (map[string]json.RawMessage, error) {
+// jsonFields returns the fields of the engine's raw JSON, plus mount and name.
+func jsonFields(s estate.Status) (map[string]json.RawMessage, error) {
 	fields := map[string]json.RawMessage{}
 	if err := json.Unmarshal(s.Said, &fields); err != nil {
 		return nil, fmt.Errorf("write the status of %s/%s: %w", s.Mount, s.Name, err)
@@ -81,5 +80,4 @@ func writeJSON(w io.Writer, document any) error {
 	return encoder.Encode(document)
 }
 
-// stamp is a time in an answer.
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }

@@ -13,25 +13,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// The form of what is written here is that of the Monitoring Plugins Development Guidelines, 2.1, 2.5 and 2.6: one line with
-// a text and performance data, then long text; thresholds are ranges, of which "14:" is "less than 14 is bad".
+// The output follows the Monitoring Plugins Development Guidelines, sections 2.1, 2.5 and 2.6: a line with a summary and
+// performance data, followed by long text. Thresholds are ranges, so "14:" alerts on values below 14.
 
 const (
-	// namedAtMost is how many integrations the first line names: pagers show little more.
-	namedAtMost = 5
-	// measuredAtMost is up to how many integrations each gets performance data of its own, where measuredBytes hold it all.
-	measuredAtMost = 100
+	// maxHeadlineNames limits the names in the first line, because pagers show little text.
+	maxHeadlineNames = 5
+	// maxPerfSeries is the number of integrations above which the performance data contains only totals.
+	maxPerfSeries = 100
 )
 
-// Nagios reads 8 KB of what a plugin says, and cuts the rest off wherever that is. So all of it has room, in bytes.
+// Nagios truncates a plugin's output at 8 KB, so each part has a limit in bytes.
 const (
 	outputBytes   = 8000
 	headlineBytes = 1000
-	measuredBytes = 5000 // whatever the headline is: a graph that comes and goes is none
-	lineBytes     = 600  // of the long text
+	perfDataBytes = 5000 // independent of the headline's length, so that graphs have no gaps
+	lineBytes     = 600  // for each line of the long text
 )
 
-// nagios writes one line, and then in long text what is not ok, what could not be asked, and what else there is to say.
+// nagios writes the summary line, followed by the problems, the failed requests, the lines in more, and the notes.
 func (e Estate) nagios(w io.Writer, more []string) error {
 	var long []string
 	for _, p := range estate.GroupProblems(e.Statuses) {
@@ -46,18 +46,18 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 	for _, fault := range e.Faults {
 		long = append(long, e.fault(fault))
 	}
-	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(harmless(e.headline()), headlineBytes), e.measured())
+	first := fmt.Sprintf("%s - %s | %s\n", service(e.ExitCode()), clipBytes(nagiosText(e.headline()), headlineBytes), e.perfData())
 	_, err := io.WriteString(w, first+longText(slices.Concat(long, more, e.notes()), outputBytes-len(first)))
 	return err
 }
 
-// longText is as many lines as there is room for, and how many more there are.
+// longText joins as many lines as fit into room bytes, and reports the number of omitted lines at the end.
 func longText(lines []string, room int) string {
 	const rest = "and %d more: run oracle-financials-agent status to see all\n"
 	var text strings.Builder
 	for i, line := range lines {
-		line = clipBytes(harmless(line), lineBytes) + "\n"
-		after := 0 // what it takes to say that there are more
+		line = clipBytes(nagiosText(line), lineBytes) + "\n"
+		after := 0 // bytes reserved for the "and N more" line
 		if i < len(lines)-1 {
 			after = len(fmt.Sprintf(rest, len(lines)))
 		}
@@ -70,7 +70,7 @@ func longText(lines []string, room int) string {
 	return text.String()
 }
 
-// clipBytes cuts a text that has too many bytes between two letters, and shows that it did.
+// clipBytes truncates text at a rune boundary and appends an ellipsis, if text exceeds the limit in bytes.
 func clipBytes(text string, most int) string {
 	if len(text) <= most {
 		return text
@@ -82,9 +82,9 @@ func clipBytes(text string, most int) string {
 	return text[:at] + "…"
 }
 
-// NagiosFault writes the line of a command that could ask nothing at all.
+// NagiosFault writes an UNKNOWN line for a command that failed before it got any status.
 func NagiosFault(w io.Writer, sentence string) error {
-	_, err := fmt.Fprintf(w, "%s - %s\n", service(ExitUnknown), harmless(sentence))
+	_, err := fmt.Fprintf(w, "%s - %s\n", service(ExitUnknown), nagiosText(sentence))
 	return err
 }
 
@@ -97,17 +97,17 @@ func service(code int) string {
 	return "ORACLE-FINANCIALS " + word
 }
 
-// harmless is plain text without the bar that begins performance data.
-func harmless(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
+// nagiosText is like plain, but also replaces "|", which would start the performance data.
+func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
 
-// headline is what a pager shows.
+// headline returns the summary for the first line.
 func (e Estate) headline() string {
 	var parts []string
 	counts := e.tally()
-	if hands := counts[account.SeverityCritical] + counts[account.SeverityWarning]; hands > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %d with problems: %s", hands, len(e.Statuses), e.named(hands)))
+	if problems := counts[account.SeverityCritical] + counts[account.SeverityWarning]; problems > 0 {
+		parts = append(parts, fmt.Sprintf("%d of %d with problems: %s", problems, len(e.Statuses), e.urgentNames(problems)))
 	} else if unknown := counts[account.SeverityUnknown]; unknown > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %d in an unknown state: %s", unknown, len(e.Statuses), e.named(unknown)))
+		parts = append(parts, fmt.Sprintf("%d of %d in an unknown state: %s", unknown, len(e.Statuses), e.urgentNames(unknown)))
 	}
 	if len(e.Faults) > 0 {
 		parts = append(parts, "cannot be read: "+e.fault(e.Faults[0]))
@@ -123,16 +123,15 @@ func (e Estate) headline() string {
 	return strings.Join(parts, "; ")
 }
 
-// named names the most urgent, as many as a line has room for.
-func (e Estate) named(n int) string {
+// urgentNames returns a short list of the n most urgent integrations and their states.
+func (e Estate) urgentNames(n int) string {
 	var names []string
 	for _, s := range estate.ByUrgency(e.Statuses)[:n] {
 		names = append(names, fmt.Sprintf("%s %s", e.label(s.Mount, s.Name), s.State))
 	}
-	return shortList(names, namedAtMost)
+	return shortList(names, maxHeadlineNames)
 }
 
-// fault says what could not be asked, and why.
 func (e Estate) fault(f Fault) string {
 	if f.Name == "" {
 		return plain(f.Mount) + ": " + plain(f.Message)
@@ -140,43 +139,42 @@ func (e Estate) fault(f Fault) string {
 	return e.label(f.Mount, f.Name) + ": " + plain(f.Message)
 }
 
-// measured is the performance data: how many there are of each severity, and the days that each password has left. What is
-// not known has no value.
-func (e Estate) measured() string {
+// perfData returns the performance data: the count of each severity, and the days until each known password expiry.
+func (e Estate) perfData() string {
 	counts := e.tally()
 	var data []string
 	for _, severity := range []account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK} {
 		data = append(data, fmt.Sprintf("%s=%d;;;0;%d", severity, counts[severity], len(e.Statuses)))
 	}
 	whole := strings.Join(data, " ")
-	if len(e.Statuses) > measuredAtMost {
+	if len(e.Statuses) > maxPerfSeries {
 		return whole
 	}
-	for _, s := range e.Statuses { // in an order that stays: graphs are drawn by it
+	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
 		if s.ExpiryDays != nil {
-			data = append(data, fmt.Sprintf("%s=%d;%s;0:", quoted(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, warnFrom(s)))
+			data = append(data, fmt.Sprintf("%s=%d;%s;0:", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, warnFrom(s)))
 		}
 	}
-	if each := strings.Join(data, " "); len(each) <= measuredBytes {
+	if each := strings.Join(data, " "); len(each) <= perfDataBytes {
 		return each
 	}
 	return whole
 }
 
-// quoted is a label of performance data.
-func quoted(label string) string {
-	return "'" + strings.NewReplacer("'", "''", "=", "_").Replace(harmless(label)) + "'"
+// perfLabel quotes a label for the performance data.
+func perfLabel(label string) string {
+	return "'" + strings.NewReplacer("'", "''", "=", "_").Replace(nagiosText(label)) + "'"
 }
 
-// warnFrom is the range outside of which an expiry is a warning, from the rules that the status goes by.
+// warnFrom returns the integration's expiry_warning as a Nagios range in days, or "" if it is unknown.
 func warnFrom(s estate.Status) string {
-	var said struct {
+	var result struct {
 		Rules struct {
 			Warning *int64 `json:"expiry_warning"` // in seconds
 		} `json:"rules"`
 	}
-	if err := json.Unmarshal(s.Said, &said); err != nil || said.Rules.Warning == nil {
+	if err := json.Unmarshal(s.Said, &result); err != nil || result.Rules.Warning == nil {
 		return ""
 	}
-	return fmt.Sprintf("%d:", time.Duration(*said.Rules.Warning)*time.Second/account.Day)
+	return fmt.Sprintf("%d:", time.Duration(*result.Rules.Warning)*time.Second/account.Day)
 }

@@ -4,7 +4,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// PhaseWords tells a person where a rotation stands, and nothing when none is under way.
+// PhaseWords describes a rotation phase. It returns "" if no rotation is in progress.
 func PhaseWords(phase account.Phase) string {
 	switch phase {
 	case account.PhaseIdle, "":

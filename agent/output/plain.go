@@ -7,11 +7,10 @@ import (
 	"golang.org/x/text/width"
 )
 
-// Line is a text as it may be shown: plain, on one line.
+// Line returns text as a single line that is safe to print.
 func Line(text string) string { return plain(text) }
 
-// plain is a text on one line, without anything that steers a terminal: control characters, and those that turn the
-// direction of writing. Every run of white space becomes one space.
+// plain replaces control and format characters, including bidirectional marks, with spaces, and collapses white space.
 func plain(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) || unicode.Is(unicode.Cf, r) {
@@ -22,7 +21,7 @@ func plain(text string) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// columns is how many columns of a terminal a text fills.
+// columns returns the width of text in terminal columns.
 func columns(text string) int {
 	n := 0
 	for _, r := range text {
@@ -43,17 +42,16 @@ func runeColumns(r rune) int {
 	return 1
 }
 
-// pad fills a text with spaces on its right.
 func pad(text string, to int) string {
 	return text + strings.Repeat(" ", max(0, to-columns(text)))
 }
 
-// clip cuts a text that is too long, and shows that it did.
+// clip truncates text to the given width, and marks the cut with an ellipsis.
 func clip(text string, to int) string {
 	if columns(text) <= to {
 		return text
 	}
-	used := 1 // the dots
+	used := 1 // the ellipsis
 	for i, r := range text {
 		used += runeColumns(r)
 		if used > to {
@@ -63,7 +61,7 @@ func clip(text string, to int) string {
 	return text
 }
 
-// wrap breaks a text between words, so that no line is wider than the bound; 0 is none. Every line is indented.
+// wrap indents text and breaks it between words at bound columns. A bound of 0 disables wrapping.
 func wrap(text, indent string, bound int) string {
 	if bound == 0 {
 		return indent + text

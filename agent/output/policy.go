@@ -5,35 +5,35 @@ import (
 	"strings"
 )
 
-// shippedMount is the mount for which the policy is shipped.
+// shippedMount is the mount path used in the embedded policies.
 const shippedMount = "oracle-financials"
 
-// agentPolicy is deploy/policies/agent.hcl; a test holds them equal.
+// agentPolicy is a copy of deploy/policies/agent.hcl. A test compares the two.
 //
 //go:embed agent.hcl
 var agentPolicy string
 
-// proxyPolicy is deploy/policies/proxy.hcl; a test holds them equal.
+// proxyPolicy is a copy of deploy/policies/proxy.hcl. A test compares the two.
 //
 //go:embed proxy.hcl
 var proxyPolicy string
 
-// ProxyPolicy is the Vault policy that the proxy of an integration needs.
+// ProxyPolicy returns the Vault policy for an integration's proxy.
 func ProxyPolicy(mount, name string) string {
-	return strings.NewReplacer(`"`+shippedMount+"/", `"`+inHCL(mount)+"/", `/gl-prod"`, "/"+inHCL(name)+`"`).Replace(proxyPolicy)
+	return strings.NewReplacer(`"`+shippedMount+"/", `"`+escapeHCL(mount)+"/", `/gl-prod"`, "/"+escapeHCL(name)+`"`).Replace(proxyPolicy)
 }
 
-// Policy is the Vault policy that the agent needs, for the mounts it is told of.
+// Policy returns the Vault policy that the agent needs for the mounts.
 func Policy(mounts []string) string {
 	heading, paths, _ := strings.Cut(agentPolicy, "\n\n")
 	text := heading + "\n"
 	for _, mount := range mounts {
-		text += "\n" + strings.ReplaceAll(paths, `"`+shippedMount+"/", `"`+inHCL(mount)+"/")
+		text += "\n" + strings.ReplaceAll(paths, `"`+shippedMount+"/", `"`+escapeHCL(mount)+"/")
 	}
 	return text
 }
 
-// inHCL is a text between double quotes.
-func inHCL(text string) string {
+// escapeHCL escapes text for use in a quoted HCL string.
+func escapeHCL(text string) string {
 	return strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(text)
 }

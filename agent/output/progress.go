@@ -7,11 +7,9 @@ import (
 	"sync"
 )
 
-// barColumns is how wide the bar itself is.
 const barColumns = 24
 
-// Progress is a bar on a terminal. A nil one shows nothing, so that who counts need not ask. It may be used at once by
-// several.
+// Progress is a progress bar on a terminal. It is safe for concurrent use, and a nil *Progress does nothing.
 type Progress struct {
 	mu    sync.Mutex
 	w     io.Writer
@@ -20,14 +18,14 @@ type Progress struct {
 	total int
 }
 
-// NewProgress begins a bar on a terminal that is so many columns wide.
+// NewProgress draws an empty bar on a terminal that is width columns wide.
 func NewProgress(w io.Writer, width, total int) *Progress {
 	p := &Progress{w: w, width: width, total: total}
 	p.Set(0, total, "")
 	return p
 }
 
-// Add counts one more, and shows its name.
+// Add counts one finished item and shows its name.
 func (p *Progress) Add(name string) {
 	if p == nil {
 		return
@@ -38,7 +36,7 @@ func (p *Progress) Add(name string) {
 	p.draw(name)
 }
 
-// Set says how many of how many are done.
+// Set replaces the counts and redraws the bar.
 func (p *Progress) Set(done, total int, name string) {
 	if p == nil {
 		return
@@ -49,7 +47,7 @@ func (p *Progress) Set(done, total int, name string) {
 	p.draw(name)
 }
 
-// End takes the bar away, so that what follows begins on an empty line.
+// End erases the bar, so that later output starts on an empty line.
 func (p *Progress) End() {
 	if p == nil {
 		return
@@ -63,7 +61,7 @@ func (p *Progress) draw(name string) {
 	fmt.Fprint(p.w, "\r\x1b[K"+clip(bar(p.done, p.total, plain(name)), max(1, p.width-1)))
 }
 
-// bar is the bar on one line: [######..................] 3/12 gl-prod
+// bar returns a line such as "[######..................] 3/12 gl-prod".
 func bar(done, total int, name string) string {
 	full := barColumns
 	if total > 0 {

@@ -11,19 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Sweep is what a sweep came to, or would, and the estate after it.
+// Sweep holds the results of a sweep or dry run, and the statuses after it.
 type Sweep struct {
-	Progresses []estate.Progress // of each mount that could be asked
+	Progresses []estate.Progress // one for each mount that responded
 	DryRun     bool
 	Estate     Estate
 }
 
-// Plan writes what sweeps would do, without an estate around it.
-func Plan(w io.Writer, f Format, progresses []estate.Progress) error {
-	return Sweep{Progresses: progresses, DryRun: true}.Write(w, f, Style{})
-}
-
-// Write writes it in one of the formats.
+// Write writes the results in format f.
 func (s Sweep) Write(w io.Writer, f Format, style Style) error {
 	switch f {
 	case JSON:
@@ -57,10 +52,10 @@ func (s Sweep) text(w io.Writer, style Style) error {
 	if len(s.Estate.Statuses) == 0 {
 		return nil
 	}
-	return s.Estate.needsAHand(w, style)
+	return s.Estate.writeProblems(w, style)
 }
 
-// sentence counts what was done in a mount, or would be.
+// sentence summarizes the sweep of one mount.
 func (s Sweep) sentence(p estate.Progress) string {
 	parts := []string{fmt.Sprintf("%d due", p.Due)}
 	if s.DryRun {
@@ -84,11 +79,11 @@ func (s Sweep) sentence(p estate.Progress) string {
 	return plain(p.Mount) + ": " + strings.Join(parts, ", ")
 }
 
-// table lists everything that is planned; of what was done it leaves out the checks after which all was well.
+// table lists the sweep's actions. Except in a dry run, it omits checks that found no problem.
 func (s Sweep) table(p estate.Progress) table {
 	t := table{
-		headings:    []string{"NAME", "ACTION", "STATE", "REASON", "DUE"},
-		dispensable: []string{"STATE", "REASON", "DUE"},
+		headings: []string{"NAME", "ACTION", "STATE", "REASON", "DUE"},
+		optional: []string{"STATE", "REASON", "DUE"},
 	}
 	results := slices.Clone(p.Results)
 	if s.DryRun {
@@ -105,26 +100,21 @@ func (s Sweep) table(p estate.Progress) table {
 	return t
 }
 
-// byDue puts what is overdue longest first, and what is not known last.
+// byDue sorts the longest overdue first. Entries without a due time come last, ordered by name.
 func byDue(a, z estate.SweptName) int {
-	switch {
-	case a.DueSince == nil && z.DueSince == nil:
+	if a.DueSince == nil && z.DueSince == nil {
 		return strings.Compare(a.Name, z.Name)
-	case a.DueSince == nil:
-		return 1
-	case z.DueSince == nil:
-		return -1
 	}
-	return a.DueSince.Compare(*z.DueSince)
+	return estate.CompareTimes(a.DueSince, z.DueSince)
 }
 
 type sweepDocument struct {
 	Schema    string           `json:"schema"`
 	Generated string           `json:"generated_time"`
 	DryRun    bool             `json:"dry_run"`
-	Severity  account.Severity `json:"severity"` // of the worst integration, after it
+	Severity  account.Severity `json:"severity"` // the worst severity after the sweep
 	Mounts    []sweptMount     `json:"mounts"`
-	// Integrations is the estate after it, of which severity and the exit code speak.
+	// Integrations holds the statuses after the sweep, which determine Severity and the exit code.
 	Integrations []map[string]json.RawMessage `json:"integrations"`
 	Faults       []Fault                      `json:"faults,omitempty"`
 }
@@ -149,7 +139,7 @@ func (s Sweep) json(w io.Writer) error {
 		Severity: s.Estate.severity(), Integrations: []map[string]json.RawMessage{},
 	}
 	for _, status := range s.Estate.Statuses {
-		integration, err := said(status)
+		integration, err := jsonFields(status)
 		if err != nil {
 			return err
 		}

@@ -3,18 +3,18 @@ package output
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
-// gap is what stands between two columns.
+// gap separates two columns.
 const gap = "  "
 
-// table is rows below a line of headings.
 type table struct {
 	headings []string
 	rows     []row
-	// dispensable columns, by heading, are left out, the last first, where the table is too wide for its place.
-	dispensable []string
+	// optional lists the headings of the columns that may be omitted.
+	optional []string
 }
 
 type row struct {
@@ -22,7 +22,7 @@ type row struct {
 	colour colour
 }
 
-// colour is an escape sequence that begins it; empty: none.
+// colour is an ANSI escape sequence, or empty for the default colour.
 type colour string
 
 const (
@@ -33,9 +33,9 @@ const (
 	reset         = "\x1b[0m"
 )
 
-// write writes the table: columns as wide as their widest cell, the last one ragged.
+// write pads each column to its widest cell, and trims trailing spaces.
 func (t table) write(w io.Writer, style Style) error {
-	kept := t.fitting(style.Width)
+	kept := t.visibleColumns(style.Width)
 	widths := t.widths()
 	var text strings.Builder
 	t.line(&text, row{cells: t.headings}, kept, widths)
@@ -72,17 +72,18 @@ func (t table) widths() []int {
 	return widths
 }
 
-// fitting gives the columns that are shown: those with anything in them, and of these what fits into the bound.
-func (t table) fitting(bound int) []int {
+// visibleColumns returns the indexes of the columns to print. It drops optional columns that are empty, and then further optional
+// columns from the right until the table is at most bound wide.
+func (t table) visibleColumns(bound int) []int {
 	widths := t.widths()
 	var kept []int
 	for column := range t.headings {
-		if t.filled(column) || !t.isDispensable(column) {
+		if t.filled(column) || !t.isOptional(column) {
 			kept = append(kept, column)
 		}
 	}
 	for i := len(kept) - 1; i > 0 && bound > 0 && total(kept, widths) > bound; i-- {
-		if t.isDispensable(kept[i]) {
+		if t.isOptional(kept[i]) {
 			kept = append(kept[:i], kept[i+1:]...)
 		}
 	}
@@ -97,14 +98,7 @@ func total(kept, widths []int) int {
 	return sum
 }
 
-func (t table) isDispensable(column int) bool {
-	for _, heading := range t.dispensable {
-		if t.headings[column] == heading {
-			return true
-		}
-	}
-	return false
-}
+func (t table) isOptional(column int) bool { return slices.Contains(t.optional, t.headings[column]) }
 
 func (t table) filled(column int) bool {
 	for _, r := range t.rows {

@@ -11,7 +11,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// text is for people: the table, what needs a hand first, then the message of whatever is not ok.
 func (e Estate) text(w io.Writer, style Style) error {
 	if len(e.Statuses) == 0 {
 		return e.empty(w)
@@ -22,13 +21,13 @@ func (e Estate) text(w io.Writer, style Style) error {
 	if text := details(e.Statuses[0], style); len(e.Statuses) == 1 && text != "" {
 		fmt.Fprintln(w, text)
 	}
-	return e.needsAHand(w, style)
+	return e.writeProblems(w, style)
 }
 
-// empty says that there is nothing, where that is known.
+// empty writes the message for a result without integrations.
 func (e Estate) empty(w io.Writer) error {
 	if len(e.Faults) > 0 {
-		return nil // the faults say why nothing is shown
+		return nil // the integrations may exist but could not be read
 	}
 	where, mount := "", "oracle-financials"
 	if len(e.Mounts) > 0 {
@@ -40,8 +39,8 @@ func (e Estate) empty(w io.Writer) error {
 
 func (e Estate) table() table {
 	t := table{
-		headings:    []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
-		dispensable: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
+		headings: []string{"NAME", "STATE", "SEVERITY", "EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
+		optional: []string{"EXPIRES", "LAST LOGIN", "NEXT CHECK", "ACCESS", "USER", "ROTATION", "OWNER", "DESCRIPTION"},
 	}
 	for _, s := range estate.ByUrgency(e.Statuses) {
 		t.rows = append(t.rows, row{
@@ -92,8 +91,8 @@ func colourOf(severity account.Severity) colour {
 	return cyan
 }
 
-// needsAHand writes the message of whatever is not ok, and how many there are of each severity.
-func (e Estate) needsAHand(w io.Writer, style Style) error {
+// writeProblems writes a paragraph for each problem, the notes and the summary.
+func (e Estate) writeProblems(w io.Writer, style Style) error {
 	var text strings.Builder
 	for _, p := range estate.GroupProblems(e.Statuses) {
 		fmt.Fprintf(&text, "\n%s\n", plain(fmt.Sprintf("%s: %s, %s (%s)", e.subject(p), p[0].State, p[0].Severity, p[0].Reason)))
@@ -109,7 +108,7 @@ func (e Estate) needsAHand(w io.Writer, style Style) error {
 	return err
 }
 
-// summary counts what there is of each severity, the worst first.
+// summary returns the number of integrations of each severity, the worst first.
 func (e Estate) summary() string {
 	counts := e.tally()
 	var parts []string

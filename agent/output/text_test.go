@@ -60,10 +60,6 @@ fa: unchecked, unknown (why)
 	if diff := cmp.Diff(want, written(t, scene(t), output.Text, output.Style{})); diff != "" {
 		t.Error(diff)
 	}
-	var text strings.Builder
-	if err := output.Status(&text, output.Text, scene(t).Statuses, now()); err != nil || text.String() != want {
-		t.Errorf("Status writes something else: %v\n%s", err, &text)
-	}
 }
 
 func TestTableFitsItsPlace(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Version says which build a program is. What is not known is empty.
+// Version identifies a build. Unknown fields are empty.
 type Version struct {
 	Name      string `json:"name"`
 	Version   string `json:"version"`
@@ -15,7 +15,7 @@ type Version struct {
 	Go        string `json:"go_version"`
 }
 
-// Write writes it as JSON or, in every other format, as one line.
+// Write writes v as JSON if f is JSON, and otherwise as one line.
 func (v Version) Write(w io.Writer, f Format) error {
 	if f == JSON {
 		return writeJSON(w, v)

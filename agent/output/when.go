@@ -8,10 +8,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// unknownCell stands where there is nothing to say: what is not known is never a date.
+// unknownCell fills a cell that has no value.
 const unknownCell = "-"
 
-// span is a length of time in the largest unit that tells it well, rounded down.
+// span formats d in a single unit, rounded down.
 func span(d time.Duration) string {
 	switch {
 	case d < time.Minute:
@@ -24,7 +24,7 @@ func span(d time.Duration) string {
 	return fmt.Sprintf("%dd", int(d/account.Day))
 }
 
-// ago is a past time, seen from now.
+// ago formats a past time, such as "5m ago".
 func ago(at *time.Time, now time.Time) string {
 	if at == nil {
 		return unknownCell
@@ -32,7 +32,7 @@ func ago(at *time.Time, now time.Time) string {
 	return span(max(0, now.Sub(*at))) + " ago"
 }
 
-// ahead is a time to come, seen from now; what is past is due.
+// ahead formats a scheduled time, such as "in 5m", or returns "due" if it has passed.
 func ahead(at *time.Time, now time.Time) string {
 	switch {
 	case at == nil:
@@ -43,7 +43,7 @@ func ahead(at *time.Time, now time.Time) string {
 	return "in " + span(at.Sub(now))
 }
 
-// expiry is a date in UTC, and how far it is.
+// expiry formats the password's expiry as a UTC date and a relative time.
 func expiry(s estate.Status, now time.Time) string {
 	if s.Expiry == nil {
 		return unknownCell

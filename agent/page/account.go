@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// accountCard is the verdict on one account: the one that applications read, or the standby of a pair.
+// accountCard is the view of an integration's active or standby account.
 type accountCard struct {
 	Mark       mark
 	Username   string
@@ -21,19 +21,17 @@ type accountCard struct {
 	Checklist  []checkItem
 	Modules    []moduleLine
 	Excess     []string
-	ExcessRead bool // a check asked for them
+	ExcessRead bool // a check has probed the modules that are not selected
 	View       []fact
-	Facts      []fact // of a standby; the other's stand in panels
+	Facts      []fact // set only for a standby account
 }
 
-// checkItem is one item of the hand-over checklist.
 type checkItem struct {
 	Word   string
 	Result string
 	Tone   tone
 }
 
-// moduleLine is one module's answer.
 type moduleLine struct {
 	Code, Title string
 	Result      string
@@ -42,7 +40,7 @@ type moduleLine struct {
 	Probe       string
 }
 
-func accountOf(r row, s said, now time.Time) accountCard {
+func accountOf(r row, s details, now time.Time) accountCard {
 	a := accountCard{
 		Mark: markOf(r.State, severityOf(r)), Username: r.Username, Host: hostOf(r.ServerURL), Verdict: verdictWords(r), Effect: effectWords(r),
 		Message: r.Message, Reason: string(r.Reason), Confidence: confidenceWords(r.Confidence), Since: momentOf(r.Since, now),
@@ -54,8 +52,8 @@ func accountOf(r row, s said, now time.Time) accountCard {
 	return a
 }
 
-// items is the checklist in the contract's order; items that this agent does not know follow.
-func (s said) items() []checkItem {
+// items returns the checklist in a fixed order, followed by any items added by a newer engine.
+func (s details) items() []checkItem {
 	words := map[string]string{
 		"account_active": "The account is active", "role_assigned": "A role is assigned", "rest_privilege": "The user can use the REST API",
 		"api_tested": "The REST API was called", "modules_accessible": "Every selected module is available",
@@ -65,13 +63,13 @@ func (s said) items() []checkItem {
 	for _, name := range slices.Sorted(maps.Keys(s.Checklist)) {
 		if _, known := words[name]; !known {
 			order = append(order, name)
-			words[name] = spoken(name)
+			words[name] = humanize(name)
 		}
 	}
 	var items []checkItem
 	for _, name := range order {
-		result, said := s.Checklist[name]
-		if !said {
+		result, found := s.Checklist[name]
+		if !found {
 			continue
 		}
 		item := checkItem{Word: words[name], Result: result, Tone: toneUnknown}
@@ -86,7 +84,7 @@ func (s said) items() []checkItem {
 	return items
 }
 
-// moduleLines gives the selected modules in their order, and after them any other that answered.
+// moduleLines returns the selected modules, followed by any other modules that have a result.
 func moduleLines(r row) []moduleLine {
 	codes := slices.Clone(r.Selected)
 	for _, code := range slices.Sorted(maps.Keys(r.Modules)) {
@@ -127,7 +125,6 @@ func moduleTitle(code string) string {
 	return code
 }
 
-// resultWords is what a module answered.
 func resultWords(result string) string {
 	switch result {
 	case "accessible":

@@ -12,8 +12,8 @@ import (
 //go:embed assets templates
 var files embed.FS
 
-// assets is what the pages load besides themselves: one style sheet and one icon. Their names carry a digest of their
-// content, so that a browser keeps them for good and a new agent is never shown in the old one's clothes.
+// assets holds the style sheet and the icon. Their names contain a hash of their content, so browsers can cache them forever and
+// still load new ones after an upgrade.
 type assets struct {
 	style, icon string
 	byName      map[string]asset
@@ -24,15 +24,15 @@ type asset struct {
 	content []byte
 }
 
-// styles are the parts of the style sheet, in their order.
+// styles lists the files that are concatenated into the style sheet.
 var styles = []string{"tokens.css", "layout.css", "parts.css", "one.css", "narrow.css", "print.css"}
 
 func loadAssets() assets {
 	var style []byte
 	for _, name := range styles {
-		style = append(style, content("assets/"+name)...)
+		style = append(style, mustRead("assets/"+name)...)
 	}
-	icon := content("assets/icon.svg")
+	icon := mustRead("assets/icon.svg")
 	loaded := assets{style: "page." + digest(style) + ".css", icon: "icon." + digest(icon) + ".svg"}
 	loaded.byName = map[string]asset{
 		loaded.style: {kind: "text/css; charset=utf-8", content: style},
@@ -41,8 +41,8 @@ func loadAssets() assets {
 	return loaded
 }
 
-// content reads a file that was built in; that it is there is a matter of the build.
-func content(name string) []byte {
+// mustRead returns an embedded file. It panics if the file is missing from the build.
+func mustRead(name string) []byte {
 	read, err := fs.ReadFile(files, name)
 	if err != nil {
 		panic("a file of the page is missing in the program: " + err.Error())
@@ -53,7 +53,7 @@ func content(name string) []byte {
 func (p *pages) asset(w http.ResponseWriter, r *http.Request) {
 	found, known := p.assets.byName[path.Base(r.PathValue("file"))]
 	if !known {
-		p.lost(w, r)
+		p.notFound(w, r)
 		return
 	}
 	w.Header().Set("Content-Type", found.kind)
@@ -61,8 +61,7 @@ func (p *pages) asset(w http.ResponseWriter, r *http.Request) {
 	p.write(w, r, http.StatusOK, found.content)
 }
 
-// parseTemplates reads what was built in, where a fault is one of the build.
 func parseTemplates() *template.Template {
-	functions := template.FuncMap{"join": strings.Join, "number": grouped, "told": told, "clip": clip}
+	functions := template.FuncMap{"join": strings.Join, "number": formatInt, "splitTimes": splitTimes, "clip": clip}
 	return template.Must(template.New("page").Funcs(functions).ParseFS(files, "templates/*.html"))
 }

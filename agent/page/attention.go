@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// maxItems is how many troubles stand above the list; the rest are behind a link.
+// maxItems limits the integration problems shown above the list. A link leads to the rest.
 const maxItems = 12
 
 // item is the view of an estate.Problem. The embedded line is the most urgent of its integrations.
@@ -36,7 +36,7 @@ func attention(all []row, signers []signerLine) (problems []estate.Problem, inte
 	}
 	var statuses []estate.Status
 	for _, r := range all {
-		if !needsHand(r) {
+		if !needsAttention(r) {
 			continue
 		}
 		integrations++
@@ -52,7 +52,7 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	first, owners := row{&p[0], mount}, p.Owners()
 	it := item{
 		line: lineOf(first, now), Message: first.Message, Example: !p.SameMessage(),
-		Since:  momentOf(slices.MinFunc(p, func(a, z estate.Status) int { return earlier(a.Since, z.Since) }).Since, now),
+		Since:  momentOf(slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) }).Since, now),
 		Owners: owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
 		OthersLink: query{
 			State: string(first.State), Severity: string(severityOf(first)), Text: first.Pod() + " " + string(first.Reason),
@@ -65,18 +65,17 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	return it
 }
 
-// Count is how many integrations have the trouble.
+// Count returns the number of affected integrations.
 func (i item) Count() int { return 1 + len(i.Others) + i.OthersMore }
 
-// LastOther is the place of the last of Others.
+// LastOther returns the last index of Others.
 func (i item) LastOther() int { return len(i.Others) - 1 }
 
-// hostOf is a server's address without what all of them have.
 func hostOf(serverURL string) string {
 	return strings.TrimSuffix(strings.TrimPrefix(serverURL, "https://"), "/")
 }
 
-// trouble is one entry of what needs a hand: an integration, a directory or a signer.
+// trouble is an entry in the Problems section. Exactly one field is set.
 type trouble struct {
 	Item      *item
 	Directory *directoryLine
@@ -93,7 +92,8 @@ func (t trouble) tone() tone {
 	return t.Item.Mark.Tone
 }
 
-// troublesOf puts the gravest first, and of as grave ones the signers and directories: one serves many integrations.
+// troublesOf merges the problems and sorts them by severity. Within a severity, signers and directories come first, because each
+// serves many integrations.
 func troublesOf(signers []signerLine, directories []directoryLine, items []item) []trouble {
 	var all []trouble
 	for i := range signers {
@@ -113,28 +113,27 @@ func troublesOf(signers []signerLine, directories []directoryLine, items []item)
 	return all
 }
 
-// directoriesOf gives the directories of every mount, those in trouble first.
+// directoriesOf returns the directories of all mounts, the worst first, and the number that have a problem.
 func directoriesOf(mounts []mountLine, now time.Time) (lines []directoryLine, inTrouble int) {
 	for _, m := range mounts {
 		for _, d := range m.mount.Directories {
-			says := directoryLine{
+			view := directoryLine{
 				Mark: mark{Tone: directoryTone(d.State), Word: directoryWord(d.State)}, Name: d.Name, Mount: m.Path,
 				Type: directoryTypeWords(d.Type), Host: hostOf(d.URL), Message: d.Message, RotationError: d.RotationError,
 				Rotation: phaseWords(d.Phase), LastSuccess: momentOf(d.LastSuccess, now), HeldSince: momentOf(d.HeldSince, now),
 				Stale: m.Stale,
 			}
-			says.Mark.Says = string(says.Mark.Tone)
-			if says.Trouble() {
+			view.Mark.Says = string(view.Mark.Tone)
+			if view.Trouble() {
 				inTrouble++
 			}
-			lines = append(lines, says)
+			lines = append(lines, view)
 		}
 	}
 	slices.SortStableFunc(lines, func(a, z directoryLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
 	return lines, inTrouble
 }
 
-// directoryLine is one directory as the page shows it.
 type directoryLine struct {
 	Mark                             mark
 	Name, Mount, Type, Host, Message string
@@ -143,12 +142,12 @@ type directoryLine struct {
 	Stale                            string
 }
 
-// Trouble says whether somebody should look at it.
+// Trouble reports whether the directory needs attention.
 func (d directoryLine) Trouble() bool {
 	return d.Mark.Tone == toneCritical || d.Mark.Tone == toneWarning || d.RotationError != ""
 }
 
-// toneRank puts the gravest first.
+// toneRank returns a sort key that is lowest for the most severe tone.
 func toneRank(t tone) int {
 	return slices.Index([]tone{toneCritical, toneWarning, toneUnknown, tonePaused, toneOK, toneQuiet}, t)
 }

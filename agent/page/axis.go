@@ -9,48 +9,47 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// axis is a stretch of time that is drawn from left to right. Places on it are in percent of its width, so that a
-// drawing fills a phone as well as a screen.
+// axis is a horizontal time axis. Positions are percentages of its width, so that charts fit any screen.
 type axis struct{ from, to time.Time }
 
-// The margins keep what stands at either end inside of the drawing.
+// The margins keep labels at either end inside the chart.
 const (
 	axisMargin = 3.0
 	axisWidth  = 100 - 2*axisMargin
 )
 
-// newAxis spans the given times, and a little more, so that what is at either end is not on the edge.
+// newAxis returns an axis that covers the times, with some padding at both ends.
 func newAxis(times ...time.Time) axis {
 	first, last := slices.MinFunc(times, time.Time.Compare), slices.MaxFunc(times, time.Time.Compare)
 	room := max(last.Sub(first)/40, time.Minute)
 	return axis{from: first.Add(-room), to: last.Add(room)}
 }
 
-// at is the place of a time; one beyond an end stands at it.
+// at returns the position of t, clamped to the axis.
 func (a axis) at(t time.Time) float64 {
 	share := float64(t.Sub(a.from)) / float64(a.to.Sub(a.from))
 	return axisMargin + axisWidth*min(max(share, 0), 1)
 }
 
-// pin is a time on the axis that has a number in the list below.
+// pin is a numbered marker on the axis, explained in the legend.
 type pin struct {
 	Number int
 	Word   string
 	At     moment
 	Tone   tone
 	X      float64
-	Lane   int // from 0: above one another where they would hide each other
+	Lane   int // the row, counted from 0; pins that would overlap use different rows
 	time   time.Time
 }
 
-// pinGap is how near two pins of a lane may be, in percent of the width; lanes is how many lanes there are.
+// pinGap is the minimum distance between two pins in a lane, in percent of the width.
 const (
 	pinGap = 7.0
 	lanes  = 4
 )
 
-// pinned orders the pins by time, numbers them, and spreads them over lanes. Those without a time are left out.
-func (a axis) pinned(pins []pin) []pin {
+// placePins sorts the pins by time, numbers them and assigns their lanes. It drops pins without a time.
+func (a axis) placePins(pins []pin) []pin {
 	pins = slices.DeleteFunc(pins, func(p pin) bool { return !p.At.Known })
 	slices.SortStableFunc(pins, func(x, z pin) int { return x.time.Compare(z.time) })
 	last := [lanes]float64{}
@@ -86,7 +85,7 @@ type tick struct {
 
 const maxTicks = 5
 
-// ticks gives a few round times, in UTC: hours and days of a short axis, the first of months of a long one.
+// ticks returns a few round UTC times as labels: hours or days on a short axis, and months on a long one.
 func (a axis) ticks() []tick {
 	for _, step := range []time.Duration{
 		time.Minute, 5 * time.Minute, 15 * time.Minute, 30 * time.Minute, time.Hour, 3 * time.Hour, 6 * time.Hour, 12 * time.Hour,
@@ -116,7 +115,7 @@ func (a axis) ticks() []tick {
 	})
 }
 
-// marks are the times of a series that stand well inside of the axis.
+// marks returns a tick for each time in a series, except those near the ends of the axis.
 func (a axis) marks(first time.Time, next func(time.Time) time.Time, label func(time.Time) string) []tick {
 	var marks []tick
 	for t := first; t.Before(a.to); t = next(t) {
@@ -127,21 +126,21 @@ func (a axis) marks(first time.Time, next func(time.Time) time.Time, label func(
 	return marks
 }
 
-// stretch is a part of a bar.
-type stretch struct {
+// segment is a time interval drawn as part of a bar.
+type segment struct {
 	X, Width float64
 	Tone     tone
-	Height   int // in pixels; the graver the taller
+	Height   int // in pixels
 	Title    string
 }
 
-func (a axis) stretch(from, to time.Time, t tone) stretch {
+func (a axis) segment(from, to time.Time, t tone) segment {
 	x := a.at(from)
-	return stretch{X: x, Width: max(0, a.at(to)-x), Tone: t, Height: graveness(t)}
+	return segment{X: x, Width: max(0, a.at(to)-x), Tone: t, Height: toneHeight(t)}
 }
 
-// graveness makes a tone a height, so that a state over time can be read without its colour.
-func graveness(t tone) int {
+// toneHeight returns a greater height for a more severe tone, so that the chart is readable without colour.
+func toneHeight(t tone) int {
 	switch t {
 	case toneCritical:
 		return 18
@@ -156,11 +155,11 @@ func graveness(t tone) int {
 	return 4
 }
 
-// states is the state over time, as the events tell it: each lasts until the next, the last until now.
-func (a axis) states(events []estate.Event, now time.Time) []stretch {
+// states returns a segment for each event, which lasts until the next event or until now.
+func (a axis) states(events []estate.Event, now time.Time) []segment {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(x, z estate.Event) int { return cmp.Or(x.Time.Compare(z.Time), cmp.Compare(x.Seq, z.Seq)) })
-	var parts []stretch
+	var parts []segment
 	for i, e := range events {
 		until := now
 		if i+1 < len(events) {
@@ -169,23 +168,23 @@ func (a axis) states(events []estate.Event, now time.Time) []stretch {
 		if !until.After(a.from) || !until.After(e.Time) {
 			continue
 		}
-		part := a.stretch(e.Time, until, stateTone(e.ToState))
+		part := a.segment(e.Time, until, stateTone(e.ToState))
 		part.Title = stateWord(e.ToState) + " from " + e.Time.UTC().Format("2 Jan 2006, 15:04")
 		parts = append(parts, part)
 	}
-	return seenNow(parts)
+	return widenLast(parts)
 }
 
-// leastNow is how wide the last state is drawn at least, in percent: what began a moment ago is what matters most.
-const leastNow = 0.9
+// minLastWidth is the minimum width of the current state in percent, so that a recent change is visible.
+const minLastWidth = 0.9
 
-// seenNow makes the last part wide enough to be seen, at the cost of those before it.
-func seenNow(parts []stretch) []stretch {
-	if len(parts) == 0 || parts[len(parts)-1].Width >= leastNow {
+// widenLast extends the last segment to minLastWidth, and shortens earlier segments to make room.
+func widenLast(parts []segment) []segment {
+	if len(parts) == 0 || parts[len(parts)-1].Width >= minLastWidth {
 		return parts
 	}
 	now := &parts[len(parts)-1]
-	now.X, now.Width = max(0, now.X+now.Width-leastNow), min(leastNow, now.X+now.Width)
+	now.X, now.Width = max(0, now.X+now.Width-minLastWidth), min(minLastWidth, now.X+now.Width)
 	for i := range parts[:len(parts)-1] {
 		part := &parts[i]
 		part.X = min(part.X, now.X)

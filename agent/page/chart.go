@@ -8,17 +8,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// chart is a drawing over a time axis. The list of its pins says the same in words.
+// chart is a timeline with a legend that repeats its pins as text.
 type chart struct {
-	ID      string // of the list that says the same
-	Summary string // what is drawn, for those who do not see it
+	ID      string // the HTML id of the legend
+	Summary string // a description for screen readers
 	Caption string
 	Pins    []pin
 	Ticks   []tick
 	Now     float64
-	Bars    []stretch // the life of the password, if that is drawn
-	States  []stretch // the state over time, if that is drawn
-	// The heights of its parts, in pixels from the top.
+	Bars    []segment // the password's lifetime; optional
+	States  []segment // the state over time; optional
+	// Vertical positions, in pixels from the top.
 	PinY                             []int
 	BarTop, StatesFoot, AxisY, Total int
 }
@@ -31,8 +31,8 @@ const (
 	axisHeight   = 26
 )
 
-// laid gives each part of a chart its place.
-func (c chart) laid() *chart {
+// layout returns a copy of c with its vertical positions set.
+func (c chart) layout() *chart {
 	used := 1
 	for _, p := range c.Pins {
 		used = max(used, p.Lane+1)
@@ -55,22 +55,21 @@ func (c chart) laid() *chart {
 	return &c
 }
 
-// Y is the middle of a pin.
+// Y returns the vertical centre of a pin.
 func (c *chart) Y(p pin) int { return c.PinY[p.Lane] }
 
-// StateTop is where a state begins; all stand on one line.
-func (c *chart) StateTop(s stretch) int { return c.StatesFoot - s.Height }
+// StateTop returns the top edge of a segment. All segments share their bottom edge.
+func (c *chart) StateTop(s segment) int { return c.StatesFoot - s.Height }
 
-// DateY is the line that the dates stand on.
+// DateY returns the baseline of the tick labels.
 func (c *chart) DateY() int { return c.AxisY + 17 }
 
-// lifeOf draws the life of a password: when it was set, when the engine rotates it, from when on it warns, and when it
-// expires; below that, the state over time. It is nil where too little is known.
-func lifeOf(r row, s said, events []estate.Event, now time.Time) *chart {
+// lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
+func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 	times := []time.Time{now}
 	pins := []pin{
 		pinAt("Password set", s.PasswordSet, now, toneQuiet),
-		pinAt("Last rotation", distinct(r.LastRotation, s.PasswordSet), now, toneOK),
+		pinAt("Last rotation", distinct(r.LastRotation, s.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
 		pinAt("Warning begins", s.warnFrom(r.Expiry), now, toneWarning),
 		pinAt("Password expires", r.Expiry, now, toneCritical),
@@ -85,7 +84,7 @@ func lifeOf(r row, s said, events []estate.Event, now time.Time) *chart {
 	}
 	a := newAxis(times...)
 	c := chart{
-		ID: "life-points", Pins: a.pinned(pins), Ticks: a.ticks(), Now: a.at(now), States: a.states(events, now),
+		ID: "life-points", Pins: a.placePins(pins), Ticks: a.ticks(), Now: a.at(now), States: a.states(events, now),
 		Summary: fmt.Sprintf("Time axis of the password from %s to %s", day(a.from), day(a.to)), Caption: lifeWords(r, s, now),
 	}
 	if s.PasswordSet != nil {
@@ -93,29 +92,29 @@ func lifeOf(r row, s said, events []estate.Event, now time.Time) *chart {
 		if r.Expiry != nil {
 			end = *r.Expiry
 		}
-		c.Bars = append(c.Bars, a.stretch(*s.PasswordSet, end, toneQuiet))
+		c.Bars = append(c.Bars, a.segment(*s.PasswordSet, end, toneQuiet))
 		if warn := s.warnFrom(r.Expiry); warn != nil && warn.Before(end) {
-			c.Bars = append(c.Bars, a.stretch(*warn, end, toneWarning))
+			c.Bars = append(c.Bars, a.segment(*warn, end, toneWarning))
 		}
 		spent := end
 		if now.Before(end) {
 			spent = now
 		}
-		c.Bars = append(c.Bars, a.stretch(*s.PasswordSet, spent, toneOK))
+		c.Bars = append(c.Bars, a.segment(*s.PasswordSet, spent, toneOK))
 	}
-	return c.laid()
+	return c.layout()
 }
 
-// distinct is a time, unless it says the same as another one: what the engine promotes, it dates within seconds.
-func distinct(at, other *time.Time) *time.Time {
-	if at == nil || other == nil || at.Sub(*other).Abs() >= time.Hour {
+// distinct returns at, or nil if at is less than gap away from other. This avoids two pins for one rotation or check.
+func distinct(at, other *time.Time, gap time.Duration) *time.Time {
+	if at == nil || other == nil || at.Sub(*other).Abs() >= gap {
 		return at
 	}
 	return nil
 }
 
-// lifeWords says how much of a password's life is over.
-func lifeWords(r row, s said, now time.Time) string {
+// lifeWords describes the password's remaining lifetime.
+func lifeWords(r row, s details, now time.Time) string {
 	switch {
 	case r.Expiry == nil:
 		return "The expiry date of this password is unknown."
@@ -128,10 +127,10 @@ func lifeWords(r row, s said, now time.Time) string {
 	return fmt.Sprintf("%d of %s of the password's life are left.", left, count(whole, "day", "days"))
 }
 
-// checksOf draws when the engine looked last, and when it does next.
+// checksOf returns a chart of the last and next checks, or nil if no time is known.
 func checksOf(r row, now time.Time) *chart {
 	pins := []pin{
-		pinAt("Last accepted login", distinctMinute(r.LastSuccess, r.LastCheck), now, toneOK),
+		pinAt("Last accepted login", distinct(r.LastSuccess, r.LastCheck, time.Minute), now, toneOK),
 		pinAt("Last check", r.LastCheck, now, toneQuiet),
 		pinAt("Next check", r.NextCheck, now, toneOK),
 	}
@@ -149,18 +148,10 @@ func checksOf(r row, now time.Time) *chart {
 	}
 	a := newAxis(times...)
 	c := chart{
-		ID: "check-points", Pins: a.pinned(pins), Ticks: a.ticks(), Now: a.at(now),
+		ID: "check-points", Pins: a.placePins(pins), Ticks: a.ticks(), Now: a.at(now),
 		Summary: fmt.Sprintf("Time axis of the checks from %s to %s", hour(a.from), hour(a.to)), Caption: checkWords(r, now),
 	}
-	return c.laid()
-}
-
-// distinctMinute leaves a time out that is another one but for the seconds that a check takes.
-func distinctMinute(at, other *time.Time) *time.Time {
-	if at == nil || other == nil || at.Sub(*other).Abs() >= time.Minute {
-		return at
-	}
-	return nil
+	return c.layout()
 }
 
 func checkWords(r row, now time.Time) string {

@@ -29,7 +29,7 @@ func TestADrawingHoldsWhateverTheEngineSays(t *testing.T) {
 			LastCheck: drawn(t, "last check"), LastSuccess: drawn(t, "last success"), NextCheck: drawn(t, "next check"),
 			Held: true, HeldUntil: drawn(t, "held until"),
 		}}
-		s := said{PasswordSet: drawn(t, "set"), Rules: &rules{Warning: rapid.Int64Range(0, 400*86400).Draw(t, "warning")}}
+		s := details{PasswordSet: drawn(t, "set"), Rules: &rules{Warning: rapid.Int64Range(0, 400*86400).Draw(t, "warning")}}
 		var events []estate.Event
 		for i := range rapid.IntRange(0, 6).Draw(t, "events") {
 			at := drawn(t, "event")
@@ -93,7 +93,7 @@ func holds(t *rapid.T, c *chart) {
 func TestTheLifeOfAPassword(t *testing.T) {
 	m := mounted(t, "m", nil, well("gl"))
 	r := row{Status: &m.Statuses[0], mount: &m}
-	c := lifeOf(r, readSaid(r.Status), story(), now)
+	c := lifeOf(r, parseDetails(r.Status), story(), now)
 	var words []string
 	for _, p := range c.Pins {
 		words = append(words, p.Word)
@@ -126,7 +126,7 @@ func TestWhatALifeIsSaidToBe(t *testing.T) {
 		"set after it":   {&soon, &soon, "The password expires in 10 days."},
 		"nothing at all": {nil, nil, "The expiry date of this password is unknown."},
 	} {
-		if got := lifeWords(row{Status: &estate.Status{Expiry: tt.expiry}}, said{PasswordSet: tt.set}, now); got != tt.want {
+		if got := lifeWords(row{Status: &estate.Status{Expiry: tt.expiry}}, details{PasswordSet: tt.set}, now); got != tt.want {
 			t.Errorf("%s: %q", name, got)
 		}
 	}
@@ -171,7 +171,7 @@ func TestTheStateNowIsSeenHoweverShortItIs(t *testing.T) {
 	a := newAxis(now.Add(-90*day24), now)
 	parts := a.states(events, now)
 	last := parts[len(parts)-1]
-	if last.Tone != toneWarning || last.Width < leastNow-0.001 || math.Abs(last.X+last.Width-a.at(now)) > 0.001 {
+	if last.Tone != toneWarning || last.Width < minLastWidth-0.001 || math.Abs(last.X+last.Width-a.at(now)) > 0.001 {
 		t.Errorf("it is drawn at %v, %v wide, as %s", last.X, last.Width, last.Tone)
 	}
 	for _, part := range parts[:len(parts)-1] {

@@ -36,7 +36,7 @@ func contrast(t *testing.T, a, b string) float64 {
 // schemes reads the colours of the light and of the dark scheme.
 func schemes(t *testing.T) map[string]map[string]string {
 	t.Helper()
-	light, dark, found := strings.Cut(string(content("assets/tokens.css")), "prefers-color-scheme: dark")
+	light, dark, found := strings.Cut(string(mustRead("assets/tokens.css")), "prefers-color-scheme: dark")
 	if !found {
 		t.Fatal("there is no dark scheme")
 	}
@@ -85,7 +85,7 @@ func TestBothSchemesHaveTheSameColours(t *testing.T) {
 
 func TestTheStyleLoadsNothing(t *testing.T) {
 	for _, name := range styles {
-		style := string(content("assets/" + name))
+		style := string(mustRead("assets/" + name))
 		for _, word := range []string{"@import", "url(", "http:", "https:"} {
 			if strings.Contains(style, word) {
 				t.Errorf("%s has %s", name, word)
@@ -101,7 +101,7 @@ func TestTheStyleLoadsNothing(t *testing.T) {
 func TestEveryToneHasItsColours(t *testing.T) {
 	all := ""
 	for _, name := range styles {
-		all += string(content("assets/" + name))
+		all += string(mustRead("assets/" + name))
 	}
 	for _, tone := range []tone{toneCritical, toneWarning, toneUnknown, toneOK, tonePaused} {
 		for _, rule := range []string{".%s {", ".fill.%s {"} {

@@ -1,9 +1,6 @@
-// Package page is the agent's status page: what needs a hand first, then the whole estate, and a page for each
-// integration.
+// Package page serves the agent's status page: an index of problems and integrations, and a page for each integration.
 //
-// It is for people with a browser, a phone or a printer. What is shown is the agent's snapshot; only an integration's
-// history is asked of the engine, when its page is opened, and when that fails nothing else is lost. It needs no
-// JavaScript and loads nothing from elsewhere. What is shown is decided by pure functions of the snapshot, the query and
-// the time; everything that others wrote is escaped, isolated from the direction of the text around it, and robbed of its
-// control characters.
+// The pages work on desktops, phones and paper, need no JavaScript, and load nothing from other hosts. Views are pure functions of
+// the agent's snapshot, the query and the time. Only an integration's history is fetched from the engine on demand, and its page is
+// still served if that fails. Untrusted text is escaped and wrapped in <bdi>, and its control characters are replaced.
 package page

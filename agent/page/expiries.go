@@ -6,21 +6,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// expiries is how many passwords expire in each of the next weeks.
+// expiries is a histogram of password expiries by week.
 type expiries struct {
 	Weeks        []week
-	Past         int // already
-	Later        int // behind the last week
+	Past         int // passwords that have expired
+	Later        int // passwords that expire after the last week
 	NoDate       int
-	Last, ByDate string // the link to the list by date
+	Last, ByDate string // the histogram's end date, and a link to the list sorted by expiry
 }
 
-// week is seven days from an instant on.
+// week is one bar of the histogram.
 type week struct {
 	From    moment
-	Label   string // short, of its first day; empty where the next would stand in its way
+	Label   string // the first day; set only for some weeks, so that labels do not overlap
 	Count   int
-	Height  int // of its bar, in percent of the highest
+	Height  int // in percent of the tallest bar
 	Soonest bool
 }
 
@@ -30,14 +30,14 @@ const (
 	aWeek      = 7 * account.Day
 )
 
-// expiriesOf counts expiries; nil where no date is known.
+// expiriesOf returns the histogram, or nil if no password has an expiry date.
 func expiriesOf(all []row, q query, now time.Time) *expiries {
 	h := expiries{Weeks: make([]week, weeksAhead), ByDate: query{Sort: byExpiry, Page: 1, Size: q.Size, Refresh: q.Refresh}.link()}
 	highest, dated := 1, false
 	for _, r := range all {
 		dated = dated || r.Expiry != nil && !r.Expiry.IsZero()
 		switch {
-		case r.Access == account.AccessToken: // it has no password
+		case r.Access == account.AccessToken: // no password
 		case r.Expiry == nil || r.Expiry.IsZero():
 			h.NoDate++
 		case !now.Before(*r.Expiry):
@@ -68,5 +68,5 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 	return &h
 }
 
-// Top is where its bar begins, in percent from above.
+// Top returns the bar's distance from the top, in percent.
 func (w week) Top() int { return 100 - w.Height }

@@ -9,15 +9,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// gathered leaves out the facts of which nothing is known.
-func gathered(title string, facts ...fact) panel {
+// newPanel returns a panel of the facts that have a value.
+func newPanel(title string, facts ...fact) panel {
 	known := slices.DeleteFunc(facts, func(f fact) bool { return f.Text == "" && !f.At.Known })
 	return panel{Title: title, Facts: known}
 }
 
-func credentialFacts(r row, s said, now time.Time) panel {
+func credentialFacts(r row, s details, now time.Time) panel {
 	if r.Access == account.AccessToken {
-		return gathered("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
+		return newPanel("Password", fact{Term: "Stored", Text: "none: applications use tokens"}, fact{Term: "Policy", Text: r.Policy, Code: true})
 	}
 	e := expiryOf(r, now)
 	expires := fact{Term: "Expires", At: e.At, Tone: e.Tone, Note: s.agedWords()}
@@ -28,7 +28,7 @@ func credentialFacts(r row, s said, now time.Time) panel {
 	if r.Version > 0 {
 		version = fmt.Sprint(r.Version)
 	}
-	return gathered("Password",
+	return newPanel("Password",
 		expires,
 		fact{Term: "Set", At: momentOf(s.PasswordSet, now), Note: sourceWords(s.SetBy)},
 		fact{Term: "Version", Text: version},
@@ -36,15 +36,15 @@ func credentialFacts(r row, s said, now time.Time) panel {
 	)
 }
 
-// agedWords is what an expiry is reckoned from.
-func (s said) agedWords() string {
+// agedWords describes the maximum password age and its source.
+func (s details) agedWords() string {
 	if s.Rules == nil || s.Rules.MaxAge <= 0 {
 		return ""
 	}
 	return fmt.Sprintf("at an age of %s, from the %s", span(time.Duration(s.Rules.MaxAge)*time.Second), s.Rules.Source)
 }
 
-// sourceWords is who said when a password was set.
+// sourceWords describes the source of password_set_time.
 func sourceWords(source string) string {
 	switch source {
 	case "operator":
@@ -72,11 +72,11 @@ func checkFacts(r row, now time.Time) panel {
 	if r.Failures > 0 {
 		failures = count(r.Failures, "check in a row", "checks in a row")
 	}
-	return gathered("Checks", last, fact{Term: "Last accepted login", At: momentOf(r.LastSuccess, now)}, next,
+	return newPanel("Checks", last, fact{Term: "Last accepted login", At: momentOf(r.LastSuccess, now)}, next,
 		fact{Term: "Oracle unreachable", Text: failures, Tone: toneWarning})
 }
 
-func guardFacts(r row, s said, now time.Time) panel {
+func guardFacts(r row, s details, now time.Time) panel {
 	g := guardOf(r, now)
 	stands := fact{Term: "Lockout guard", Text: g.Word, Tone: g.Tone}
 	facts := []fact{stands}
@@ -90,7 +90,7 @@ func guardFacts(r row, s said, now time.Time) panel {
 	if r.AttemptsLeft != nil {
 		facts = append(facts, fact{Term: "Left before lockout", Text: count(*r.AttemptsLeft, "failed login", "failed logins")})
 	}
-	return gathered("Guard", facts...)
+	return newPanel("Guard", facts...)
 }
 
 func toneOfCount(n int) tone {
@@ -101,7 +101,7 @@ func toneOfCount(n int) tone {
 }
 
 func rotationFacts(r row, now time.Time) panel {
-	t := turnOf(r, now)
+	t := rotationOf(r, now)
 	next := fact{Term: "Next rotation", At: t.Next}
 	if !t.Next.Known {
 		next.Text = "none is scheduled"
@@ -118,11 +118,11 @@ func rotationFacts(r row, now time.Time) panel {
 	if words != "" {
 		failed.Text, failed.Note = words, code
 	}
-	return gathered("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed,
+	return newPanel("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed,
 		fact{Term: "Directory", Text: r.Directory, Code: true})
 }
 
-// tokenFacts is how access by tokens is; nothing where the integration has no signer.
+// tokenFacts returns the Token panel, which is empty if the integration has no signer.
 func tokenFacts(r row, now time.Time) panel {
 	if r.Token == nil {
 		return panel{}
@@ -131,14 +131,15 @@ func tokenFacts(r row, now time.Time) panel {
 	if r.Token.Reason == account.ReasonCertificateExpiring || r.Token.Reason == account.ReasonCertificateExpired {
 		ends.Tone = toneWarning
 	}
-	state := fact{Term: "State", Text: stateWord(r.Token.State), Note: spoken(string(r.Token.Reason)), Tone: toneOf(r.Token.State, r.Token.Severity)}
+	state := fact{Term: "State", Text: stateWord(r.Token.State), Note: humanize(string(r.Token.Reason)), Tone: toneOf(r.Token.State, r.Token.Severity)}
 	if state.Tone == toneOK {
 		state.Tone = toneQuiet
 	}
-	return gathered("Token", state, fact{Term: "Signer", Text: r.Token.Signer, Code: true}, fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
+	return newPanel("Token", state, fact{Term: "Signer", Text: r.Token.Signer, Code: true},
+		fact{Term: "Last accepted", At: momentOf(r.Token.LastSuccess, now)}, ends)
 }
 
-func usageFacts(s said, now time.Time) panel {
+func usageFacts(s details, now time.Time) panel {
 	if s.Usage == nil {
 		return panel{}
 	}
@@ -147,5 +148,5 @@ func usageFacts(s said, now time.Time) panel {
 		read.Text = "not since the engine started"
 	}
 	reads := fmt.Sprintf("%s by %s", count(s.Usage.Reads, "read", "reads"), count(s.Usage.Readers, "reader", "readers"))
-	return gathered("Use", read, fact{Term: "In 24 hours", Text: reads}, fact{Term: "Counted since", At: momentOf(s.Usage.Since, now)})
+	return newPanel("Use", read, fact{Term: "In 24 hours", Text: reads}, fact{Term: "Counted since", At: momentOf(s.Usage.Since, now)})
 }

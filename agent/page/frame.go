@@ -6,20 +6,18 @@ import (
 	"strings"
 )
 
-// frame is what every page has around its content.
+// frame holds the data for the header and footer of every page.
 type frame struct {
 	Title string
-	// Root leads from this page to the index without naming the host or the path before it, so that the page also works
-	// behind a proxy that serves it under a path of its own.
+	// Root is the URL of the index. It is relative, so that the page also works under a reverse proxy's path prefix.
 	Root        string
 	Style, Icon string // the names of the assets, with their hashes
-	Refresh     bool   // the page loads itself anew every RefreshSeconds
-	// RefreshLink turns that on, or off.
+	Refresh     bool   // the page reloads every RefreshSeconds
+	// RefreshLink toggles Refresh.
 	RefreshLink    string
 	RefreshSeconds int
 }
 
-// refreshSeconds is how often a page that is to refresh itself does.
 const refreshSeconds = 60
 
 func (p *pages) frame(r *http.Request, refresh bool) frame {
@@ -43,7 +41,7 @@ func (p *pages) frame(r *http.Request, refresh bool) frame {
 	}
 }
 
-// pathOf is the address of an integration's page, relative to the index. Each part of the mount is a part of the path.
+// pathOf returns the URL of an integration's page, relative to the index. Slashes in mount are not escaped.
 func pathOf(mount, name string) string {
 	parts := append([]string{"integrations"}, strings.Split(mount, "/")...)
 	parts = append(parts, name)

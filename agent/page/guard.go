@@ -6,24 +6,24 @@ import (
 	"time"
 )
 
-// guard is what the lockout guard does to an account now.
+// guard is the view of an account's lockout guard.
 type guard struct {
 	Word   string
-	Until  moment // the hold's end; not known while it waits for a person
-	Detail string // what was counted; may be empty
+	Until  moment // the end of the hold; zero if an operator must release it
+	Detail string // the counts of failed logins; may be empty
 	Tone   tone
 }
 
 // The ranks of a guard, the most urgent first.
 const (
-	guardWaits = iota // for a person
-	guardHolds        // until a time
+	guardWaits = iota // logins are held until an operator releases them
+	guardHolds        // logins are held until a set time
 	guardCounts
 	guardFree
 )
 
-// guardRank is how urgent what the guard does is. A hold whose end has passed is over, though the engine, which does not
-// report what only counts down, has not said so yet.
+// guardRank returns the urgency of the guard's state. It compares the end of a hold with now, because the engine does not report
+// changes that are caused only by the passage of time.
 func guardRank(r row, now time.Time) int {
 	switch {
 	case r.Held && r.HeldUntil == nil:
@@ -37,46 +37,46 @@ func guardRank(r row, now time.Time) int {
 }
 
 func guardOf(r row, now time.Time) guard {
-	told := counted(r)
-	g := guard{Detail: strings.Join(told, ", ")}
+	counts := failureCounts(r)
+	g := guard{Detail: strings.Join(counts, ", ")}
 	switch guardRank(r, now) {
 	case guardWaits:
 		g.Word, g.Tone = "waits for an operator", toneCritical
 	case guardHolds:
 		g.Word, g.Tone, g.Until = "holds logins", toneWarning, momentOf(r.HeldUntil, now)
 	case guardCounts:
-		g.Word, g.Detail, g.Tone = told[0], strings.Join(told[1:], ", "), toneWarning
+		g.Word, g.Detail, g.Tone = counts[0], strings.Join(counts[1:], ", "), toneWarning
 	default:
 		g.Word, g.Tone = "no hold", toneQuiet
 	}
 	return g
 }
 
-// counted is what has been counted of refused logins, in words.
-func counted(r row) []string {
-	var said []string
+// failureCounts describes the failed logins and the remaining attempts.
+func failureCounts(r row) []string {
+	var parts []string
 	if r.Refused > 0 {
-		said = append(said, count(r.Refused, "failed login", "failed logins"))
+		parts = append(parts, count(r.Refused, "failed login", "failed logins"))
 	}
 	if r.Foreign != nil && *r.Foreign > 0 {
-		said = append(said, fmt.Sprintf("%d failed from other clients", *r.Foreign))
+		parts = append(parts, fmt.Sprintf("%d failed from other clients", *r.Foreign))
 	}
-	if r.AttemptsLeft != nil && len(said) > 0 {
-		said = append(said, fmt.Sprintf("%d left before lockout", *r.AttemptsLeft))
+	if r.AttemptsLeft != nil && len(parts) > 0 {
+		parts = append(parts, fmt.Sprintf("%d left before lockout", *r.AttemptsLeft))
 	}
-	return said
+	return parts
 }
 
-// count is a number with its noun.
+// count formats n with the singular or plural noun.
 func count(n int, one, many string) string {
 	if n == 1 {
 		return "1 " + one
 	}
-	return grouped(n) + " " + many
+	return formatInt(n) + " " + many
 }
 
-// grouped writes a number with commas between its thousands.
-func grouped(n int) string {
+// formatInt formats n with commas as thousands separators.
+func formatInt(n int) string {
 	text := fmt.Sprint(n)
 	for at := len(text) - 3; at > 0 && text[at-1] != '-'; at -= 3 {
 		text = text[:at] + "," + text[at:]

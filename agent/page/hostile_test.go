@@ -143,7 +143,7 @@ func TestWhatIsHiddenIsShownAsAMark(t *testing.T) {
 		"\u2028\ufeff\u061c":    "\uFFFD\uFFFD\uFFFD",
 		"שלום é 👩‍🔧":            "שלום é 👩‍🔧",
 	} {
-		if got := string(visible([]byte(text))); got != want {
+		if got := string(replaceHidden([]byte(text))); got != want {
 			t.Errorf("%q is shown as %q", text, got)
 		}
 	}

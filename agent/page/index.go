@@ -7,46 +7,45 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// indexView is the page of the whole estate.
+// indexView is the data for the index template.
 type indexView struct {
 	Frame       frame
 	Headline    string
-	Subline     string // empty where Next says what is ahead
-	Next        *line  // whose password expires next
+	Subline     string // empty if Next is shown instead
+	Next        *line  // the integration whose password expires next
 	Tallies     []tally
 	Notes       []note
 	Unread      []mountLine // mounts that cannot be read
 	Troubles    []trouble
-	More        int // integrations in trouble behind MoreLink
+	More        int // the number of integrations whose problems did not fit
 	MoreLink    string
 	Expiries    *expiries
-	Move        *move // nil: no engine knows tokens
+	Move        *move // nil if no engine supports tokens
 	List        list
 	Directories []directoryLine
 	Signers     []signerLine
 	Mounts      []mountLine
-	Example     bool // nothing is stored yet: show how to begin
+	Example     bool // show how to add the first integration
 	Now         moment
 }
 
-// mountLine is one mount of the engine as the page shows it.
 type mountLine struct {
 	mount    estate.Mount
 	Path     string
 	Up       bool
-	Read     bool   // at least once
-	Fault    string // why not now
+	Read     bool   // the mount has been read at least once
+	Fault    string // the error message of the last read
 	AsOf     moment
-	Stale    string // how old what is shown is, while it cannot be read
+	Stale    string // the age of the data, if the mount cannot be read
 	Count    int
 	Version  string
 	Finished moment // the engine's last sweep
 	Due      int
-	Lag      string // how long the longest overdue has waited; empty: nothing has
-	Late     bool   // and that is too long
+	Lag      string // the age of the oldest overdue task, or empty
+	Late     bool   // the lag is at least lateLag
 }
 
-// lateLag is from when on a backlog is shown as trouble.
+// lateLag is the scheduler lag at which the page shows a warning.
 const lateLag = 15 * time.Minute
 
 func mountLines(s estate.Snapshot, now time.Time) []mountLine {
@@ -67,7 +66,6 @@ func mountLines(s estate.Snapshot, now time.Time) []mountLine {
 	return lines
 }
 
-// indexOf decides everything that the page of the whole estate shows.
 func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	all := rowsOf(s)
 	v := indexView{Frame: f, Mounts: mountLines(s, now), Now: momentAt(now, now)}
@@ -79,7 +77,7 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	directories, signers := 0, 0
 	v.Directories, directories = directoriesOf(v.Mounts, now)
 	v.Signers, signers = signersOf(v.Mounts, now)
-	problems, hand := attention(all, v.Signers)
+	problems, affected := attention(all, v.Signers)
 	var shown []item
 	for i, p := range problems {
 		if i < maxItems {
@@ -90,13 +88,13 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	}
 	v.Notes = notesOf(all, q)
 	v.Troubles = troublesOf(v.Signers, v.Directories, shown)
-	v.MoreLink = query{Severity: severityHand, Size: q.Size, Refresh: q.Refresh}.link()
+	v.MoreLink = query{Severity: severityAttention, Size: q.Size, Refresh: q.Refresh}.link()
 	v.Tallies = talliesOf(all, q)
 	v.Expiries = expiriesOf(all, q, now)
 	v.Move = moveOf(v.Mounts, all, q, now)
 	v.List = listOf(s, all, q, now)
 	v.Example = len(all) == 0 && len(s.Mounts) > 0 && len(v.Unread) == 0 && s.Read()
-	v.Headline, v.Subline = headline(s, all, hand, signers, directories)
+	v.Headline, v.Subline = headline(s, all, affected, signers, directories)
 	v.Next = nextExpiry(all, now)
 	if v.Subline == "" && v.Next == nil {
 		v.Subline = "No password has a future expiry date."
@@ -105,8 +103,8 @@ func indexOf(s estate.Snapshot, q query, now time.Time, f frame) indexView {
 	return v
 }
 
-// headline says in a sentence how the estate is, and, where nothing of it is known, in a second one what to do.
-func headline(s estate.Snapshot, all []row, hand, signers, directories int) (first, then string) {
+// headline returns the page's heading. If there are no integrations to show, it also returns a hint.
+func headline(s estate.Snapshot, all []row, affected, signers, directories int) (first, then string) {
 	down := 0
 	for _, m := range s.Mounts {
 		if !m.Up && m.Fault != "" {
@@ -124,14 +122,14 @@ func headline(s estate.Snapshot, all []row, hand, signers, directories int) (fir
 		return "There are no integrations yet.", "This page shows an integration as soon as it is written to the engine."
 	}
 	switch {
-	case hand > 0 && hand == len(all) && hand > 1:
-		first = "All " + grouped(hand) + " integrations have problems."
-	case hand > 0:
+	case affected > 0 && affected == len(all) && affected > 1:
+		first = "All " + formatInt(affected) + " integrations have problems."
+	case affected > 0:
 		verb := " have problems."
-		if hand == 1 {
+		if affected == 1 {
 			verb = " has a problem."
 		}
-		first = grouped(hand) + " of " + count(len(all), "integration", "integrations") + verb
+		first = formatInt(affected) + " of " + count(len(all), "integration", "integrations") + verb
 	case signers > 0:
 		first = count(signers, "signer has a problem.", "signers have problems.")
 	case directories > 0:
@@ -141,16 +139,15 @@ func headline(s estate.Snapshot, all []row, hand, signers, directories int) (fir
 	case len(all) == 1:
 		first = "The only integration is OK."
 	default:
-		first = "All " + grouped(len(all)) + " integrations are OK."
-		if unproved(all) > 0 {
+		first = "All " + formatInt(len(all)) + " integrations are OK."
+		if countUnknown(all) > 0 {
 			first = "No integration has a problem."
 		}
 	}
 	return first, ""
 }
 
-// unproved counts what nothing is known of.
-func unproved(all []row) int {
+func countUnknown(all []row) int {
 	n := 0
 	for _, r := range all {
 		if severityOf(r) == account.SeverityUnknown {
@@ -160,7 +157,7 @@ func unproved(all []row) int {
 	return n
 }
 
-// nextExpiry is the integration whose password expires next; nil where no date is ahead.
+// nextExpiry returns the integration whose password expires next, or nil if no expiry is in the future.
 func nextExpiry(all []row, now time.Time) *line {
 	var next *row
 	for i, r := range all {

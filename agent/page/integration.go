@@ -9,13 +9,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// past is what the engine answered when it was asked for the history.
-type past struct {
+type historyResult struct {
 	events []estate.Event
 	fault  error
 }
 
-// integrationView is the page of one integration.
+// integrationView is the data for the integration template.
 type integrationView struct {
 	Frame      frame
 	Line       line
@@ -24,13 +23,13 @@ type integrationView struct {
 	Standby    *accountCard
 	Life       *chart
 	Checks     *chart
-	Step       *next // off its password; nil: the engine knows no tokens
+	Step       *advice // nil if the engine does not support tokens
 	Facts      []panel
 	Warnings   []string
 	Roles      fact // the last change of roles; zero if there is none
 	NoPassword bool
-	History    []occurrence
-	// HistoryFault is why there is no history to show; empty where there is, or where nothing has happened.
+	History    []eventLine
+	// HistoryFault is the error message if the history could not be read.
 	HistoryFault string
 	Now          moment
 }
@@ -41,8 +40,7 @@ type panel struct {
 	Facts []fact
 }
 
-// occurrence is an event of the history.
-type occurrence struct {
+type eventLine struct {
 	Seq       int64
 	At        moment
 	Kind      string
@@ -58,19 +56,18 @@ type occurrence struct {
 	Roles     string
 }
 
-// integrationOf decides everything that an integration's page shows.
-func integrationOf(r row, p past, now time.Time, f frame) integrationView {
-	s := readSaid(r.Status)
+func integrationOf(r row, p historyResult, now time.Time, f frame) integrationView {
+	s := parseDetails(r.Status)
 	v := integrationView{
 		Frame: f, Line: lineOf(r, now), Account: accountOf(r, s, now), Warnings: r.Warnings, Now: momentAt(now, now),
 		Mount: mountLines(estate.Snapshot{Mounts: []estate.Mount{*r.mount}}, now)[0],
 		Life:  lifeOf(r, s, p.events, now), Checks: checksOf(r, now),
 		Facts:   []panel{credentialFacts(r, s, now), checkFacts(r, now), guardFacts(r, s, now), rotationFacts(r, now), usageFacts(s, now), tokenFacts(r, now)},
-		History: occurrences(p.events, now), NoPassword: r.Access == account.AccessToken,
+		History: eventLines(p.events, now), NoPassword: r.Access == account.AccessToken,
 	}
 	v.Facts = slices.DeleteFunc(v.Facts, func(p panel) bool { return len(p.Facts) == 0 })
 	if r.Access != "" {
-		step := nextOf(r, now, len(r.Usage.Readers))
+		step := adviceOf(r, now, len(r.Usage.Readers))
 		v.Step = &step
 	}
 	if c := r.RolesChange; c != nil {
@@ -86,53 +83,53 @@ func integrationOf(r row, p past, now time.Time, f frame) integrationView {
 	return v
 }
 
-// recentEvents is how many events of a history stand open; older ones are folded away, unless they are few.
+// Events after the first recentEvents are collapsed, unless there are at most fewMore of them.
 const (
 	recentEvents = 20
 	fewMore      = 5
 )
 
-// Recent is what of the history stands open.
-func (v integrationView) Recent() []occurrence {
+// Recent returns the events that are not collapsed.
+func (v integrationView) Recent() []eventLine {
 	if len(v.History) <= recentEvents+fewMore {
 		return v.History
 	}
 	return v.History[:recentEvents]
 }
 
-// Older is the rest of it.
-func (v integrationView) Older() []occurrence { return v.History[len(v.Recent()):] }
+// Older returns the collapsed events.
+func (v integrationView) Older() []eventLine { return v.History[len(v.Recent()):] }
 
-// Oldest is the first event that is still kept; nothing where there is none.
-func (v integrationView) Oldest() occurrence {
+// Oldest returns the earliest event, or the zero value if there is none.
+func (v integrationView) Oldest() eventLine {
 	if len(v.History) == 0 {
-		return occurrence{}
+		return eventLine{}
 	}
 	return v.History[len(v.History)-1]
 }
 
-// standbyOf is the other account of a pair; nil where it cannot be read.
-func standbyOf(r row, s said, now time.Time) *accountCard {
+// standbyOf returns the view of a pair's standby account, or nil if its status cannot be parsed.
+func standbyOf(r row, s details, now time.Time) *accountCard {
 	status, err := estate.ReadStatus(r.mount.Path, r.Name, s.Standby)
 	if err != nil {
 		return nil
 	}
 	status.ServerURL, status.Selected = cmp.Or(status.ServerURL, r.ServerURL), r.Selected
 	other := row{Status: &status, mount: r.mount}
-	spoken := readSaid(&status)
-	a := accountOf(other, spoken, now)
-	a.Facts = slices.Concat(credentialFacts(other, spoken, now).Facts, checkFacts(other, now).Facts, guardFacts(other, spoken, now).Facts)
+	extra := parseDetails(&status)
+	a := accountOf(other, extra, now)
+	a.Facts = slices.Concat(credentialFacts(other, extra, now).Facts, checkFacts(other, now).Facts, guardFacts(other, extra, now).Facts)
 	return &a
 }
 
-// occurrences gives the events, the newest first.
-func occurrences(events []estate.Event, now time.Time) []occurrence {
+// eventLines returns the views of the events, the newest first.
+func eventLines(events []estate.Event, now time.Time) []eventLine {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(a, z estate.Event) int { return cmp.Compare(z.Seq, a.Seq) })
-	var shown []occurrence
+	var shown []eventLine
 	for _, e := range events {
-		to := markOf(e.ToState, severityOfTone(e.ToState))
-		o := occurrence{
+		to := markOf(e.ToState, usualSeverity(e.ToState))
+		o := eventLine{
 			Seq: e.Seq, At: momentOf(&e.Time, now), Kind: kindWords(e.Kind), To: &to, Reason: string(e.Reason), Version: e.CredentialVersion,
 			Actor: e.Actor, ByEngine: e.Actor == account.ActorEngine, SameState: e.FromState == e.ToState,
 			Account: e.Account, Roles: estate.RolesChange{Added: e.RolesAdded, Removed: e.RolesRemoved}.String(), Tone: to.Tone,
@@ -147,7 +144,7 @@ func occurrences(events []estate.Event, now time.Time) []occurrence {
 			}
 		}
 		if e.FromState != "" && !o.SameState {
-			from := markOf(e.FromState, severityOfTone(e.FromState))
+			from := markOf(e.FromState, usualSeverity(e.FromState))
 			o.From = &from
 		}
 		shown = append(shown, o)
@@ -155,8 +152,8 @@ func occurrences(events []estate.Event, now time.Time) []occurrence {
 	return shown
 }
 
-// severityOfTone is the severity that a state mostly has; the history keeps none.
-func severityOfTone(s account.State) account.Severity {
+// usualSeverity returns the typical severity of a state, because events do not record one.
+func usualSeverity(s account.State) account.Severity {
 	switch stateTone(s) {
 	case toneCritical:
 		return account.SeverityCritical

@@ -122,7 +122,7 @@ func TestWhatCannotBeReadIsLeftOut(t *testing.T) {
 			if !strings.Contains(facts, "Last check 23 Nov 2026, 09:19") {
 				t.Errorf("the facts are %q", facts)
 			}
-			if strings.Contains(said, "source") && !strings.Contains(said, "[1]") && len(readSaid(status).SetBy) == 0 {
+			if strings.Contains(said, "source") && !strings.Contains(said, "[1]") && len(parseDetails(status).SetBy) == 0 {
 				t.Error("what could be read is gone, too")
 			}
 		})

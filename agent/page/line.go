@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// line is one integration as the list shows it.
+// line is the view of an integration in the list.
 type line struct {
 	Mark               mark
 	Name, Link         string
@@ -19,27 +19,26 @@ type line struct {
 	Expiry             expiry
 	LastCheck          moment
 	NextCheck          moment
-	Overdue            bool // the next check should have been
+	Overdue            bool // the next check is late
 	Guard              guard
-	Rotation           turn
-	Stale              string // how old what is shown is, where its mount cannot be read
-	Step               next   // off its password; only where the list shows that
+	Rotation           rotationView
+	Stale              string // the age of the data, if the mount cannot be read
+	Step               advice // set only if the list shows migration steps
 }
 
-// chip is a module of an integration.
+// chip is the badge of a selected module.
 type chip struct {
 	Code string
-	Word string // what is wrong with it; empty: nothing
+	Word string // the module's problem, or empty
 }
 
-// turn is how the rotation of a password stands.
-type turn struct {
+type rotationView struct {
 	Word string
 	Next moment
 	Tone tone
 }
 
-// overdueAfter is how long after its time a check is late, and not only under way.
+// overdueAfter is the delay after which a check counts as late rather than in progress.
 const overdueAfter = 10 * time.Minute
 
 func lineOf(r row, now time.Time) line {
@@ -49,11 +48,11 @@ func lineOf(r row, now time.Time) line {
 		Owner: r.Owner, Description: r.Description, RolesChanged: r.RolesChange != nil,
 		Expiry: expiryOf(r, now), LastCheck: momentOf(r.LastCheck, now), NextCheck: momentOf(r.NextCheck, now),
 		Overdue: r.NextCheck != nil && now.Sub(*r.NextCheck) > overdueAfter,
-		Guard:   guardOf(r, now), Rotation: turnOf(r, now), Stale: staleness(r, now),
+		Guard:   guardOf(r, now), Rotation: rotationOf(r, now), Stale: staleness(r, now),
 	}
 }
 
-// staleness is how old what is shown of an integration is, in words; empty while its mount is read.
+// staleness describes the age of the data if the mount cannot be read, and otherwise returns "".
 func staleness(r row, now time.Time) string {
 	if r.mount.Up {
 		return ""
@@ -61,7 +60,6 @@ func staleness(r row, now time.Time) string {
 	return "as of " + relative(r.mount.Generated, now)
 }
 
-// chipsOf gives the selected modules, and what is wrong with one.
 func chipsOf(r row) []chip {
 	var chips []chip
 	for _, code := range r.Selected {
@@ -74,8 +72,8 @@ func chipsOf(r row) []chip {
 	return chips
 }
 
-func turnOf(r row, now time.Time) turn {
-	t := turn{Word: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
+func rotationOf(r row, now time.Time) rotationView {
+	t := rotationView{Word: "not scheduled", Tone: toneQuiet, Next: momentOf(r.NextRotation, now)}
 	switch {
 	case r.Phase != "" && r.Phase != account.PhaseIdle:
 		t.Word, t.Tone = strings.ToLower(string(r.Phase)), toneWarning

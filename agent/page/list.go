@@ -12,7 +12,7 @@ import (
 // list is the table of integrations with its filter and its pages.
 type list struct {
 	Lines      []line
-	Steps      bool // it shows the way off passwords: access, readers and what to do next
+	Steps      bool // show the columns for the migration to tokens
 	Headings   []heading
 	Text       string
 	States     []option
@@ -24,28 +24,27 @@ type list struct {
 	Refresh    bool
 	Filtered   bool
 	Everything string // the link without filters
-	Urgent     string // the link to the order by urgency; empty where it is that
+	Urgent     string // a link that sorts by urgency; empty if the list is already sorted that way
 	From, To   string
 	Total, All string
 	Pages      []pageLink
 	Page, Last int
-	Prev, Next string // links; empty at either end
+	Prev, Next string // links; empty on the first and last page respectively
 }
 
-// option is a choice of the filter.
+// option is an entry in a filter's drop-down list.
 type option struct {
 	Value, Word string
 	Chosen      bool
 }
 
-// heading is a column's head.
 type heading struct {
 	Word string
-	Link string // empty: the list is not sorted by it
-	Sort string // the aria-sort of the column; empty where it is not the one
+	Link string // empty if the column is not sortable
+	Sort string // the aria-sort value; empty unless the list is sorted by this column
 }
 
-// pageLink leads to a page; without Link it is the present one, or, without a number, a gap.
+// pageLink is an entry in the pager. The current page has no Link, and the zero value is shown as an ellipsis.
 type pageLink struct {
 	Number string
 	Link   string
@@ -55,8 +54,9 @@ type pageLink struct {
 func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	chosen := choose(all, q, now)
 	l := list{
-		Steps: q.Step != "", Headings: headings(q), StepNames: stepOptions(all, q), Text: q.Text, Sort: q.sortText(), Refresh: q.Refresh, Filtered: q.filtered(), Everything: q.everything().link(),
-		Total: grouped(chosen.total), All: grouped(len(all)), Page: chosen.page, Last: chosen.pages,
+		Steps: q.Step != "", Headings: headings(q), StepNames: stepOptions(all, q), Text: q.Text, Sort: q.sortText(),
+		Refresh: q.Refresh, Filtered: q.filtered(), Everything: q.unfiltered().link(),
+		Total: formatInt(chosen.total), All: formatInt(len(all)), Page: chosen.page, Last: chosen.pages,
 		From: "0", To: "0", States: stateOptions(q), Severities: severityOptions(q), MountNames: mountOptions(s, q), Sizes: sizeOptions(q),
 	}
 	if q.Sort != byUrgency {
@@ -65,12 +65,12 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	for _, r := range chosen.rows {
 		shown := lineOf(r, now)
 		if l.Steps {
-			shown.Step = nextOf(r, now, namedReaders)
+			shown.Step = adviceOf(r, now, namedReaders)
 		}
 		l.Lines = append(l.Lines, shown)
 	}
 	if first := (chosen.page - 1) * q.Size; len(l.Lines) > 0 {
-		l.From, l.To = grouped(first+1), grouped(first+len(l.Lines))
+		l.From, l.To = formatInt(first+1), formatInt(first+len(l.Lines))
 	}
 	if chosen.page > 1 {
 		l.Prev = q.at(chosen.page - 1).link()
@@ -82,7 +82,7 @@ func listOf(s estate.Snapshot, all []row, q query, now time.Time) list {
 	return l
 }
 
-// pageLinks gives the first page, the last, and those around the present one.
+// pageLinks returns entries for the first page, the last page, and the pages around the current one.
 func pageLinks(q query, here, pages int) []pageLink {
 	var links []pageLink
 	before := 0
@@ -93,7 +93,7 @@ func pageLinks(q query, here, pages int) []pageLink {
 		if n != before+1 {
 			links = append(links, pageLink{})
 		}
-		link := pageLink{Number: grouped(n), Here: n == here}
+		link := pageLink{Number: formatInt(n), Here: n == here}
 		if !link.Here {
 			link.Link = q.at(n).link()
 		}
@@ -102,7 +102,7 @@ func pageLinks(q query, here, pages int) []pageLink {
 	return links
 }
 
-// namedReaders is how many readers of a password a row names.
+// namedReaders limits the password readers listed in a row.
 const namedReaders = 3
 
 func headings(q query) []heading {
@@ -156,7 +156,7 @@ func stateOptions(q query) []option {
 func severityOptions(q query) []option {
 	options := []option{
 		{Word: "any severity", Chosen: q.Severity == ""},
-		{Value: severityHand, Word: "critical or warning", Chosen: q.Severity == severityHand},
+		{Value: severityAttention, Word: "critical or warning", Chosen: q.Severity == severityAttention},
 	}
 	for _, s := range severities() {
 		options = append(options, option{Value: string(s), Word: string(s), Chosen: q.Severity == string(s)})
@@ -164,7 +164,7 @@ func severityOptions(q query) []option {
 	return options
 }
 
-// mountOptions gives the mounts to choose from; none where there is one only.
+// mountOptions returns the options of the mount filter, or nil if there is only one mount.
 func mountOptions(s estate.Snapshot, q query) []option {
 	if len(s.Mounts) < 2 && q.Mount == "" {
 		return nil
@@ -181,7 +181,7 @@ func mountOptions(s estate.Snapshot, q query) []option {
 	return options
 }
 
-// stepOptions gives the steps off a password to choose from; none where no engine knows tokens.
+// stepOptions returns the options of the step filter, or nil if no engine supports tokens.
 func stepOptions(all []row, q query) []option {
 	if q.Step == "" && !slices.ContainsFunc(all, func(r row) bool { return r.Access != "" }) {
 		return nil

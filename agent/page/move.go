@@ -11,34 +11,34 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// move is how far the estate is on its way from passwords to tokens.
+// move is the view of the migration from passwords to tokens.
 type move struct {
-	End      string // when Oracle ends password logins, in a sentence
+	End      string // a sentence about the deadline for password logins
 	EndTone  tone
-	NoEnd    bool // no day is set
+	NoEnd    bool // no deadline is set
 	Figures  []figure
 	Parts    []part
 	Steps    []stepLine
 	Readers  []readerLine
 	Folded   []readerLine // further readers, collapsed at first
-	More     int          // further readers
+	More     int          // the number of readers that are not listed
 	Everyone string
 }
 
-// figure is a number with what it counts.
+// figure is a statistic such as "3 of 10 passwords are still read".
 type figure struct {
 	Count, Of string
 	Word      string
 	Tone      tone
 }
 
-// part is one part of the bar, in percent of its width.
+// part is a section of the progress bar, measured in percent of its width.
 type part struct {
 	Tone     string
 	X, Width float64
 }
 
-// stepLine is how many integrations have a step before them.
+// stepLine counts the integrations at one migration step.
 type stepLine struct {
 	Tone        tone
 	Count, Word string
@@ -46,7 +46,7 @@ type stepLine struct {
 	Link        string
 }
 
-// readerLine is one who reads passwords, and how many.
+// readerLine counts the passwords that one client reads.
 type readerLine struct {
 	Name   string
 	Entity string // set only if another reader has the same name
@@ -58,13 +58,13 @@ type readerLine struct {
 type readerID struct{ name, entity string }
 
 const (
-	// soonEnd is from when on the end of passwords is coloured; the alert rules have the same figure.
+	// soonEnd is how long before the deadline the page shows a warning. The Prometheus alerts use the same period.
 	soonEnd = 60 * account.Day
 	// The index lists up to maxReaders readers, and collapses all but the first openReaders.
 	openReaders, maxReaders = 8, 200
 )
 
-// moveOf counts the way off passwords; nil where no engine knows tokens.
+// moveOf summarizes the migration to tokens. It returns nil if no engine supports tokens.
 func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	steps, readers := map[estate.Step]int{}, map[readerID]int{}
 	known, passwords, read := 0, 0, 0
@@ -91,9 +91,9 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	withToken := done + steps[estate.StepReaders] + steps[estate.StepWait] + steps[estate.StepRemove]
 	m := move{
 		Figures: []figure{
-			{Count: grouped(withToken), Of: grouped(known), Word: "integrations have a working token"},
-			{Count: grouped(read), Of: grouped(passwords), Word: "passwords are still read"},
-			{Count: grouped(known - passwords), Of: grouped(known), Word: "integrations have no password any more"},
+			{Count: formatInt(withToken), Of: formatInt(known), Word: "integrations have a working token"},
+			{Count: formatInt(read), Of: formatInt(passwords), Word: "passwords are still read"},
+			{Count: formatInt(known - passwords), Of: formatInt(known), Word: "integrations have no password any more"},
 		},
 		Parts:    partsOf(known, done, withToken-done),
 		Everyone: query{Step: stepOpen, Size: q.Size, Refresh: q.Refresh}.link(),
@@ -102,11 +102,11 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	lines := readerLines(readers, q)
 	shown := min(len(lines), openReaders)
 	m.Readers, m.Folded, m.More = lines[:shown], lines[shown:], len(readers)-len(lines)
-	m.ends(mounts, read > 0, done == known, now)
+	m.setDeadline(mounts, read > 0, done == known, now)
 	return &m
 }
 
-// partsOf divides the bar: without a password, with a token beside it, and with a password only.
+// partsOf divides the bar into integrations that are done, those with a password and a working token, and the rest.
 func partsOf(all, done, both int) []part {
 	var parts []part
 	x := 0.0
@@ -123,7 +123,7 @@ func partsOf(all, done, both int) []part {
 	return parts
 }
 
-// stepLines gives the steps that some integration has before it, in their order.
+// stepLines returns a line for each step that has at least one integration.
 func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	words := map[estate.Step]string{
 		estate.StepEnable:  "These integrations are disabled in Vault.",
@@ -139,7 +139,7 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	for _, step := range estate.Steps() {
 		if n := counts[step]; n > 0 && step != estate.StepUnknown {
 			lines = append(lines, stepLine{
-				Tone: stepTone(step), Count: grouped(n), Word: stepWord(step), Text: words[step],
+				Tone: stepTone(step), Count: formatInt(n), Word: stepWord(step), Text: words[step],
 				Link: query{Step: string(step), Size: q.Size, Refresh: q.Refresh}.link(),
 			})
 		}
@@ -170,8 +170,8 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 	return lines
 }
 
-// ends says how long passwords still work. Of several mounts the earliest day counts.
-func (m *move) ends(mounts []mountLine, read, done bool, now time.Time) {
+// setDeadline sets End, EndTone and NoEnd from the earliest deadline of the mounts.
+func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 	var end time.Time
 	for _, each := range mounts {
 		if at := each.mount.PasswordEnd; at != nil && (end.IsZero() || at.Before(end)) {

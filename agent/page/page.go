@@ -11,20 +11,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Source is who knows the estate.
+// Source provides the state of all mounts.
 type Source interface {
-	// Snapshot is what is known now. It is asked once for each page.
+	// Snapshot returns the current state. It is called once per page.
 	Snapshot() estate.Snapshot
 }
 
-// History is who can ask the engine for what happened to an integration.
+// History fetches an integration's events from the engine.
 type History interface {
-	// History gives the events that the engine keeps, in any order. Its error is shown on the page.
+	// History returns the events in any order. An error is shown on the page.
 	History(ctx context.Context, mount, name string) ([]estate.Event, error)
 }
 
-// historyPatience is how long a page waits for the engine before it is shown without the history.
-const historyPatience = 5 * time.Second
+// historyTimeout limits the wait for the engine, after which the page is served without the history.
+const historyTimeout = 5 * time.Second
 
 // pages answers requests for the status page.
 type pages struct {
@@ -36,26 +36,26 @@ type pages struct {
 	assets    assets
 }
 
-// New is the handler of `/`, `/integrations/` and `/assets/`.
+// New returns the handler for /, /integrations/ and /assets/.
 func New(source Source, history History, log hclog.Logger) http.Handler {
 	return NewAt(source, history, log, time.Now)
 }
 
-// NewAt is New with a clock of one's own, for tests and pictures of the page.
+// NewAt is like New, but takes the time from now. Tests and screenshots use a fixed time.
 func NewAt(source Source, history History, log hclog.Logger, now func() time.Time) http.Handler {
 	p := &pages{source: source, history: history, log: log, now: now, templates: parseTemplates(), assets: loadAssets()}
 	mux := http.NewServeMux()
 	mux.HandleFunc("/{$}", p.index)
 	mux.HandleFunc("/integrations/{path...}", p.integration)
 	mux.HandleFunc("/assets/{file}", p.asset)
-	mux.HandleFunc("/", p.lost)
+	mux.HandleFunc("/", p.notFound)
 	return readOnly(mux)
 }
 
-// readOnly answers GET and HEAD, and nothing else.
+// readOnly sets the security headers and rejects all methods except GET and HEAD.
 func readOnly(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		secure(w.Header())
+		setSecurityHeaders(w.Header())
 		if r.Method != http.MethodGet && r.Method != http.MethodHead {
 			w.Header().Set("Allow", "GET, HEAD")
 			http.Error(w, "this page is read-only: use GET", http.StatusMethodNotAllowed)
@@ -74,21 +74,20 @@ func (p *pages) integration(w http.ResponseWriter, r *http.Request) {
 	snapshot := p.source.Snapshot()
 	found, known := find(snapshot, r.PathValue("path"))
 	if !known {
-		p.lost(w, r)
+		p.notFound(w, r)
 		return
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), historyPatience)
+	ctx, cancel := context.WithTimeout(r.Context(), historyTimeout)
 	defer cancel()
 	events, err := p.history.History(ctx, found.mount.Path, found.Name)
 	if err != nil {
 		p.log.Debug("the history of an integration cannot be shown", "mount", found.mount.Path, "integration", found.Name, "error", err)
 	}
-	view := integrationOf(found, past{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))
+	view := integrationOf(found, historyResult{events: events, fault: err}, p.now(), p.frame(r, readQuery(r.URL.Query()).Refresh))
 	p.render(w, r, http.StatusOK, "integration", view)
 }
 
-// lost answers for what is not there, in the clothes of the page.
-func (p *pages) lost(w http.ResponseWriter, r *http.Request) {
+func (p *pages) notFound(w http.ResponseWriter, r *http.Request) {
 	view := struct{ Frame frame }{p.frame(r, false)}
 	view.Frame.Title = "Not found"
 	p.render(w, r, http.StatusNotFound, "lost", view)

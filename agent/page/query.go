@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// The keys of the page's own query.
+// The names of the query parameters.
 const (
 	keyText     = "q"
 	keyState    = "state"
@@ -25,12 +25,11 @@ const (
 	refreshOn = "on"
 )
 
-// column is what the list is sorted by. The list is closed.
+// column is a sort order of the list.
 type column string
 
-// The columns.
 const (
-	byUrgency   column = "" // the gravest first, then what expires first
+	byUrgency   column = "" // by severity, then by expiry
 	byState     column = "state"
 	byName      column = "name"
 	byAccount   column = "account"
@@ -40,50 +39,49 @@ const (
 	byGuard     column = "guard"
 	byRotation  column = "rotation"
 
-	descendingTag = "-" // before a column: from the other end
+	descendingTag = "-" // a prefix that reverses the order
 )
 
-// columns lists every column.
 func columns() []column {
 	return []column{byUrgency, byState, byName, byAccount, byExpiry, byLastCheck, byNextCheck, byGuard, byRotation}
 }
 
-// severityHand asks for whatever needs a hand, of whichever severity.
-const severityHand = "hand"
+// severityAttention is the filter value that selects all integrations that need attention.
+const severityAttention = "hand"
 
-// stepOpen asks for whatever has not left its password yet.
+// stepOpen is the filter value that selects all integrations whose migration is not finished.
 const stepOpen = "open"
 
 const (
 	defaultSize = 50
-	maxText     = 200 // runes of a text that is searched for
+	maxText     = 200 // the maximum length of a search, in runes
 )
 
-// sizes are how many rows a page may have: a browser is not handed 10,000.
+// sizes returns the allowed page sizes. They are limited because browsers are slow with thousands of rows.
 func sizes() []int { return []int{25, defaultSize, 100, 250, 500} }
 
-// query is what a reader asked to see of the list. Its zero value but for Size is everything, the most urgent first.
+// query holds the list's filters, order and page. By default it selects all integrations, the most urgent first.
 type query struct {
 	Text     string
 	State    string
-	Severity string // a rotation.Severity, or severityHand
+	Severity string // an account.Severity or severityAttention
 	Mount    string
-	Step     string // an estate.Step, or stepOpen: the list then shows what to do next
+	Step     string // an estate.Step or stepOpen; if set, the list shows migration steps
 	Sort     column
-	Down     bool // from the other end
-	Page     int  // from 1
+	Down     bool // descending order
+	Page     int  // starts at 1
 	Size     int
 	Refresh  bool
 }
 
-// readQuery takes what it knows and leaves the rest at its default: a link that somebody kept is never an error.
+// readQuery parses the query parameters. It ignores invalid values, so that old bookmarks keep working.
 func readQuery(values url.Values) query {
 	q := query{
 		Text: firstRunes(strings.TrimSpace(values.Get(keyText)), maxText), State: values.Get(keyState), Mount: values.Get(keyMount),
 		Page: 1, Size: defaultSize, Refresh: values.Get(keyRefresh) == refreshOn,
 	}
 	switch severity := values.Get(keySeverity); severity {
-	case severityHand, string(account.SeverityCritical), string(account.SeverityWarning), string(account.SeverityUnknown), string(account.SeverityOK):
+	case severityAttention, string(account.SeverityCritical), string(account.SeverityWarning), string(account.SeverityUnknown), string(account.SeverityOK):
 		q.Severity = severity
 	}
 	if step := values.Get(keyStep); step == stepOpen || slices.Contains(estate.Steps(), estate.Step(step)) {
@@ -113,7 +111,7 @@ func firstRunes(text string, n int) string {
 	return text
 }
 
-// link is the address of this query, relative to the index.
+// link returns the URL of q, relative to the index.
 func (q query) link() string {
 	values := url.Values{}
 	set := func(key, value string) {
@@ -139,7 +137,7 @@ func (q query) link() string {
 	return "?" + values.Encode() + "#integrations"
 }
 
-// sortText is the order as the query says it.
+// sortText returns the value of the sort parameter.
 func (q query) sortText() string {
 	if q.Down && q.Sort != byUrgency {
 		return descendingTag + string(q.Sort)
@@ -147,25 +145,24 @@ func (q query) sortText() string {
 	return string(q.Sort)
 }
 
-// sorted is this query in the order of a column, from its first page: of the one it has, from the other end.
+// sorted returns the first page of q sorted by a column. If q is already sorted by that column, the order is reversed.
 func (q query) sorted(by column) query {
 	q.Down = q.Sort == by && !q.Down
 	q.Sort, q.Page = by, 1
 	return q
 }
 
-// at is another page of this query.
 func (q query) at(page int) query {
 	q.Page = page
 	return q
 }
 
-// filtered says whether anything is left out.
+// filtered reports whether any filter is set.
 func (q query) filtered() bool {
 	return q.Text != "" || q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
 }
 
-// everything is this query without its filters, from its first page.
-func (q query) everything() query {
+// unfiltered returns the first page of q without its filters.
+func (q query) unfiltered() query {
 	return query{Sort: q.Sort, Down: q.Down, Page: 1, Size: q.Size, Refresh: q.Refresh}
 }

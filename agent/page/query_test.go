@@ -46,7 +46,7 @@ func TestALinkAsksForWhatItsQueryDoes(t *testing.T) {
 		q := query{
 			Text:     strings.TrimSpace(firstRunes(rapid.String().Draw(t, "text"), maxText)),
 			State:    rapid.SampledFrom([]string{"", "locked", "ok", "a state of tomorrow"}).Draw(t, "state"),
-			Severity: rapid.SampledFrom([]string{"", severityHand, "critical", "warning", "unknown", "ok"}).Draw(t, "severity"),
+			Severity: rapid.SampledFrom([]string{"", severityAttention, "critical", "warning", "unknown", "ok"}).Draw(t, "severity"),
 			Mount:    rapid.SampledFrom([]string{"", "oracle-financials", "team b/oracle&financials"}).Draw(t, "mount"),
 			Sort:     rapid.SampledFrom(columns()).Draw(t, "sort"),
 			Down:     rapid.Bool().Draw(t, "down"),

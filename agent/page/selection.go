@@ -10,13 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// row is one integration with the mount it was read from. Nothing of either is changed.
+// row points to an integration and its mount in a snapshot. Neither may be modified.
 type row struct {
 	*estate.Status
 	mount *estate.Mount
 }
 
-// rowsOf gives every integration of every mount.
 func rowsOf(s estate.Snapshot) []row {
 	n := 0
 	for i := range s.Mounts {
@@ -31,7 +30,7 @@ func rowsOf(s estate.Snapshot) []row {
 	return rows
 }
 
-// find looks an integration up by its mount and name, with a slash between. Either may hold slashes of its own.
+// find looks up an integration by "mount/name". Both parts may contain slashes.
 func find(s estate.Snapshot, path string) (row, bool) {
 	for i := range s.Mounts {
 		name, under := strings.CutPrefix(path, s.Mounts[i].Path+"/")
@@ -47,20 +46,20 @@ func find(s estate.Snapshot, path string) (row, bool) {
 	return row{}, false
 }
 
-// selection is one page of what a query asks for.
+// selection is one page of a query's results.
 type selection struct {
 	rows  []row
-	total int // of all its pages
-	page  int // the one that this is: the last, where the query asks for one behind it
+	total int // the number of matches on all pages
+	page  int // the requested page, limited to the last one
 	pages int // at least 1
 }
 
-// choose filters, sorts and pages.
+// choose filters and sorts the rows, and returns the requested page.
 func choose(all []row, q query, now time.Time) selection {
 	var kept []row
 	words := strings.Fields(strings.ToLower(q.Text))
 	for _, r := range all {
-		if q.takes(r, words, now) {
+		if q.matches(r, words, now) {
 			kept = append(kept, r)
 		}
 	}
@@ -69,21 +68,21 @@ func choose(all []row, q query, now time.Time) selection {
 	chosen.page = min(max(q.Page, 1), chosen.pages)
 	first := (chosen.page - 1) * size
 	last := min(first+size, len(kept))
-	sortBetween(kept, first, last, q.order(now)) // no two have one mount and name
+	sortBetween(kept, first, last, q.order(now)) // no two rows are equal, because mount and name are unique
 	chosen.rows = kept[first:last]
 	return chosen
 }
 
-// takes says whether a query asks for an integration. Every word must be found somewhere.
-func (q query) takes(r row, words []string, now time.Time) bool {
+// matches reports whether r passes the filters and contains all search words.
+func (q query) matches(r row, words []string, now time.Time) bool {
 	switch {
 	case q.State != "" && string(r.State) != q.State, q.Mount != "" && r.mount.Path != q.Mount:
 		return false
-	case q.Severity == severityHand && !needsHand(r):
+	case q.Severity == severityAttention && !needsAttention(r):
 		return false
-	case q.Severity != "" && q.Severity != severityHand && string(severityOf(r)) != q.Severity:
+	case q.Severity != "" && q.Severity != severityAttention && string(severityOf(r)) != q.Severity:
 		return false
-	case !q.takesStep(r, now):
+	case !q.matchesStep(r, now):
 		return false
 	case len(words) == 0:
 		return true
@@ -111,8 +110,7 @@ func (r row) hasKeyword(word string) bool {
 	return word == keywordRotationOff && r.RotationOff() || word == keywordRoles && r.RolesChange != nil
 }
 
-// takesStep says whether a query asks for how far an integration is on its way off its password.
-func (q query) takesStep(r row, now time.Time) bool {
+func (q query) matchesStep(r row, now time.Time) bool {
 	if q.Step == "" {
 		return true
 	}
@@ -120,9 +118,8 @@ func (q query) takesStep(r row, now time.Time) bool {
 	return string(step) == q.Step || q.Step == stepOpen && step != estate.StepDone && step != estate.StepUnknown
 }
 
-// needsHand says whether somebody should look at an integration: it is in trouble, or it was never verified and nothing is
-// going to do that.
-func needsHand(r row) bool {
+// needsAttention reports whether r is critical, has a warning, or is unverified with no check scheduled.
+func needsAttention(r row) bool {
 	switch severityOf(r) {
 	case account.SeverityCritical, account.SeverityWarning:
 		return true
@@ -133,7 +130,7 @@ func needsHand(r row) bool {
 	return false
 }
 
-// severityOf is an integration's severity; one that this agent does not know is unknown.
+// severityOf returns r's severity, or unknown if the agent does not recognize it.
 func severityOf(r row) account.Severity {
 	switch r.Severity {
 	case account.SeverityCritical, account.SeverityWarning, account.SeverityOK:
@@ -143,7 +140,7 @@ func severityOf(r row) account.Severity {
 	return account.SeverityUnknown
 }
 
-// order compares two integrations by a query's column, and then by urgency, mount and name, which nothing turns round.
+// order returns the comparison function for q. Ties are broken by urgency, mount and name, always in ascending order.
 func (q query) order(now time.Time) func(a, z row) int {
 	by := q.column(now)
 	return func(a, z row) int {
@@ -151,62 +148,61 @@ func (q query) order(now time.Time) func(a, z row) int {
 	}
 }
 
-// column compares by the query's column, in its direction.
+// column returns a function that compares rows by the sort column only.
 func (q query) column(now time.Time) func(a, z row) int {
 	switch q.Sort {
 	case byState:
-		return func(a, z row) int { return q.turned(stateRank(a.State) - stateRank(z.State)) }
+		return func(a, z row) int { return q.directed(stateRank(a.State) - stateRank(z.State)) }
 	case byName:
-		return func(a, z row) int { return q.turned(strings.Compare(a.Name, z.Name)) }
+		return func(a, z row) int { return q.directed(strings.Compare(a.Name, z.Name)) }
 	case byAccount:
 		return func(a, z row) int {
-			return q.turned(cmp.Or(strings.Compare(a.ServerURL, z.ServerURL), strings.Compare(a.Username, z.Username)))
+			return q.directed(cmp.Or(strings.Compare(a.ServerURL, z.ServerURL), strings.Compare(a.Username, z.Username)))
 		}
 	case byExpiry:
-		return func(a, z row) int { return q.turnedTimes(a.Expiry, z.Expiry) }
+		return func(a, z row) int { return q.compareTimes(a.Expiry, z.Expiry) }
 	case byLastCheck:
-		return func(a, z row) int { return q.turnedTimes(a.LastCheck, z.LastCheck) }
+		return func(a, z row) int { return q.compareTimes(a.LastCheck, z.LastCheck) }
 	case byNextCheck:
-		return func(a, z row) int { return q.turnedTimes(a.NextCheck, z.NextCheck) }
+		return func(a, z row) int { return q.compareTimes(a.NextCheck, z.NextCheck) }
 	case byGuard:
-		return func(a, z row) int { return q.turned(guardRank(a, now) - guardRank(z, now)) }
+		return func(a, z row) int { return q.directed(guardRank(a, now) - guardRank(z, now)) }
 	case byRotation:
 		return func(a, z row) int {
-			return cmp.Or(q.turned(phaseRank(a)-phaseRank(z)), q.turnedTimes(a.NextRotation, z.NextRotation))
+			return cmp.Or(q.directed(phaseRank(a)-phaseRank(z)), q.compareTimes(a.NextRotation, z.NextRotation))
 		}
 	case byUrgency:
 	}
 	return urgency
 }
 
-// turned is a comparison in the query's direction.
-func (q query) turned(d int) int {
+// directed negates the comparison result d if the order is descending.
+func (q query) directed(d int) int {
 	if q.Down {
 		return -d
 	}
 	return d
 }
 
-// turnedTimes compares times in the query's direction; what is not known stays last.
-func (q query) turnedTimes(a, z *time.Time) int {
+// compareTimes compares times in the query's direction. A nil time sorts last in both directions.
+func (q query) compareTimes(a, z *time.Time) int {
 	if a == nil || z == nil {
-		return earlier(a, z)
+		return estate.CompareTimes(a, z)
 	}
-	return q.turned(a.Compare(*z))
+	return q.directed(a.Compare(*z))
 }
 
-// urgency puts the gravest first, and of those what expires first.
+// urgency compares rows by severity, the worst first, and then by expiry.
 func urgency(a, z row) int {
-	return cmp.Or(severityRank(a.Severity)-severityRank(z.Severity), earlier(a.Expiry, z.Expiry))
+	return cmp.Or(severityRank(a.Severity)-severityRank(z.Severity), estate.CompareTimes(a.Expiry, z.Expiry))
 }
 
-// severities lists them by how soon somebody should look.
+// severities returns the severities from worst to best.
 func severities() [4]account.Severity {
 	return [...]account.Severity{account.SeverityCritical, account.SeverityWarning, account.SeverityUnknown, account.SeverityOK}
 }
 
-// severityRank is a severity's place among them. It is asked a hundred thousand times for a page, so that it looks
-// nothing up.
+// severityRank returns the index of s in severities. It uses a switch because sorting a large list calls it about 100,000 times.
 func severityRank(s account.Severity) int {
 	switch s {
 	case account.SeverityCritical:
@@ -220,10 +216,10 @@ func severityRank(s account.Severity) int {
 	return 2
 }
 
-// stateRank is a state's place in the contract's order; a state that this agent does not know stands first.
+// stateRank returns the index of s in account.States. An unrecognized state sorts first.
 func stateRank(s account.State) int { return slices.Index(account.States(), s) }
 
-// phaseRank puts a rotation that goes on before one that failed, and that before none.
+// phaseRank sorts rotations in progress first, then failed rotations, then all other rows.
 func phaseRank(r row) int {
 	switch {
 	case r.Phase != "" && r.Phase != account.PhaseIdle:
@@ -232,17 +228,4 @@ func phaseRank(r row) int {
 		return 1
 	}
 	return 2
-}
-
-// earlier puts what comes first first, and what is not known last.
-func earlier(a, z *time.Time) int {
-	switch {
-	case a == nil && z == nil:
-		return 0
-	case a == nil:
-		return 1
-	case z == nil:
-		return -1
-	}
-	return a.Compare(*z)
 }

@@ -50,7 +50,7 @@ func TestWhatAQueryChooses(t *testing.T) {
 		"one state":                                     {query{State: "unchecked"}, "new stuck"},
 		"a state nobody is in":                          {query{State: "paused"}, ""},
 		"one severity":                                  {query{Severity: "warning"}, "soon limited"},
-		"what needs a hand, and nothing checks":         {query{Severity: severityHand}, "locked soon limited stuck"},
+		"what needs a hand, and nothing checks":         {query{Severity: severityAttention}, "locked soon limited stuck"},
 		"one mount":                                     {query{Mount: "a"}, "locked soon limited"},
 		"a mount is not the beginning of another":       {query{Mount: "b"}, ""},
 		"a part of a name":                              {query{Text: "lock"}, "locked"},
@@ -140,7 +140,7 @@ func TestThePagesTogetherAreWhatTheQueryAsksFor(t *testing.T) {
 		}
 		q := query{
 			Sort: rapid.SampledFrom(columns()).Draw(t, "sort"), Down: rapid.Bool().Draw(t, "down"), Size: 25,
-			Severity: rapid.SampledFrom([]string{"", severityHand, "warning"}).Draw(t, "severity"),
+			Severity: rapid.SampledFrom([]string{"", severityAttention, "warning"}).Draw(t, "severity"),
 		}
 		seen := map[string]int{}
 		first := choose(all, q, now)
@@ -151,7 +151,7 @@ func TestThePagesTogetherAreWhatTheQueryAsksFor(t *testing.T) {
 		}
 		for _, r := range all {
 			wanted := 0
-			if q.takes(r, nil, now) {
+			if q.matches(r, nil, now) {
 				wanted = 1
 			}
 			if seen[r.Name] != wanted {

@@ -8,22 +8,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// signerLine is one signer as the page shows it.
 type signerLine struct {
 	Mark                       mark
 	Name, Mount, Host, Message string
-	LastSuccess, Ends          moment // of its certificate
+	LastSuccess, Ends          moment // Ends is the certificate's expiry
 	EndsTone                   tone
-	Users                      int // integrations that use it
+	Users                      int // the number of integrations that use the signer
 	Stale                      string
 }
 
-// Trouble says whether somebody should look at it.
+// Trouble reports whether the signer needs attention.
 func (s signerLine) Trouble() bool {
 	return s.Mark.Tone == toneCritical || s.Mark.Tone == toneWarning
 }
 
-// signersOf gives the signers of every mount, those in trouble first.
+// signersOf returns the signers of all mounts, the worst first, and the number that have a problem.
 func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble int) {
 	for _, m := range mounts {
 		if len(m.mount.Signers) == 0 {
@@ -39,28 +38,27 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 		for _, s := range m.mount.Signers {
 			standing := s.Standing(now)
 			severity := severities[s.Name]
-			says := signerLine{
+			view := signerLine{
 				Mark: mark{Tone: toneOf("", severity), Word: signerWord(standing), Says: string(severity)}, Name: s.Name, Mount: m.Path,
 				Host: hostOf(s.URL), Message: s.Message, LastSuccess: momentOf(s.LastSuccess, now), Ends: momentOf(s.CertificateEnds(), now),
 				EndsTone: toneQuiet, Users: users[s.Name], Stale: m.Stale,
 			}
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
-				says.EndsTone = says.Mark.Tone
+				view.EndsTone = view.Mark.Tone
 			}
 			if s.Disabled {
-				says.Message = "The signer is disabled in Vault and gets no tokens. To enable it, patch signers/" + s.Name + " with disabled=false."
+				view.Message = "The signer is disabled in Vault and gets no tokens. To enable it, patch signers/" + s.Name + " with disabled=false."
 			}
-			if says.Trouble() {
+			if view.Trouble() {
 				inTrouble++
 			}
-			lines = append(lines, says)
+			lines = append(lines, view)
 		}
 	}
 	slices.SortStableFunc(lines, func(a, z signerLine) int { return toneRank(a.Mark.Tone) - toneRank(z.Mark.Tone) })
 	return lines, inTrouble
 }
 
-// signerWord is a signer's state in a word or two.
 func signerWord(s account.SignerState) string {
 	switch s {
 	case account.SignerOK:
@@ -69,5 +67,5 @@ func signerWord(s account.SignerState) string {
 		return "Not trusted yet"
 	case account.SignerRefused, account.SignerUnreachable:
 	}
-	return spoken(string(s))
+	return humanize(string(s))
 }

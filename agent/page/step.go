@@ -12,28 +12,27 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// next is what comes next for one integration on its way off its password.
-type next struct {
+// advice is the view of an integration's next migration step.
+type advice struct {
 	Step    estate.Step
 	Tone    tone
 	Access  string
 	Word    string
-	Text    string   // what to do, and why
-	Command string   // empty: there is nothing to type
-	Readers []reader // who still reads the password, the latest first
-	More    int      // of them, so many are not named
+	Text    string
+	Command string   // empty if the step has no command
+	Readers []reader // recent readers of the password, the latest first
+	More    int      // the number of readers that are not listed
 	Last    moment   // when the password was last read
 }
 
-// reader is one who reads a password.
 type reader struct {
 	Name, Entity string
 	At           moment
 }
 
-// nextOf decides what to tell of an integration's next step, with so many readers at most.
-func nextOf(r row, now time.Time, readers int) next {
-	n := next{Step: r.NextStep(now), Access: accessWords(r.Access)}
+// adviceOf returns the advice for r. The readers argument limits the number of readers listed.
+func adviceOf(r row, now time.Time, readers int) advice {
+	n := advice{Step: r.NextStep(now), Access: accessWords(r.Access)}
 	n.Word, n.Tone = stepWord(n.Step), stepTone(n.Step)
 	if r.Access != account.AccessToken {
 		n.Last = momentOf(r.Usage.LastRead, now)
@@ -43,7 +42,7 @@ func nextOf(r row, now time.Time, readers int) next {
 		}
 		n.More = len(still) - len(n.Readers)
 	}
-	path := func(kind string) string { return typed(r.mount.Path) + "/" + kind + "/" + typed(r.Name) }
+	path := func(kind string) string { return shellQuote(r.mount.Path) + "/" + kind + "/" + shellQuote(r.Name) }
 	retire, command := "remove it, and reset it in Fusion so that old copies stop working:", "vault write -f "+path("retire")
 	if r.Directory != "" {
 		retire, command = "remove it. The directory sets a password that nobody knows, so old copies stop working:", "vault write "+path("retire")+" invalidate=true"
@@ -73,22 +72,22 @@ func nextOf(r row, now time.Time, readers int) next {
 	return n
 }
 
-// signerStep says how an integration gets a signer: one that may name its user, or a new one.
+// signerStep returns the advice to assign a signer that allows the user, or else to create one.
 func signerStep(r row) (text, command string) {
-	here := typed(r.mount.Path)
+	here := shellQuote(r.mount.Path)
 	for _, signer := range r.mount.Signers {
 		if signer.Disabled || !signer.Permits(*r.Status) {
 			continue
 		}
 		if signer.State == account.SignerUnproven {
 			return "The signer " + signer.Name + " can get tokens for its user, but the identity domain does not trust it yet. Import its certificate:",
-				fmt.Sprintf("vault read %s/signers/%s/certificate", here, typed(signer.Name))
+				fmt.Sprintf("vault read %s/signers/%s/certificate", here, shellQuote(signer.Name))
 		}
 		if signer.Name == "null" { // vault patch reads this name as no signer
 			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", ""
 		}
 		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
-			fmt.Sprintf("vault patch %s/integrations/%s signer=%s", here, typed(r.Name), typed(signer.Name))
+			fmt.Sprintf("vault patch %s/integrations/%s signer=%s", here, shellQuote(r.Name), shellQuote(signer.Name))
 	}
 	if slices.ContainsFunc(r.mount.Signers, func(s estate.Signer) bool { return s.Permits(*r.Status) }) {
 		return "It has no token yet, and every signer that allows its user is disabled. An administrator can enable one.", ""
@@ -99,7 +98,7 @@ func signerStep(r row) (text, command string) {
 	}
 	return text + ":",
 		fmt.Sprintf("vault write %s/signers/NAME url=https://DOMAIN.identity.oraclecloud.com allowed_usernames=%s allowed_server_hosts=%s",
-			here, typed(r.Username), typed(hostName(r.ServerURL)))
+			here, shellQuote(r.Username), shellQuote(hostName(r.ServerURL)))
 }
 
 // literal reports whether vault and a list of patterns both read value as one exact name. To vault, @ starts a file name, a
@@ -108,7 +107,7 @@ func literal(value string) bool {
 	return value != "-" && !strings.HasPrefix(value, "@") && !strings.ContainsAny(value, `,*\`) && value == strings.TrimSpace(value)
 }
 
-// hostName is the name of a server, without its port.
+// hostName returns the host of serverURL without its port, or a placeholder if the URL is invalid.
 func hostName(serverURL string) string {
 	at, err := url.Parse(serverURL)
 	if err != nil || at.Hostname() == "" {
@@ -117,18 +116,17 @@ func hostName(serverURL string) string {
 	return at.Hostname()
 }
 
-// harmless is what a shell takes as it stands.
-var harmless = regexp.MustCompile(`^[\w@%+:,./-]+$`)
+// shellSafe matches words that need no quoting in a shell.
+var shellSafe = regexp.MustCompile(`^[\w@%+:,./-]+$`)
 
-// typed is a text as a shell takes it for one word.
-func typed(text string) string {
-	if harmless.MatchString(text) {
+// shellQuote quotes text as a single shell word, if necessary.
+func shellQuote(text string) string {
+	if shellSafe.MatchString(text) {
 		return text
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
-// stepWord is a step in a few words.
 func stepWord(s estate.Step) string {
 	switch s {
 	case estate.StepSigner:
@@ -152,7 +150,6 @@ func stepWord(s estate.Step) string {
 	return "Unknown"
 }
 
-// stepTone is how a step is coloured: what does not work, what is to be done, and what is done.
 func stepTone(s estate.Step) tone {
 	switch s {
 	case estate.StepToken:
@@ -164,7 +161,6 @@ func stepTone(s estate.Step) tone {
 	return toneQuiet
 }
 
-// accessWords is how applications get in.
 func accessWords(a account.Access) string {
 	switch a {
 	case account.AccessPassword:
@@ -176,5 +172,5 @@ func accessWords(a account.Access) string {
 	case "":
 		return "unknown"
 	}
-	return spoken(string(a))
+	return humanize(string(a))
 }

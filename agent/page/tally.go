@@ -1,19 +1,19 @@
 package page
 
-// tally is how many integrations are of one tone.
+// tally counts the integrations of one tone.
 type tally struct {
 	Tone  tone
 	Word  string
 	Count string
 	Link  string
-	// X and Width place its part of the bar, in percent. A part is never too small to be seen.
+	// X and Width position the tally's section of the bar, in percent.
 	X, Width float64
 }
 
-// leastWidth is the smallest part of the bar, in percent.
-const leastWidth = 1.5
+// minTallyWidth keeps small counts visible in the bar. It is a percentage of the bar's width.
+const minTallyWidth = 1.5
 
-// talliesOf counts integrations by tone, the gravest first; tones that none has are left out.
+// talliesOf counts the integrations by tone, the most severe first, and omits counts of zero.
 func talliesOf(all []row, q query) []tally {
 	kinds := []struct {
 		tone tone
@@ -38,8 +38,8 @@ func talliesOf(all []row, q query) []tally {
 			continue
 		}
 		kind.q.Size, kind.q.Refresh = q.Size, q.Refresh
-		width := max(leastWidth, 100*float64(n)/float64(len(all)))
-		tallies = append(tallies, tally{Tone: kind.tone, Word: kind.word, Count: grouped(n), Link: kind.q.link(), Width: width})
+		width := max(minTallyWidth, 100*float64(n)/float64(len(all)))
+		tallies = append(tallies, tally{Tone: kind.tone, Word: kind.word, Count: formatInt(n), Link: kind.q.link(), Width: width})
 		wide += width
 	}
 	x := 0.0
@@ -64,7 +64,7 @@ func notesOf(all []row, q query) []note {
 			}
 		}
 		if n > 0 {
-			notes = append(notes, note{grouped(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.link()})
+			notes = append(notes, note{formatInt(n), kind.text, query{Text: kind.keyword, Size: q.Size, Refresh: q.Refresh}.link()})
 		}
 	}
 	return notes

@@ -5,11 +5,10 @@ import (
 	"unicode/utf8"
 )
 
-// visible shows a mark in the place of what has no picture and works in secret: control characters, and the marks that
-// turn the direction of text round. It reads the finished page, so that no name, message or word of Oracle's is
-// forgotten; the page's own text has none of them but the line's end.
-func visible(page []byte) []byte {
-	if !hides(page) {
+// replaceHidden replaces control characters and bidirectional marks with U+FFFD. It runs on the rendered page, so that no untrusted
+// field can be missed. The templates contain no such characters.
+func replaceHidden(page []byte) []byte {
+	if !containsHidden(page) {
 		return page
 	}
 	return bytes.Map(func(r rune) rune {
@@ -20,8 +19,8 @@ func visible(page []byte) []byte {
 	}, page)
 }
 
-// hides says whether anything is hidden. Nearly all of a page is plain, and passed over quickly.
-func hides(page []byte) bool {
+// containsHidden reports whether page contains a hidden rune. It has a fast path for printable ASCII.
+func containsHidden(page []byte) bool {
 	for i := 0; i < len(page); {
 		if plain := page[i]; plain >= ' ' && plain < 0x7f || plain == '\n' {
 			i++
@@ -36,7 +35,7 @@ func hides(page []byte) bool {
 	return false
 }
 
-// hidden says whether a rune is a control character other than white space, or directs the text around it.
+// hidden reports whether r is a control character other than white space, or changes the direction of text.
 func hidden(r rune) bool {
 	switch {
 	case r == '\n', r == '\t', r == '\r':

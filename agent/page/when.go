@@ -6,17 +6,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// moment is a time as the page shows it: to a machine, to a reader, and how far off it is.
+// moment holds a time in all the formats that templates use.
 type moment struct {
 	Known    bool
 	Machine  string // RFC 3339, for <time datetime>
 	Text     string // in UTC, for people
-	Short    string // where room is scarce and the relative time stands beside it
+	Short    string // an abbreviated form, shown next to Relative
 	Relative string
 	Past     bool
 }
 
-// momentOf is a moment; not known where the engine did not say it.
+// momentOf formats at. It returns the zero moment if at is nil or zero.
 func momentOf(at *time.Time, now time.Time) moment {
 	if at == nil || at.IsZero() {
 		return moment{}
@@ -30,7 +30,7 @@ func momentOf(at *time.Time, now time.Time) moment {
 
 func momentAt(at, now time.Time) moment { return momentOf(&at, now) }
 
-// short leaves out what is the same as now, or too far off to matter.
+// short formats at briefly. It omits the year of a near date, and the time of day of a distant one.
 func short(at, now time.Time) string {
 	switch {
 	case at.Format(time.DateOnly) == now.Format(time.DateOnly):
@@ -43,7 +43,7 @@ func short(at, now time.Time) string {
 	return at.Format("2 Jan 2006")
 }
 
-// relative says how far off a time is, in the largest unit of which there is at least one and a half, rounded down.
+// relative formats at relative to now, such as "in 3 days" or "5 minutes ago".
 func relative(at, now time.Time) string {
 	away := at.Sub(now)
 	words := span(away.Abs())
@@ -58,13 +58,12 @@ func relative(at, now time.Time) string {
 	return "in " + words
 }
 
-// span is a length of time in one unit, rounded down. Up to two of a unit are told in the next smaller one, where the
-// difference matters: 36 hours are not "1 day".
+// span formats d in a single unit, rounded down. Small counts use the next smaller unit, so 36 hours do not become "1 day".
 func span(d time.Duration) string {
 	units := []struct {
 		length    time.Duration
 		one, many string
-		from      int // counted in it from so many on
+		from      int // the smallest count for which the unit is used
 	}{
 		{365 * account.Day, "year", "years", 2},
 		{30 * account.Day, "month", "months", 4},
@@ -80,15 +79,15 @@ func span(d time.Duration) string {
 	return "less than a minute"
 }
 
-// expiry is how long a password has, in words.
+// expiry is the view of a password's expiry.
 type expiry struct {
 	At   moment
-	Days int    // whole days of 24 hours, rounded down; negative: past
+	Days int    // remaining days, rounded down; negative after the expiry
 	Word string // such as "in 12 days" or "3 days ago"
 	Tone tone
 }
 
-// expiryOf counts days anew: the engine does not report what only counts down. Within the last day it tells hours.
+// expiryOf computes the remaining time from now, because the engine does not report a status again as days pass.
 func expiryOf(r row, now time.Time) expiry {
 	if r.Access == account.AccessToken {
 		return expiry{Word: "no password", Tone: toneQuiet}
@@ -110,5 +109,5 @@ func expiryOf(r row, now time.Time) expiry {
 	return e
 }
 
-// soonDays is from when on a date of expiry is coloured, whatever the policy's warning: a colour, not a verdict.
+// soonDays is how many days before an expiry its date is highlighted, regardless of the policy's expiry_warning.
 const soonDays = 7

@@ -8,28 +8,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// tone is how something is coloured, and which icon stands beside it. The list is closed. It never stands alone: a word
-// says the same.
+// tone selects a colour and an icon. For accessibility, it is always accompanied by text.
 type tone string
 
-// The tones.
 const (
 	toneCritical tone = "critical"
 	toneWarning  tone = "warning"
 	toneUnknown  tone = "unknown"
 	toneOK       tone = "ok"
 	tonePaused   tone = "paused"
-	toneQuiet    tone = "quiet" // nothing to see
+	toneQuiet    tone = "quiet" // no emphasis
 )
 
-// mark is a state as a small sign: an icon by its tone, and a word.
+// mark is a state badge with an icon and a label.
 type mark struct {
 	Tone tone
 	Word string
-	Says string // the severity, for those who do not see the icon
+	Says string // the severity, for screen readers
 }
 
-// toneOf is the tone of an integration.
 func toneOf(state account.State, severity account.Severity) tone {
 	if state == account.StatePaused {
 		return tonePaused
@@ -54,7 +51,6 @@ func markOf(state account.State, severity account.Severity) mark {
 	return m
 }
 
-// stateWord is a state in a word or two.
 func stateWord(s account.State) string {
 	switch s {
 	case account.StateOK:
@@ -62,12 +58,12 @@ func stateWord(s account.State) string {
 	case account.StateMustChange:
 		return "Must change"
 	default:
-		return spoken(string(s))
+		return humanize(string(s))
 	}
 }
 
-// spoken is a code of the contract as people write: account_locked is "Account locked".
-func spoken(code string) string {
+// humanize turns a code such as account_locked into "Account locked".
+func humanize(code string) string {
 	if code == "" {
 		return ""
 	}
@@ -76,7 +72,7 @@ func spoken(code string) string {
 	return string(unicode.ToUpper(first)) + text[width:]
 }
 
-// verdictWords is what is the case, in plain words.
+// verdictWords describes the integration's state in one sentence.
 func verdictWords(r row) string {
 	if words := reasonWords(r.Reason); words != "" {
 		return words
@@ -118,7 +114,7 @@ func verdictWords(r row) string {
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
 }
 
-// reasonWords returns the verdict for a reason that the words of its state do not fit, and otherwise "".
+// reasonWords returns a sentence for a reason that its state describes poorly, and otherwise "".
 func reasonWords(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
 	case "disabled_in_vault":
@@ -149,9 +145,9 @@ func reasonWords(reason account.Reason) string {
 	return ""
 }
 
-// effectWords is what the applications that read the credential feel of a state.
+// effectWords describes how the integration's state affects applications.
 func effectWords(r row) string {
-	switch r.Reason { //nolint:exhaustive // of the others the state says it
+	switch r.Reason { //nolint:exhaustive // the state describes the others
 	case account.ReasonPasswordsEnded:
 		return "Applications that read its password cannot log in. Applications that read its token can."
 	case "disabled_in_vault":
@@ -187,7 +183,6 @@ func effectWords(r row) string {
 	return ""
 }
 
-// confidenceWords is where the verdict comes from.
 func confidenceWords(c account.Confidence) string {
 	switch c {
 	case account.Confirmed:
@@ -200,7 +195,6 @@ func confidenceWords(c account.Confidence) string {
 	return string(c)
 }
 
-// phaseWords is where a rotation stands.
 func phaseWords(p account.Phase) string {
 	switch p {
 	case account.PhasePrepared:
@@ -214,10 +208,9 @@ func phaseWords(p account.Phase) string {
 	case account.PhaseIdle, "":
 		return "Idle"
 	}
-	return spoken(string(p))
+	return humanize(string(p))
 }
 
-// kindWords is what an event is about.
 func kindWords(k account.EventKind) string {
 	switch k {
 	case account.EventWrite:
@@ -237,10 +230,10 @@ func kindWords(k account.EventKind) string {
 	case account.EventPause:
 		return "Pause"
 	}
-	return spoken(string(k))
+	return humanize(string(k))
 }
 
-// stateTone is the tone of a state by itself, for a past of which no severity was kept.
+// stateTone returns the tone of a state whose severity is unknown, as in the history.
 func stateTone(s account.State) tone {
 	switch s {
 	case account.StateUnresolved, account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected,
@@ -257,15 +250,13 @@ func stateTone(s account.State) tone {
 	return toneUnknown
 }
 
-// directoryWord is a directory's state in a word or two.
 func directoryWord(s account.DirectoryState) string {
 	if s == account.DirectoryOK {
 		return "OK"
 	}
-	return spoken(string(s))
+	return humanize(string(s))
 }
 
-// directoryTone is the tone of a directory.
 func directoryTone(s account.DirectoryState) tone {
 	switch s {
 	case account.DirectoryOK:
@@ -279,7 +270,6 @@ func directoryTone(s account.DirectoryState) tone {
 	return toneUnknown
 }
 
-// directoryTypeWords is the type of a directory.
 func directoryTypeWords(kind string) string {
 	switch kind {
 	case "fusion":

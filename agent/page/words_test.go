@@ -44,7 +44,7 @@ func TestWhatIsCriticalIsNeverShownAsLess(t *testing.T) {
 
 func TestEveryWordOfAClosedListIsSpoken(t *testing.T) {
 	for _, p := range account.Phases() {
-		if words := phaseWords(p); words == "" || p != account.PhaseIdle && words == spoken(string(p)) {
+		if words := phaseWords(p); words == "" || p != account.PhaseIdle && words == humanize(string(p)) {
 			t.Errorf("the phase %s is %q", p, words)
 		}
 	}
@@ -70,7 +70,7 @@ func TestEveryWordOfAClosedListIsSpoken(t *testing.T) {
 
 func TestACodeIsSpoken(t *testing.T) {
 	for code, want := range map[string]string{"": "", "ok": "Ok", "must_change": "Must change", "écarté": "Écarté", "\xff": "\uFFFD"} {
-		if got := spoken(code); got != want {
+		if got := humanize(code); got != want {
 			t.Errorf("%q is spoken %q", code, got)
 		}
 	}
@@ -148,7 +148,7 @@ func TestTheGuard(t *testing.T) {
 
 func TestNumbersAreGrouped(t *testing.T) {
 	for n, want := range map[int]string{0: "0", 999: "999", 1000: "1,000", 10000: "10,000", 1234567: "1,234,567", -1000: "-1,000", -999: "-999"} {
-		if got := grouped(n); got != want {
+		if got := formatInt(n); got != want {
 			t.Errorf("%d is %q", n, got)
 		}
 	}

@@ -203,7 +203,7 @@ func TestAnEngineThatHangsKeepsThePageNoLongerThanItsPatience(t *testing.T) {
 		handler := NewAt(f, stuck{f}, hclog.NewNullLogger(), func() time.Time { return now })
 		began, w := time.Now(), httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/integrations/oracle-financials/gl-prod", nil))
-		if took := time.Since(began); took != historyPatience {
+		if took := time.Since(began); took != historyTimeout {
 			t.Errorf("it took %s", took)
 		}
 		if w.Code != 200 || !strings.Contains(w.Body.String(), "The history could not be read") || !strings.Contains(w.Body.String(), "Checklist") {

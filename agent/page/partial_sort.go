@@ -2,14 +2,14 @@ package page
 
 import "slices"
 
-// fewRows is how many are sorted rather than divided once more.
+// fewRows is the length up to which sortBetween sorts a slice instead of partitioning it.
 const fewRows = 64
 
-// sortBetween puts those in their places that belong between two, and leaves the rest in any order: of 10,000 rows a page
-// shows fifty. No two may be equal. Divisions that turn out badly, as an adversary's would, end in an ordinary sort.
+// sortBetween reorders all so that all[from:to] is the same as after a full sort. This is faster when a page shows 50 of 10,000
+// rows. Elements must be distinct. After several unbalanced partitions it falls back to a full sort.
 func sortBetween[T any](all []T, from, to int, order func(a, z T) int) {
 	for bad := 0; len(all) > fewRows && bad < 8; {
-		at := divide(all, order)
+		at := partition(all, order)
 		if at < len(all)/16 || at > len(all)-len(all)/16 {
 			bad++
 		}
@@ -18,7 +18,7 @@ func sortBetween[T any](all []T, from, to int, order func(a, z T) int) {
 			all = all[:at]
 		case from > at:
 			all, from, to = all[at+1:], from-at-1, to-at-1
-		default: // the window is on both sides
+		default: // the range contains the pivot
 			sortBetween(all[:at], from, min(to, at), order)
 			all, from, to = all[at+1:], 0, to-at-1
 		}
@@ -28,12 +28,12 @@ func sortBetween[T any](all []T, from, to int, order func(a, z T) int) {
 	}
 }
 
-// divide puts what comes before one of them before it, the rest behind it, and gives its place.
-func divide[T any](all []T, order func(a, z T) int) int {
+// partition moves smaller elements before a pivot and all others after it, and returns the pivot's index.
+func partition[T any](all []T, order func(a, z T) int) int {
 	last := len(all) - 1
 	places := []int{last / 4, last / 2, last - last/4}
 	slices.SortFunc(places, func(i, k int) int { return order(all[i], all[k]) })
-	all[places[1]], all[last] = all[last], all[places[1]] // the middle one of three waits at the end
+	all[places[1]], all[last] = all[last], all[places[1]] // move the pivot, a median of three, to the end
 	at := 0
 	for i := range last {
 		if order(all[i], all[last]) < 0 {

@@ -10,12 +10,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// said is what only an integration's own page shows, from the engine's own words.
-type said struct {
+// details holds the status fields that only an integration's own page needs.
+type details struct {
 	PasswordSet *time.Time        `json:"password_set_time"`
 	SetBy       string            `json:"password_set_source"`
 	HeldSince   *time.Time        `json:"held_since"`
-	Excess      *[]string         `json:"excess_modules"` // nil: nobody asked
+	Excess      *[]string         `json:"excess_modules"` // nil if no check has probed the modules that are not selected
 	Checklist   map[string]string `json:"checklist"`
 	View        map[string]any    `json:"directory_view"`
 	Usage       *usage            `json:"usage"`
@@ -23,7 +23,6 @@ type said struct {
 	Standby     json.RawMessage   `json:"standby"`
 }
 
-// usage is who reads the credential.
 type usage struct {
 	LastRead *time.Time `json:"last_read_time"`
 	Reads    int        `json:"reads_24h"`
@@ -31,23 +30,23 @@ type usage struct {
 	Since    *time.Time `json:"since"`
 }
 
-// rules is what the engine's dates go by.
+// rules holds the password rules from which the engine computes expiry dates.
 type rules struct {
-	MaxAge    int64  `json:"password_max_age"` // in seconds; 0 is never
+	MaxAge    int64  `json:"password_max_age"` // in seconds, or 0 if passwords never expire
 	Warning   int64  `json:"expiry_warning"`   // in seconds
 	LockAfter *int   `json:"lock_threshold"`
 	Source    string `json:"source"` // policy or directory
 }
 
-// readSaid reads what it knows. A newer engine may say something in another way: that is then not shown, and the rest is.
-func readSaid(status *estate.Status) said {
-	var s said
+// parseDetails parses the status's raw JSON. It ignores errors, so that a field changed by a newer engine does not break the page.
+func parseDetails(status *estate.Status) details {
+	var s details
 	_ = json.Unmarshal(status.Said, &s)
 	return s
 }
 
-// warnFrom is when the engine begins to warn of an expiry; nil where that is not known.
-func (s said) warnFrom(expiry *time.Time) *time.Time {
+// warnFrom returns the time at which the engine starts to warn of the expiry, or nil if that is unknown.
+func (s details) warnFrom(expiry *time.Time) *time.Time {
 	if expiry == nil || s.Rules == nil || s.Rules.Warning <= 0 {
 		return nil
 	}
@@ -55,18 +54,18 @@ func (s said) warnFrom(expiry *time.Time) *time.Time {
 	return &from
 }
 
-// fact is one thing that is known, as a term and what is said of it.
+// fact is a term and its value in a definition list.
 type fact struct {
 	Term string
 	Text string
 	At   moment
 	Note string
-	Code bool // the text is a code of the engine's
-	Tone tone // quiet, or empty, where nothing is wrong
+	Code bool // show Text in a monospace font
+	Tone tone // toneQuiet or empty if there is no problem
 }
 
-// observations says what a directory last said, in the order of the contract; what this agent does not know follows.
-func (s said) observations(now time.Time) []fact {
+// observations returns the directory's data about the user in a fixed order, followed by any fields added by a newer engine.
+func (s details) observations(now time.Time) []fact {
 	order := []string{
 		"observed_time", "found", "active", "locked", "lock_reason", "locked_since", "expired", "must_change", "cannot_expire",
 		"password_set_time", "login_attempts", "roles",
@@ -85,9 +84,9 @@ func (s said) observations(now time.Time) []fact {
 	return facts
 }
 
-// observation is one thing that a directory said.
+// observation formats one field of directory_view.
 func observation(name string, value any, now time.Time) fact {
-	f := fact{Term: spoken(strings.TrimSuffix(name, "_time"))}
+	f := fact{Term: humanize(strings.TrimSuffix(name, "_time"))}
 	switch v := value.(type) {
 	case bool:
 		f.Text = "no"
@@ -117,7 +116,7 @@ func observation(name string, value any, now time.Time) fact {
 	return f
 }
 
-// plain is a value as JSON writes it, a text without its quotation marks.
+// plain returns a string unchanged, and any other value as JSON.
 func plain(value any) string {
 	if text, isText := value.(string); isText {
 		return text

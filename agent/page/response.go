@@ -10,11 +10,10 @@ import (
 	"strings"
 )
 
-// policy is what a browser may do with the page: show it with its own style and pictures, and send its form to it.
+// policy is the Content-Security-Policy. It allows only styles, images and form targets of the same origin.
 const policy = "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
 
-// secure sets what keeps a browser from doing with an answer what it is not for.
-func secure(h http.Header) {
+func setSecurityHeaders(h http.Header) {
 	h.Set("Content-Security-Policy", policy)
 	h.Set("X-Content-Type-Options", "nosniff")
 	h.Set("X-Frame-Options", "DENY")
@@ -24,7 +23,7 @@ func secure(h http.Header) {
 	h.Set("Permissions-Policy", "camera=(), geolocation=(), microphone=()")
 }
 
-// render answers with a page: whole or not at all, so that a fault in it is never half a page with a status of 200.
+// render executes a template into a buffer before sending it, so that an error cannot produce half a page with status 200.
 func (p *pages) render(w http.ResponseWriter, r *http.Request, status int, name string, view any) {
 	var body bytes.Buffer
 	if err := p.templates.ExecuteTemplate(&body, name, view); err != nil {
@@ -35,10 +34,10 @@ func (p *pages) render(w http.ResponseWriter, r *http.Request, status int, name 
 	h := w.Header()
 	h.Set("Content-Type", "text/html; charset=utf-8")
 	h.Set("Cache-Control", "private, no-cache")
-	p.write(w, r, status, visible(body.Bytes()))
+	p.write(w, r, status, replaceHidden(body.Bytes()))
 }
 
-// write sends a body, compressed where the browser takes it, or only that it is what the browser has.
+// write sends body, compressed if the client accepts gzip. It sends 304 instead if the client's ETag matches.
 func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body []byte) {
 	h := w.Header()
 	h.Add("Vary", "Accept-Encoding")
@@ -50,7 +49,7 @@ func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body [
 			return
 		}
 	}
-	if takesGzip(r.Header.Get("Accept-Encoding")) {
+	if acceptsGzip(r.Header.Get("Accept-Encoding")) {
 		h.Set("Content-Encoding", "gzip")
 		body = compressed(body)
 	}
@@ -61,14 +60,13 @@ func (p *pages) write(w http.ResponseWriter, r *http.Request, status int, body [
 	}
 }
 
-// digest names a content.
 func digest(content []byte) string {
 	sum := sha256.Sum256(content)
 	return hex.EncodeToString(sum[:8])
 }
 
-// takesGzip reads an Accept-Encoding: gzip is named, and not with a weight of zero.
-func takesGzip(accepted string) bool {
+// acceptsGzip reports whether an Accept-Encoding header lists gzip with a nonzero weight.
+func acceptsGzip(accepted string) bool {
 	for _, part := range strings.Split(accepted, ",") {
 		coding, weight, _ := strings.Cut(part, ";")
 		if strings.TrimSpace(coding) == "gzip" {
@@ -79,10 +77,10 @@ func takesGzip(accepted string) bool {
 	return false
 }
 
-// compressed favours speed: most of what is saved is saved at once.
+// compressed returns body gzipped at the fastest level, because higher levels save little more.
 func compressed(body []byte) []byte {
 	var packed bytes.Buffer
-	// The level is a valid one and a buffer takes everything, so that neither can fail.
+	// These calls cannot fail: the level is valid, and writes to a buffer always succeed.
 	packer, _ := gzip.NewWriterLevel(&packed, gzip.BestSpeed)
 	_, _ = packer.Write(body)
 	_ = packer.Close()

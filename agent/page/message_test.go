@@ -15,7 +15,7 @@ func TestTimesInASentenceAreWrittenAsThePageWritesThem(t *testing.T) {
 		"not UTC: 2026-11-23T06:41:00+01:00; inside of x2026-11-23T06:41:00Z": "not UTC: 2026-11-23T06:41:00+01:00; inside of x2026-11-23T06:41:00Z",
 	} {
 		var got strings.Builder
-		for _, p := range told(sentence) {
+		for _, p := range splitTimes(sentence) {
 			got.WriteString(p.Text)
 			if p.At.Known {
 				got.WriteString("[" + p.At.Text + "]")
