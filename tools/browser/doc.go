@@ -5,4 +5,5 @@
 //
 // scripts/tool.sh knows where Chromium and axe-core come from. Pictures of
 // every page are left in the folder that SCREENSHOTS names.
+// With SOAK=1, every page is tested in every look and at every width.
 package browser

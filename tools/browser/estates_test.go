@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -152,6 +153,16 @@ func unreachable(host string) says {
 
 // many is an estate of 10,000 integrations, some of them in trouble.
 func many(t testing.TB) scene {
+	manyOnce.Do(func() { manyScene = buildMany(t) })
+	return manyScene
+}
+
+var (
+	manyOnce  sync.Once
+	manyScene scene
+)
+
+func buildMany(t testing.TB) scene {
 	const n = 10_000
 	all := make([]says, 0, n)
 	for i := range n {
@@ -225,6 +236,6 @@ func years() []estate.Event {
 var errSilent = errors.New("Vault did not answer in time: check whether it is overloaded, and whether this machine can reach it") //nolint:staticcheck // it names Vault
 
 // unread is an estate of which one mount is being read for the first time, and another cannot be.
-func unread() scene {
+func unread(testing.TB) scene {
 	return scene{mounts: []estate.Mount{{Path: "oracle-financials"}, estate.Mount{Path: "team-b/oracle-financials"}.Down("Vault is sealed: unseal it.")}}
 }

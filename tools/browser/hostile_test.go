@@ -20,6 +20,8 @@ var errNasty = errors.New(nasty)
 func hostile(t testing.TB) scene {
 	one := well("gl-prod").with(says{
 		"name": nasty, "message": nasty, "username": nasty, "server_url": nasty, "policy": nasty, "reason": nasty,
+		"owner": nasty, "description": nasty, "directory": nasty, "auto_rotate": false,
+		"roles_change":     says{"time": in(-time.Hour), "added": []string{nasty}, "removed": []string{nasty}},
 		"modules_selected": []string{nasty}, "modules": says{nasty: says{"result": nasty, "http_status": 200, "probe": nasty}},
 		"warnings": []string{nasty}, "last_rotation_error": nasty, "rotation_phase": nasty, "confidence": nasty, "severity": "warning",
 		"password_set_source": nasty, "checklist": says{nasty: nasty}, "directory_view": says{nasty: nasty, "roles": []string{nasty}},
@@ -34,7 +36,7 @@ func hostile(t testing.TB) scene {
 	stranger := one.with(says{"name": nasty + "5", "access": "password", "token": nil})
 	two := one.with(says{"name": "two", "state": nasty})
 	three := one.with(says{"name": "three", "state": "unreachable"})
-	four := three.with(says{"name": nasty + "4"})
+	four := three.with(says{"name": nasty + "4", "message": nasty + "4"})
 	nastyDirectory := directory(nasty).with(says{
 		"state": nasty, "message": nasty, "type": nasty, "url": nasty, "last_rotation_error": nasty, "rotation_phase": nasty,
 	})
@@ -46,6 +48,7 @@ func hostile(t testing.TB) scene {
 	events := years()
 	for i := range events {
 		events[i].Actor, events[i].Reason, events[i].Kind, events[i].ToState = nasty, nasty, nasty, nasty
+		events[i].Result, events[i].Account, events[i].RolesAdded = nasty, nasty, []string{nasty}
 	}
 	return scene{mounts: []estate.Mount{m, mounted(t, "other", nil)}, events: events, fault: nil}
 }
@@ -55,17 +58,22 @@ func TestHostileTextIsText(t *testing.T) {
 	t.Parallel()
 	silent := hostile(t)
 	silent.fault = errNasty
-	root, silentRoot := hostile(t).serve(t), silent.serve(t)
+	root, show := stage(t)
+	b, all := newTab(t, root), hostile(t)
 	one := pathOf("team/"+nasty, nasty)
-	for name, tt := range map[string]struct{ root, path string }{
-		"the estate": {root, "/"}, "what comes next": {root, "/?step=open"},
-		"what was asked for": {root, "/?" + url.Values{
+	for name, tt := range map[string]struct {
+		scene scene
+		path  string
+	}{
+		"the estate": {all, "/"}, "what comes next": {all, "/?step=open"},
+		"what was asked for": {all, "/?" + url.Values{
 			"q": {nasty}, "state": {nasty}, "mount": {nasty}, "sort": {nasty}, "page": {nasty}, "refresh": {"on"}, nasty: {nasty},
 		}.Encode()},
-		"one": {root, one}, "one of a new state": {root, pathOf("team/"+nasty, "two")}, "one without history": {silentRoot, one},
+		"one": {all, one}, "one of a new state": {all, pathOf("team/"+nasty, "two")}, "one without history": {silent, one},
 	} {
 		t.Run(name, func(t *testing.T) {
-			b := open(t, tt.root, tt.path, desktop)
+			show(tt.scene)
+			b.visit(t, tt.path, desktop)
 			if made := ask[[]string](t, b, "[...document.querySelectorAll('script, img, iframe, object, embed, style, base, [onerror], [style]')].map(e => e.outerHTML)"); len(made) > 0 {
 				t.Errorf("it has become %q", made)
 			}

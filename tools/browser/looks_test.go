@@ -12,10 +12,10 @@ import (
 )
 
 // photographed are the kinds of pages that pictures are taken of.
-var photographed = []string{"empty", "healthy", "mixed", "one", "many", "moving", "moving-steps", "moving-one"}
+var photographed = []string{"empty", "healthy", "mixed", "fleet", "fleet-one", "one", "many", "moving", "moving-steps", "moving-one"}
 
 // TestPictures photographs pages on a screen, a phone and paper, in both schemes. Where SCREENSHOTS names a folder, they
-// are left there: the first screen of each, and each in its whole length.
+// are left there: the first screen of each, and each in its whole length. Without SCREENSHOTS or SOAK it tests one page.
 func TestPictures(t *testing.T) {
 	t.Parallel()
 	folder := os.Getenv("SCREENSHOTS")
@@ -24,31 +24,33 @@ func TestPictures(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, k := range kinds(t) {
-		if !slices.Contains(photographed, k.name) {
+	for _, k := range kinds() {
+		if !slices.Contains(photographed, k.name) || folder == "" && !soak() && k.name != "fleet-one" {
 			continue
 		}
-		b := open(t, k.root, k.path, desktop)
-		seen := map[string]look{}
-		for _, as := range []look{desktop, desktop.in(true), phone, phone.in(true), paper} {
-			b.emulate(t, as)
-			picture := photograph(t, b, chromedp.CaptureScreenshot())
-			shown, err := png.DecodeConfig(bytes.NewReader(picture))
-			if err != nil {
-				t.Fatal(err)
+		t.Run(k.name, func(t *testing.T) {
+			b := open(t, k.scene(t).serve(t), k.path, desktop)
+			seen := map[string]look{}
+			for _, as := range []look{desktop, desktop.in(true), phone, phone.in(true), paper} {
+				b.emulate(t, as)
+				picture := photograph(t, b, chromedp.CaptureScreenshot())
+				shown, err := png.DecodeConfig(bytes.NewReader(picture))
+				if err != nil {
+					t.Fatal(err)
+				}
+				if want := int(as.width * as.pixels()); shown.Width != want {
+					t.Errorf("%s, %s is %d pixels wide, not %d", k.name, as, shown.Width, want)
+				}
+				if same, known := seen[string(picture)]; known {
+					t.Errorf("%s: %s looks as %s does", k.name, as, same)
+				}
+				seen[string(picture)] = as
+				if folder != "" {
+					keep(t, filepath.Join(folder, k.name+"-"+as.String()+"-first.png"), picture)
+					keep(t, filepath.Join(folder, k.name+"-"+as.String()+".png"), photograph(t, b, chromedp.FullScreenshot(100)))
+				}
 			}
-			if want := int(as.width * as.pixels()); shown.Width != want {
-				t.Errorf("%s, %s is %d pixels wide, not %d", k.name, as, shown.Width, want)
-			}
-			if same, known := seen[string(picture)]; known {
-				t.Errorf("%s: %s looks as %s does", k.name, as, same)
-			}
-			seen[string(picture)] = as
-			if folder != "" {
-				keep(t, filepath.Join(folder, k.name+"-"+as.String()+"-first.png"), picture)
-				keep(t, filepath.Join(folder, k.name+"-"+as.String()+".png"), photograph(t, b, chromedp.FullScreenshot(100)))
-			}
-		}
+		})
 	}
 }
 

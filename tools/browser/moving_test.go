@@ -46,7 +46,7 @@ func moving(t testing.TB) scene {
 		}),
 		well("fa-assets").with(signed("both")).with(readBy("approle-fa", "ldap-jo", "oidc-ann@example.com", "cron-month-end", "jwt-gitlab")),
 		well("gl-apac").with(signed("both")).with(says{"usage": says{"since": in(-day)}}),
-		well("gl-emea").with(signed("both")).with(says{"usage": says{"since": in(-40 * day), "password_last_read_time": in(-12 * day)}}),
+		well("gl-emea").with(signed("both")).with(says{"usage": says{"since": in(-40 * day), "password_last_read_time": in(-38 * day)}}),
 		well("gl-prod").with(signed("token")).with(says{"password_expiry_time": nil, "password_set_time": nil}),
 	}
 	for i := range 12 {

@@ -2,46 +2,54 @@ package browser_test
 
 import (
 	"net/url"
+	"os"
 	"strings"
 	"testing"
 )
 
-// kind is a kind of page: a scene behind a server of its own, and what of it is opened.
+// soak reports whether to test every page in every look and at every width.
+func soak() bool { return os.Getenv("SOAK") != "" }
+
+// kind is a kind of page.
 type kind struct {
-	name, root, path string
+	name  string
+	scene func(testing.TB) scene
+	path  string
+	looks []look // the looks in which axe-core inspects the page without SOAK
 }
 
-// kinds are every kind of page there is.
-func kinds(t testing.TB) []kind {
-	t.Helper()
-	mixedAt, manyAt, hostileAt := mixed(t).serve(t), many(t).serve(t), hostile(t).serve(t)
-	silent := mixed(t)
-	silent.events, silent.fault = nil, errSilent
-	movingAt := moving(t).serve(t)
-	one := "/integrations/oracle-financials/"
+// kinds returns every kind of page. Inspection is slow, so without SOAK the looks are spread over the pages, and pages that
+// only repeat the markup of others get none.
+func kinds() []kind {
+	const one = "/integrations/oracle-financials/"
+	silent := func(t testing.TB) scene { return scene{mounts: mixed(t).mounts, fault: errSilent} }
 	return []kind{
-		{"empty", empty(t).serve(t), "/"},
-		{"unread", unread().serve(t), "/"},
-		{"healthy", healthy(t).serve(t), "/"},
-		{"mixed", mixedAt, "/"},
-		{"nothing-found", mixedAt, "/?q=nobody&severity=critical"},
-		{"many", manyAt, "/"},
-		{"many-page", manyAt, "/?size=25&sort=-expiry&page=150"},
-		{"many-steps", manyAt, "/?step=open&page=40"},
-		{"moving", movingAt, "/"},
-		{"moving-steps", movingAt, "/?step=open"},
-		{"moving-one", movingAt, one + "fa-assets"},
-		{"moved-one", movingAt, one + "gl-prod"},
-		{"one", mixedAt, one + "gl-prod"},
-		{"one-well", mixedAt, one + "gl-us"},
-		{"one-long", mixedAt, one + longName},
-		{"pair", mixedAt, one + "gl-pair"},
-		{"unproved", mixedAt, one + "new-entity"},
-		{"stale", mixedAt, "/integrations/team-b/oracle-financials/gl-test"},
-		{"silent", silent.serve(t), one + "gl-prod"},
-		{"hostile", hostileAt, "/"},
-		{"hostile-one", hostileAt, pathOf("team/"+nasty, nasty)},
-		{"lost", mixedAt, one + lostPath},
+		{"empty", empty, "/", []look{desktop}},
+		{"unread", unread, "/", nil},
+		{"healthy", healthy, "/", nil},
+		{"mixed", mixed, "/", nil},
+		{"mixed-last-page", mixed, "/?size=25&sort=-state&page=2", []look{desktop}},
+		{"nothing-found", mixed, "/?q=nobody&severity=critical", nil},
+		{"fleet", fleet, "/", nil},
+		{"fleet-found", fleet, "/?q=treasury+prod+emea", []look{phone.in(true)}},
+		{"fleet-one", fleet, one + "gl-us-prod", []look{desktop.in(true)}},
+		{"many", many, "/", nil},
+		{"many-page", many, "/?size=25&sort=-expiry&page=150", nil},
+		{"many-steps", many, "/?step=open&page=40", nil},
+		{"moving", moving, "/", nil},
+		{"moving-steps", moving, "/?step=open", []look{paper.in(true)}},
+		{"moving-one", moving, one + "fa-assets", nil},
+		{"moved-one", moving, one + "gl-prod", nil},
+		{"one", mixed, one + "gl-prod", nil},
+		{"one-well", mixed, one + "gl-us", nil},
+		{"one-long", mixed, one + longName, nil},
+		{"pair", mixed, one + "gl-pair", []look{phone.in(true)}},
+		{"unproved", mixed, one + "new-entity", nil},
+		{"stale", mixed, "/integrations/team-b/oracle-financials/gl-test", nil},
+		{"silent", silent, one + "gl-prod", nil},
+		{"hostile", hostile, "/", nil},
+		{"hostile-one", hostile, pathOf("team/"+nasty, nasty), nil},
+		{"lost", mixed, one + lostPath, []look{desktop}},
 	}
 }
 
@@ -57,19 +65,23 @@ func pathOf(mount, name string) string {
 	return "/integrations/" + strings.Join(parts, "/")
 }
 
-// widths are those of a small phone, a phone, a tablet, either side of where a table becomes cards, and screens.
-var widths = []int64{320, 360, 768, 1272, 1273, 1920}
-
-// Every kind of page is opened once, and looked at in each way that people look at it.
+// Every kind of page loads without a browser error, fits its window, and passes axe-core's rules.
 func TestEveryPageInTheBrowser(t *testing.T) {
-	for _, k := range kinds(t) {
+	t.Parallel()
+	root, show := stage(t)
+	b := newTab(t, root) // one tab for all pages, because each tab starts a process
+	for _, k := range kinds() {
 		t.Run(k.name, func(t *testing.T) {
-			t.Parallel()
-			b := open(t, k.root, k.path, desktop)
+			looks, widths := k.looks, []int64{1273, 320} // the narrowest windows with tables and with cards
+			if soak() {
+				looks, widths = []look{desktop, desktop.in(true), phone.in(true), paper.in(true)}, append(widths, 360, 768, 1272, 1920)
+			}
+			show(k.scene(t))
+			b.visit(t, k.path, desktop)
 			if h1 := ask[string](t, b, "document.querySelector('h1').innerText"); h1 == "" {
 				t.Error("it shows no heading")
 			}
-			for _, as := range []look{desktop, desktop.in(true), phone.in(true), paper.in(true)} {
+			for _, as := range looks {
 				b.emulate(t, as)
 				wrong, unsure := inspect(t, b)
 				for _, f := range append(wrong, unsure...) {

@@ -5,8 +5,10 @@ import (
 	"encoding/json"
 	"errors"
 	"maps"
+	"net/http"
 	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -123,9 +125,18 @@ func (scene) Reload() error { return errors.New("nothing is loaded again here") 
 // serve lets a scene answer as the agent does, and gives its address.
 func (s scene) serve(t testing.TB) string {
 	t.Helper()
-	log := hclog.NewNullLogger()
-	handler := page.NewAt(s, s, log, func() time.Time { return now })
-	server := httptest.NewServer(web.New(s, handler, prometheus.NewRegistry(), log))
+	root, show := stage(t)
+	show(s)
+	return root
+}
+
+// stage starts a server, and returns its address and a function that sets the scene that it serves.
+func stage(t testing.TB) (root string, show func(scene)) {
+	var current atomic.Value
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { current.Load().(http.Handler).ServeHTTP(w, r) }))
 	t.Cleanup(server.Close)
-	return server.URL
+	return server.URL, func(s scene) {
+		log := hclog.NewNullLogger()
+		current.Store(web.New(s, page.NewAt(s, s, log, func() time.Time { return now }), prometheus.NewRegistry(), log))
+	}
 }

@@ -101,9 +101,8 @@ func newTab(t testing.TB, root string) *tab {
 	if err := chromedp.Do(ctx); err != nil { // before there is a limit: it would be the tab's life
 		t.Fatal(err)
 	}
-	limited, stop := context.WithTimeout(ctx, patience)
-	t.Cleanup(stop)
-	b.ctx = limited
+	b.ctx = ctx
+	b.resetTimeout(t)
 	command(t, b, network.Enable, network.EnableParams{})
 	command(t, b, log.Enable, cdp.Empty{})
 	command(t, b, audits.Enable, cdp.Empty{})
@@ -114,12 +113,29 @@ func newTab(t testing.TB, root string) *tab {
 func open(t testing.TB, root, path string, as look) *tab {
 	t.Helper()
 	b := newTab(t, root)
-	if strings.HasSuffix(path, lostPath) {
-		b.lost = root + path
-	}
-	b.emulate(t, as)
-	b.do(t, chromedp.Navigate(root+path))
+	b.visit(t, path, as)
 	return b
+}
+
+// visit loads a page with a new time limit, and forgets the events of earlier pages.
+func (b *tab) visit(t testing.TB, path string, as look) {
+	t.Helper()
+	b.resetTimeout(t)
+	b.mu.Lock()
+	b.lost, b.faults, b.requests = "", nil, nil
+	if strings.HasSuffix(path, lostPath) {
+		b.lost = b.root + path
+	}
+	clear(b.policies)
+	b.mu.Unlock()
+	b.emulate(t, as)
+	b.do(t, chromedp.Navigate(b.root+path))
+}
+
+func (b *tab) resetTimeout(t testing.TB) {
+	ctx, stop := context.WithTimeout(context.WithoutCancel(b.ctx), patience)
+	t.Cleanup(stop)
+	b.ctx = ctx
 }
 
 func (b *tab) do(t testing.TB, steps ...chromedp.Action[chromedp.Void]) {
