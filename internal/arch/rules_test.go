@@ -62,7 +62,7 @@ var mayImport = map[string][]string{
 		"rotation/store", "rotation/tokens", "rotation/sweep", "account", "oracle", "internal/clock", "internal/generator", "internal/keylock", "internal/secret", "internal/usererror",
 	},
 	"rotation/sweep":           {"account", "internal/clock"},
-	"rotation/rotationtest":    {"account", "account/accounttest", "oracle"},
+	"rotation/rotationtest":    {"account", "account/accounttest", "oracle", "internal/secret", "rotation/store"},
 	"rotation/tests/checks":    {},
 	"rotation/tests/rotations": {},
 	"account":                  {"oracle", "internal/clock", "internal/secret"},

@@ -3,38 +3,17 @@ package checks_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
-
-// lagging is a store whose memory names the account that an integration had before; when that is read from storage, memory
-// learns of it, unless it lags for good.
-type lagging struct {
-	*fakeStore
-	before  account.ID // what memory says; empty: as storage
-	forGood bool
-	loads   int
-}
-
-func (s *lagging) AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error) {
-	if s.before != "" {
-		return s.before, nil
-	}
-	return s.fakeStore.AccountOf(ctx, name, side)
-}
-
-func (s *lagging) LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, store.StoredLogin, error) {
-	s.loads++
-	if !s.forGood || s.loads == 10 { // whoever asks for ever shall not hang the test
-		s.before = ""
-	}
-	return s.fakeStore.LoadIntegration(ctx, name, side)
-}
 
 // Another process gave the integration another user, and memory did not know. A check within the engine's budget is made
 // once more, of the user who is stored; who forces a login meant the user before, whose refused logins they had weighed, and
@@ -56,18 +35,28 @@ func TestACheckOfAnotherUserThanMemoryKnew(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				db := &lagging{fakeStore: newStore(one), before: "before@pod.example", forGood: tt.forGood}
+				one.Integration.Username = "before"
+				db, loads := newStorage(t, one), 0
+				db.before(func(ctx context.Context, op rotationtest.Op) error {
+					// The store's own reads, which refresh its cache, have a shorter deadline than the check's.
+					if deadline, _ := ctx.Deadline(); op.In("integration") && time.Until(deadline) > jobs.SaveTimeout {
+						if loads++; loads == 1 || tt.forGood && loads < 10 { // an endless loop must not hang the test
+							db.EditIntegration("gl", func(e *store.IntegrationEntry) { e.Username = fmt.Sprint("API_", loads) })
+						}
+					}
+					return nil
+				})
 				pod := &fakePod{}
-				checker := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
+				checker := rotation.NewChecker(db.node.Store, rotation.NewVerifier(pod, db.node.Store), pod, nil)
 				ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 				defer cancel()
 				if _, err := checker.Check(ctx, "gl", rotation.CheckOptions{By: tt.by}); !errors.Is(err, tt.err) {
 					t.Errorf("it ended with %v, want %v", err, tt.err)
 				}
-				if db.loads != tt.loads || pod.surveys != tt.logins {
-					t.Errorf("it was loaded %d times for %d logins, want %d for %d", db.loads, pod.surveys, tt.loads, tt.logins)
+				if loads != tt.loads || pod.surveys != tt.logins {
+					t.Errorf("it was loaded %d times for %d logins, want %d for %d", loads, pod.surveys, tt.loads, tt.logins)
 				}
-				if l := db.ledgers["before@pod.example"]; len(l.Charges) > 0 {
+				if l := db.ledger(one); len(l.Charges) > 0 {
 					t.Errorf("the user before was charged: %+v", l)
 				}
 				if tt.forGood {

@@ -41,8 +41,8 @@ func TestACheckWithoutAPermitAsksNothing(t *testing.T) {
 				one := one("gl")
 				directory := newDirectory(loggedInAt(0, 0))
 				directory.byToken = true
-				b := newBench(directory, &fakePod{findings: []oracle.Findings{acceptedAnswered}}, one)
-				before := b.db.snapshot("gl").Record
+				b := newBench(t, directory, &fakePod{findings: []oracle.Findings{acceptedAnswered}}, one)
+				before := b.db.Snapshot("gl").Record
 				ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 				defer cancel()
 				permit := &fakePermit{none: sweep.ErrNoPermit}
@@ -53,7 +53,7 @@ func TestACheckWithoutAPermitAsksNothing(t *testing.T) {
 				if b.pod.surveys != 0 || directory.tokens+directory.logins != 0 || len(b.db.ledger(one).Charges) != 0 {
 					t.Errorf("%d logins, %d looks, left %+v", b.pod.surveys, directory.tokens+directory.logins, b.db.ledger(one))
 				}
-				if after := b.db.snapshot("gl").Record; !reflect.DeepEqual(after, before) {
+				if after := b.db.Snapshot("gl").Record; !reflect.DeepEqual(after, before) {
 					t.Errorf("recorded %+v", after)
 				}
 			})
@@ -82,7 +82,7 @@ func TestACheckLeavesItsPermitWhenNothingMoreIsAsked(t *testing.T) {
 				one := tt.one("gl")
 				directory := newDirectory(loggedInAt(0, 0))
 				directory.byToken = true
-				b := newBench(directory, &fakePod{findings: []oracle.Findings{tt.found}}, one)
+				b := newBench(t, directory, &fakePod{findings: []oracle.Findings{tt.found}}, one)
 				permit := &fakePermit{leaves: func() {
 					if len(b.db.ledger(one).Charges) != 1 {
 						t.Error("its outcome was stored first")

@@ -30,11 +30,11 @@ func recent(name string) account.Snapshot {
 	return s
 }
 
-func checkOnce(t *testing.T, db *fakeStore, pod *fakePod, name string, by account.Initiator) (account.Decision, error) {
+func checkOnce(t *testing.T, db *faultyStorage, pod *fakePod, name string, by account.Initiator) (account.Decision, error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	checker := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
+	checker := rotation.NewChecker(db.node.Store, rotation.NewVerifier(pod, db.node.Store), pod, nil)
 	return checker.Check(ctx, name, rotation.CheckOptions{By: by})
 }
 
@@ -61,7 +61,7 @@ func TestCheckSettlesTheCharge(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				db := newStore(one)
+				db := newStorage(t, one)
 				if _, err := checkOnce(t, db, &fakePod{findings: []oracle.Findings{tt.found}}, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
@@ -75,7 +75,7 @@ func TestCheckSettlesTheCharge(t *testing.T) {
 				if l.Ping != tt.ping {
 					t.Errorf("ping is %v", l.Ping)
 				}
-				if got := db.snapshot("gl").Record.Login; got != tt.login {
+				if got := db.Snapshot("gl").Record.Login; got != tt.login {
 					t.Errorf("the login is known as %q", got)
 				}
 			})
@@ -92,7 +92,7 @@ func TestStorageFailsAtEveryOperation(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				db, pod := newStore(one), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
+				db, pod := newStorage(t, one), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
 				db.failAt = n
 				_, err := checkOnce(t, db, pod, "gl", account.ByEngine)
 				if !errors.Is(err, rotationtest.ErrStorage) {
@@ -117,8 +117,8 @@ func TestStorageFailsAtEveryOperation(t *testing.T) {
 func TestParallelChecksSpendOneRefusedLogin(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		db, pod := newStore(recent("gl")), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}, takes: 200 * time.Millisecond}
-		checker := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
+		db, pod := newStorage(t, recent("gl")), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}, takes: 200 * time.Millisecond}
+		checker := rotation.NewChecker(db.node.Store, rotation.NewVerifier(pod, db.node.Store), pod, nil)
 		var all sync.WaitGroup
 		for range 50 {
 			all.Go(func() {
@@ -142,7 +142,7 @@ func TestAnOutageCostsOneLogin(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one := recent("gl")
 		silence := oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}
-		db := newStore(one)
+		db := newStorage(t, one)
 		pod := &fakePod{findings: []oracle.Findings{rotationtest.Unanswered, rotationtest.Accepted}, pings: []oracle.Answer{silence, silence, silence}}
 		for range 4 {
 			if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
@@ -150,14 +150,14 @@ func TestAnOutageCostsOneLogin(t *testing.T) {
 			}
 			time.Sleep(time.Hour)
 		}
-		down := account.Judge(db.snapshot("gl"), time.Now())
+		down := account.Judge(db.Snapshot("gl"), time.Now())
 		if down.State != account.StateUnreachable || pod.surveys != 1 || len(db.ledger(one).Charges) != 1 {
 			t.Errorf("while down: %s after %d logins, %+v", down.State, pod.surveys, db.ledger(one))
 		}
 		if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if up := account.Judge(db.snapshot("gl"), time.Now()); up.State != account.StateOK || len(db.ledger(one).Charges) != 0 {
+		if up := account.Judge(db.Snapshot("gl"), time.Now()); up.State != account.StateOK || len(db.ledger(one).Charges) != 0 {
 			t.Errorf("after it: %s, %+v", up.State, db.ledger(one))
 		}
 	})
@@ -166,18 +166,16 @@ func TestAnOutageCostsOneLogin(t *testing.T) {
 func TestAResultOfAnOlderPasswordIsDropped(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		db := newStore(recent("gl"))
+		db := newStorage(t, recent("gl"))
 		pod := &fakePod{findings: []oracle.Findings{rotationtest.Refusal}, onSurvey: func() {
-			db.mu.Lock()
-			defer db.mu.Unlock()
-			newer := db.snapshots["gl"]
+			newer := db.Snapshot("gl")
 			newer.Integration.LoginRevision, newer.Record.Of.LoginRevision = 2, 2
-			db.snapshots["gl"] = newer
+			db.put(newer, "newer")
 		}}
 		if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if got := db.snapshot("gl").Record.Login; got != account.LoginAccepted {
+		if got := db.Snapshot("gl").Record.Login; got != account.LoginAccepted {
 			t.Errorf("the newer password is shown as %q", got)
 		}
 	})
@@ -200,11 +198,9 @@ func TestAnAcceptedLoginClearsNoLaterOne(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recent("gl")
-				db := newStore(one)
+				db := newStorage(t, one)
 				pod := &fakePod{findings: []oracle.Findings{rotationtest.Accepted}, onSurvey: func() {
-					db.mu.Lock()
-					defer db.mu.Unlock()
-					db.ledgers[one.Integration.Account()] = meanwhile(db.ledgers[one.Integration.Account()])
+					db.SetLedger(one.Integration.Account(), meanwhile(db.Ledger(one.Integration.Account())))
 				}}
 				if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
@@ -221,7 +217,7 @@ func TestACheckThatRunsOutOfTimeIsNotARefusal(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		one := recent("gl")
-		db, pod := newStore(one), &fakePod{takes: time.Hour}
+		db, pod := newStorage(t, one), &fakePod{takes: time.Hour}
 		began := time.Now()
 		if _, err := checkOnce(t, db, pod, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
@@ -229,7 +225,7 @@ func TestACheckThatRunsOutOfTimeIsNotARefusal(t *testing.T) {
 		if took := time.Since(began); took != 30*time.Second {
 			t.Errorf("the check took %v", took)
 		}
-		r := db.snapshot("gl").Record
+		r := db.Snapshot("gl").Record
 		if r.Login != account.LoginAccepted || r.Failures != 1 || r.Cause != account.ReasonTimeout {
 			t.Errorf("recorded as %+v", r)
 		}

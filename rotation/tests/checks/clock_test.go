@@ -68,7 +68,7 @@ func TestACorrectedClockIsStored(t *testing.T) {
 		one := recent("gl")
 		ahead := time.Now().Add(5 * 8760 * time.Hour)
 		one.Ledger = account.Ledger{Charges: []account.Charge{{ID: "x", By: account.ByEngine, State: account.ChargeRefused, Time: ahead, Deadline: ahead}}}
-		store, pod := newStore(one), &fakePod{}
+		store, pod := newStorage(t, one), &fakePod{}
 		if due := one.DueAt(time.Now()); !due.Equal(time.Now()) {
 			t.Errorf("to be corrected at %v", due)
 		}
@@ -76,7 +76,7 @@ func TestACorrectedClockIsStored(t *testing.T) {
 		if err != nil || first.Denial != account.DenyHeld || !first.Until.Equal(time.Now().Add(24*time.Hour)) {
 			t.Fatalf("%+v, %v", first, err)
 		}
-		if due := store.snapshot("gl").DueAt(time.Now()); !due.Equal(first.Until) {
+		if due := store.Snapshot("gl").DueAt(time.Now()); !due.Equal(first.Until) {
 			t.Errorf("once corrected it is due at %v", due)
 		}
 		time.Sleep(23 * time.Hour)

@@ -12,58 +12,28 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // fakeDirectory is one directory, with what it is asked.
 type fakeDirectory struct {
 	mu        sync.Mutex
-	stored    account.Directory
 	view      oracle.UserStatus
 	answers   []oracle.LookUp // one each; the last for ever; none: the view
 	takes     time.Duration   // of a login
 	deaf      bool            // a login that was called off is not noticed
 	byToken   bool
-	loadFails bool
-	noteFails bool
-	noteTakes time.Duration
 	tokens    int // asked with a token
 	forgotten int // tokens
 	logins    int
 	running   int
 	most      int
-	noted     []oracle.LookUp
 	complains []string
 	onLogin   func()
 }
 
 func newDirectory(v oracle.UserStatus) *fakeDirectory {
-	return &fakeDirectory{view: v, stored: account.Directory{
-		Name: "idm", ID: accounttest.DirectoryID, LoginRevision: 1, Kind: oracle.FusionDirectory, URL: "https://pod.example", User: "ADMIN", AllowedUsernames: []string{"API_*"},
-	}}
-}
-
-// LoadDirectory implements rotation.Directories.
-func (d *fakeDirectory) LoadDirectory(context.Context, string) (account.Directory, oracle.Directory, account.Policy, error) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.loadFails {
-		return account.Directory{}, oracle.Directory{}, account.Policy{}, rotationtest.ErrStorage
-	}
-	return d.stored, oracle.Directory{Kind: d.stored.Kind}, account.DefaultPolicy(), nil
-}
-
-func (d *fakeDirectory) SaveHealth(ctx context.Context, _ account.Directory, look oracle.LookUp, _ time.Time) error {
-	time.Sleep(d.noteTakes)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	d.noted = append(d.noted, look)
-	if d.noteFails {
-		return rotationtest.ErrStorage
-	}
-	return nil
+	return &fakeDirectory{view: v}
 }
 
 // LookUp implements rotation.LookUps.
@@ -139,15 +109,16 @@ func (d *fakeDirectory) sees(v oracle.UserStatus) {
 	}
 }
 
-func (d *fakeDirectory) asked() (logins int, notes []oracle.LookUp, complaints []string) {
+func (d *fakeDirectory) asked() (logins int, complaints []string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.logins, d.noted, d.complains
+	return d.logins, d.complains
 }
 
 // bench is a checker with one directory.
 type bench struct {
-	db          *fakeStore
+	db          *faultyStorage
+	stored      account.Directory // as it was first stored
 	pod         *fakePod
 	directory   *fakeDirectory
 	checker     *rotation.Checker
@@ -161,11 +132,19 @@ func recentBehind(name string) account.Snapshot {
 	return one
 }
 
-func newBench(directory *fakeDirectory, pod *fakePod, snapshots ...account.Snapshot) *bench {
-	b := &bench{db: newStore(snapshots...), pod: pod, directory: directory}
-	verifier := rotation.NewVerifier(pod, b.db)
-	b.directories = rotation.NewDirectoryClient(directory, directory, verifier, rotationtest.Detach, directory.complain)
-	b.checker = rotation.NewChecker(b.db, verifier, pod, b.directories)
+func newBench(t *testing.T, directory *fakeDirectory, pod *fakePod, snapshots ...account.Snapshot) *bench {
+	b := &bench{db: newStorage(t, snapshots...), pod: pod, directory: directory}
+	b.db.EditDirectory("idm", func(d *store.DirectoryEntry) {
+		*d = store.DirectoryEntry{
+			ID: accounttest.DirectoryID, LoginRevision: 1, Kind: oracle.FusionDirectory, URL: "https://pod.example", User: "ADMIN", Secret: "admin",
+			LoggedIn: true, KnownUser: true, AllowedUsernames: []string{"API_*"}, Modified: time.Now(),
+		}
+		b.stored = d.ToAccount("idm")
+	})
+	b.db.node.Refresh()
+	verifier := rotation.NewVerifier(pod, b.db.node.Store)
+	b.directories = rotation.NewDirectoryClient(b.db.node.Store, directory, verifier, rotationtest.Detach, directory.complain)
+	b.checker = rotation.NewChecker(b.db.node.Store, verifier, pod, b.directories)
 	return b
 }
 
@@ -178,11 +157,15 @@ func (b *bench) check(t *testing.T, name string, by account.Initiator) (account.
 
 // ownLedger is the account of the directory's own logins.
 func (b *bench) ownLedger() account.Ledger {
-	b.db.mu.Lock()
-	defer b.db.mu.Unlock()
-	return b.db.ledgers[b.directory.stored.Account()]
+	return b.db.Ledger(b.stored.Account())
+}
+
+// health returns the result of the directory's last look-up. It reads the process's cache, because a repeated result is not stored.
+func (b *bench) health() account.Health {
+	directory, _ := b.db.node.Cache().Directory("idm")
+	return directory.Health
 }
 
 func (b *bench) state(name string) account.Verdict {
-	return account.Judge(b.db.snapshot(name), time.Now())
+	return account.Judge(b.db.Snapshot(name), time.Now())
 }

@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // A directory that hangs costs a check a few seconds, and its own login is not called off for that.
@@ -24,7 +25,7 @@ func TestADirectoryThatHangs(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				directory := newDirectory(accounttest.Counted(0))
 				directory.takes, directory.byToken = 30*time.Second, byToken
-				b := newBench(directory, &fakePod{}, recentBehind("gl"))
+				b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
 				began := time.Now()
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
@@ -36,8 +37,8 @@ func TestADirectoryThatHangs(t *testing.T) {
 					t.Errorf("shown as %s", v.State)
 				}
 				time.Sleep(30 * time.Second)
-				if _, notes, _ := directory.asked(); len(notes) != 1 {
-					t.Errorf("noted %+v", notes) // that it hung, or what it said in the end
+				if b.health().Checked.IsZero() {
+					t.Error("nothing was noted") // that it hung, or what it said in the end
 				}
 				if own := b.ownLedger(); !byToken && (len(own.Charges) != 0 || own.Revision != 1) {
 					t.Errorf("its login was not settled as accepted: %+v", own)
@@ -58,7 +59,7 @@ func TestParallelChecksAskOneAtATime(t *testing.T) {
 		}
 		directory := newDirectory(accounttest.Counted(0))
 		directory.takes = time.Second
-		b := newBench(directory, &fakePod{}, snapshots...)
+		b := newBench(t, directory, &fakePod{}, snapshots...)
 		began := time.Now()
 		var all sync.WaitGroup
 		for _, s := range snapshots {
@@ -71,7 +72,7 @@ func TestParallelChecksAskOneAtATime(t *testing.T) {
 		all.Wait()
 		took := time.Since(began)
 		time.Sleep(time.Minute)
-		logins, _, _ := directory.asked()
+		logins, _ := directory.asked()
 		if directory.most != 1 || b.pod.surveys != users || took > 10*time.Second {
 			t.Errorf("%d at once, %d checks in %v", directory.most, b.pod.surveys, took)
 		}
@@ -91,15 +92,19 @@ func TestADirectoryIsPinged(t *testing.T) {
 		directory := newDirectory(accounttest.Counted(0))
 		directory.answers = []oracle.LookUp{accounttest.LookUpUnanswered, accounttest.LookUpOf(accounttest.Counted(0))}
 		silence := oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}
-		b := newBench(directory, &fakePod{pings: []oracle.Answer{silence}}, recentBehind("gl"))
+		b := newBench(t, directory, &fakePod{pings: []oracle.Answer{silence}}, recentBehind("gl"))
+		var notes []account.Health
 		for range 3 {
 			if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 				t.Fatal(err)
 			}
+			if health := b.health(); health.Checked.Equal(time.Now()) {
+				notes = append(notes, health)
+			}
 			time.Sleep(time.Hour)
 		}
-		logins, notes, _ := directory.asked()
-		if logins != 2 || b.pod.pinged != 2 || len(notes) != 3 || notes[1].Answer != silence || !notes[2].Answered() || len(b.ownLedger().Charges) != 0 {
+		logins, _ := directory.asked()
+		if logins != 2 || b.pod.pinged != 2 || len(notes) != 3 || notes[1].Detail != account.AnswerWords(silence) || notes[2].State != account.DirectoryOK || len(b.ownLedger().Charges) != 0 {
 			t.Errorf("%d logins, %d pings, noted %+v", logins, b.pod.pinged, notes)
 		}
 	})
@@ -111,10 +116,10 @@ func TestProvingADirectory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		directory := newDirectory(accounttest.Counted(0))
 		directory.answers = []oracle.LookUp{accounttest.LookUpRefused}
-		b := newBench(directory, &fakePod{}, recentBehind("gl"))
+		b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
 		for n, want := range []account.Denial{"", "", account.DenyPeopleBudget} {
 			ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
-			look, decision, err := b.directories.Verify(ctx, directory.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN")
+			look, decision, err := b.directories.Verify(ctx, b.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN")
 			cancel()
 			if err != nil || decision.Denial != want || want == "" && look.Login != oracle.LoginRefused {
 				t.Errorf("attempt %d: %+v, %+v, %v", n+1, look, decision, err)
@@ -129,7 +134,7 @@ func TestProvingADirectory(t *testing.T) {
 		}
 		ctx, cancel := context.WithCancel(t.Context())
 		cancel()
-		if _, _, err := b.directories.Verify(ctx, directory.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN"); err == nil || errors.Is(err, rotationtest.ErrStorage) {
+		if _, _, err := b.directories.Verify(ctx, b.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN"); err == nil || errors.Is(err, rotationtest.ErrStorage) {
 			t.Errorf("for nobody: %v", err)
 		}
 	})
@@ -140,12 +145,12 @@ func TestARefusedSecretIsKnown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		directory := newDirectory(accounttest.Counted(0))
-		directory.stored.Fingerprint = "bad"
-		b := newBench(directory, &fakePod{}, recentBehind("gl"))
-		b.db.ledgers[directory.stored.Account()] = account.Ledger{}.Rejected("bad", time.Now())
+		b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
+		b.stored.Fingerprint = b.db.Fingerprint(b.stored.Account(), "admin")
+		b.db.SetLedger(b.stored.Account(), account.Ledger{}.Rejected(b.stored.Fingerprint, time.Now()))
 		ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 		defer cancel()
-		if _, decision, err := b.directories.Verify(ctx, directory.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN"); err != nil || decision.Denial != account.DenyRejected {
+		if _, decision, err := b.directories.Verify(ctx, b.stored, oracle.Directory{}, account.DefaultPolicy(), "ADMIN"); err != nil || decision.Denial != account.DenyRejected {
 			t.Errorf("a person's: %+v, %v", decision, err)
 		}
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil || directory.logins == 0 {
@@ -162,15 +167,20 @@ func TestADirectoryObeysWhatIsSaidOfItsUser(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				directory := newDirectory(accounttest.Counted(0))
-				directory.stored.WatchedBy = watched
-				b := newBench(directory, &fakePod{}, recentBehind("gl"))
-				b.db.ledgers[directory.stored.Account()] = account.Ledger{}.Observed(account.Observation{
+				b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
+				if watched != "" {
+					b.db.EditDirectory(watched, func(d *store.DirectoryEntry) { d.ID, d.Kind = watched, oracle.IdentityDomain })
+					admin := recent("admin")
+					admin.Integration.Username, admin.Integration.Directory = b.stored.User, watched
+					b.db.put(admin, "admin")
+				}
+				b.db.SetLedger(b.stored.Account(), account.Ledger{}.Observed(account.Observation{
 					Directory: "another", Status: accounttest.LockedView(), Observed: time.Now(),
-				}, account.DefaultPolicy(), time.Now())
+				}, account.DefaultPolicy(), time.Now()))
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				if logins, _, _ := directory.asked(); (logins > 0) != (watched == "") {
+				if logins, _ := directory.asked(); (logins > 0) != (watched == "") {
 					t.Errorf("%d logins", logins)
 				}
 				if own := b.ownLedger(); watched != "" && !own.SeenLocked {

@@ -11,19 +11,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // A permission that was withdrawn, a directory that is another one by now: nothing is asked, and the check
 // goes on without.
 func TestADirectoryThatMayNotBeAskedIsNot(t *testing.T) {
 	t.Parallel()
-	for name, alter := range map[string]func(*fakeDirectory){
-		"the user is not permitted any more": func(d *fakeDirectory) { d.stored.AllowedUsernames = []string{"OTHER_*"} },
-		"nobody is":                          func(d *fakeDirectory) { d.stored.AllowedUsernames = nil },
-		"the user is the directory's own":    func(d *fakeDirectory) { d.stored.User = " api_gl" },
-		"the host is not served any more":    func(d *fakeDirectory) { d.stored.URL = "https://other.example" },
-		"created anew under the same name":   func(d *fakeDirectory) { d.stored.ID = "another" },
-		"it cannot be loaded":                func(d *fakeDirectory) { d.loadFails = true },
+	edit := func(change func(*store.DirectoryEntry)) func(*bench) {
+		return func(b *bench) { b.db.EditDirectory("idm", change) }
+	}
+	for name, alter := range map[string]func(*bench){
+		"the user is not permitted any more": edit(func(d *store.DirectoryEntry) { d.AllowedUsernames = []string{"OTHER_*"} }),
+		"nobody is":                          edit(func(d *store.DirectoryEntry) { d.AllowedUsernames = nil }),
+		"the user is the directory's own":    edit(func(d *store.DirectoryEntry) { d.User = " api_gl" }),
+		"the host is not served any more":    edit(func(d *store.DirectoryEntry) { d.URL = "https://other.example" }),
+		"created anew under the same name":   edit(func(d *store.DirectoryEntry) { d.ID = "another" }),
+		"it cannot be loaded":                func(b *bench) { b.db.fail(reads, "directory") },
 	} {
 		for _, byToken := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s, token %v", name, byToken), func(t *testing.T) {
@@ -31,14 +35,14 @@ func TestADirectoryThatMayNotBeAskedIsNot(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					directory := newDirectory(accounttest.LockedView())
 					directory.byToken = byToken
-					alter(directory)
-					b := newBench(directory, &fakePod{}, recentBehind("gl"))
+					b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
+					alter(b)
 					if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 						t.Fatal(err)
 					}
-					logins, notes, complaints := directory.asked()
-					if logins+directory.tokens+len(notes) != 0 || len(complaints) != 1 || b.pod.surveys != 1 {
-						t.Errorf("%d logins, %d by token, noted %v, complaints %v, %d checks", logins, directory.tokens, notes, complaints, b.pod.surveys)
+					logins, complaints := directory.asked()
+					if logins+directory.tokens != 0 || !b.health().Checked.IsZero() || len(complaints) != 1 || b.pod.surveys != 1 {
+						t.Errorf("%d logins, %d by token, noted %v, complaints %v, %d checks", logins, directory.tokens, b.health(), complaints, b.pod.surveys)
 					}
 					if v := b.state("gl"); v.State != account.StateOK {
 						t.Errorf("shown as %s", v.State)
@@ -54,13 +58,13 @@ func TestAnAnswerCountsHoweverLongItTakesToNoteIt(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		directory := newDirectory(accounttest.LockedView())
-		directory.noteTakes = time.Minute
-		b := newBench(directory, &fakePod{}, recentBehind("gl"))
+		b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
+		b.db.delay(writes, "health", time.Minute)
 		decision, err := b.check(t, "gl", account.ByEngine)
 		if err != nil || decision.Denial != account.DenyLocked || b.pod.surveys != 0 {
 			t.Errorf("%+v %v, %d logins", decision, err, b.pod.surveys)
 		}
-		time.Sleep(directory.noteTakes)
+		time.Sleep(time.Minute)
 	})
 }
 
@@ -90,12 +94,12 @@ func TestADirectoryIsAskedBeforeTheLogin(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				f := rotationtest.Accepted
 				f.Cause = oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}
-				b := newBench(newDirectory(tt.view), &fakePod{findings: []oracle.Findings{f}}, recentBehind("gl"))
+				b := newBench(t, newDirectory(tt.view), &fakePod{findings: []oracle.Findings{f}}, recentBehind("gl"))
 				decision, err := b.check(t, "gl", tt.by)
 				if err != nil || decision.Denial != tt.denial {
 					t.Fatalf("%+v, %v", decision, err)
 				}
-				if logins, _, _ := b.directory.asked(); logins != tt.asked || b.pod.surveys != tt.surveys {
+				if logins, _ := b.directory.asked(); logins != tt.asked || b.pod.surveys != tt.surveys {
 					t.Errorf("asked %d times, %d logins", logins, b.pod.surveys)
 				}
 				if v := b.state("gl"); v.State != tt.state {
@@ -127,7 +131,7 @@ func TestADirectorysLoginsAreCharged(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				directory := newDirectory(accounttest.Counted(0))
-				b := newBench(directory, &fakePod{}, recentBehind("gl"))
+				b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
 				directory.answers, directory.onLogin = []oracle.LookUp{tt.answer}, func() {
 					own := b.ownLedger()
 					if len(own.Charges) != 1 || own.Charges[0].State != account.ChargePending || own.Charges[0].By != account.ByEngine {
@@ -141,8 +145,9 @@ func TestADirectorysLoginsAreCharged(t *testing.T) {
 				if tt.left == "" && len(own.Charges) != 0 || tt.left != "" && (len(own.Charges) != 1 || own.Charges[0].State != tt.left) {
 					t.Errorf("left %+v", own.Charges)
 				}
-				if _, notes, _ := directory.asked(); len(notes) != 1 || notes[0].Answer != tt.answer.Answer {
-					t.Errorf("noted %+v", notes)
+				want, _ := account.Health{}.After(b.stored, tt.answer, time.Now())
+				if got := b.health(); got.State != want.State || got.Detail != want.Detail {
+					t.Errorf("noted %+v, want %+v", got, want)
 				}
 			})
 		})
@@ -155,18 +160,18 @@ func TestAHeldDirectoryIsNotAsked(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		directory := newDirectory(accounttest.LockedView())
 		directory.answers = []oracle.LookUp{accounttest.LookUpRefused}
-		b := newBench(directory, &fakePod{}, recentBehind("gl"))
+		b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
 		for range 5 {
 			if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 				t.Fatal(err)
 			}
 			time.Sleep(time.Hour)
 		}
-		logins, notes, _ := directory.asked()
-		if logins != 1 || len(notes) != 1 || b.pod.surveys != 5 || b.db.snapshot("gl").Ledger.Observation != nil {
-			t.Errorf("%d logins, noted %v, %d checks", logins, notes, b.pod.surveys)
+		logins, _ := directory.asked()
+		if logins != 1 || time.Since(b.health().Checked) != 5*time.Hour || b.pod.surveys != 5 || b.db.Snapshot("gl").Ledger.Observation != nil {
+			t.Errorf("%d logins, noted %v, %d checks", logins, b.health(), b.pod.surveys)
 		}
-		if d, _ := directory.stored, 0; account.DirectoryStatusOf(d, account.Health{}, b.ownLedger(), account.DefaultPolicy(), time.Now()).State != account.DirectoryHeld {
+		if d, _ := b.stored, 0; account.DirectoryStatusOf(d, account.Health{}, b.ownLedger(), account.DefaultPolicy(), time.Now()).State != account.DirectoryHeld {
 			t.Error("the directory is not shown as held")
 		}
 	})
@@ -177,14 +182,14 @@ func TestATokenNeedsNoCharge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		directory := newDirectory(accounttest.Counted(0))
 		directory.byToken = true
-		b := newBench(directory, &fakePod{}, recentBehind("gl"))
-		b.db.ledgers[directory.stored.Account()] = accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused) // held, which bars logins only
+		b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
+		b.db.SetLedger(b.stored.Account(), accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused)) // held, which bars logins only
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		logins, notes, _ := directory.asked()
-		if logins != 0 || len(notes) != 1 || len(b.ownLedger().Charges) != 2 || b.db.snapshot("gl").Ledger.Observation == nil {
-			t.Errorf("%d logins, %d notes, %+v", logins, len(notes), b.ownLedger())
+		logins, _ := directory.asked()
+		if logins != 0 || b.health().State != account.DirectoryOK || len(b.ownLedger().Charges) != 2 || b.db.Snapshot("gl").Ledger.Observation == nil {
+			t.Errorf("%d logins, noted %+v, %+v", logins, b.health(), b.ownLedger())
 		}
 	})
 }
@@ -194,12 +199,12 @@ func TestANoteThatIsNotStored(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		directory := newDirectory(accounttest.LockedView())
-		directory.noteFails = true
-		b := newBench(directory, &fakePod{}, recentBehind("gl"))
+		b := newBench(t, directory, &fakePod{}, recentBehind("gl"))
+		b.db.fail(writes, "health")
 		if decision, err := b.check(t, "gl", account.ByEngine); err != nil || decision.Denial != account.DenyLocked {
 			t.Errorf("%+v, %v", decision, err)
 		}
-		if _, _, complaints := directory.asked(); len(complaints) != 1 {
+		if _, complaints := directory.asked(); len(complaints) != 1 {
 			t.Errorf("complaints: %v", complaints)
 		}
 	})

@@ -49,11 +49,11 @@ func TestForeignFailures(t *testing.T) {
 				directory, pod := newDirectory(tt.before), &fakePod{findings: []oracle.Findings{tt.login}}
 				directory.byToken = true
 				pod.onSurvey = func() { directory.sees(tt.after) }
-				b := newBench(directory, pod, one)
+				b := newBench(t, directory, pod, one)
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				got := b.db.snapshot("gl").Record.ForeignFailures
+				got := b.db.Snapshot("gl").Record.ForeignFailures
 				if (got == nil) != (tt.want == nil) || got != nil && *got != *tt.want {
 					t.Errorf("got %v, want %v", got, tt.want)
 				}
@@ -72,11 +72,11 @@ func TestACheckThatOnlyLooks(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		one := recentBehind("gl")
-		b := newBench(newDirectory(accounttest.LockedView()), &fakePod{}, one)
+		b := newBench(t, newDirectory(accounttest.LockedView()), &fakePod{}, one)
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		r := b.db.snapshot("gl").Record
+		r := b.db.Snapshot("gl").Record
 		if r.Login != account.LoginNever || !r.LastSuccess.Equal(one.Record.LastSuccess) || !r.LastCheck.Equal(one.Record.LastCheck) || !r.SlotBase.Equal(time.Now()) || !r.Slot.After(time.Now()) {
 			t.Errorf("recorded as %+v", r)
 		}
@@ -88,7 +88,7 @@ func TestACheckThatOnlyLooks(t *testing.T) {
 		if _, err := b.check(t, "gl", account.ByPerson); err != nil {
 			t.Fatal(err)
 		}
-		if r := b.db.snapshot("gl").Record; !r.Slot.Equal(slot) {
+		if r := b.db.Snapshot("gl").Record; !r.Slot.Equal(slot) {
 			t.Error("a look between two slots moves the next one")
 		}
 	})
@@ -145,7 +145,7 @@ func TestAPodThatIsDownAfterAnUnlock(t *testing.T) {
 				m.account.Unlock()
 				m.next = answer
 				m.runs(10 * time.Hour) // fails when it loops
-				if m.logins > 11 {
+				if m.logins != 14 {    // one login, six retries after 1 to 32 minutes, and seven hourly checks
 					t.Errorf("%d logins in ten hours", m.logins)
 				}
 				m.next = rotationtest.Arrives
@@ -162,8 +162,8 @@ func TestAPasswordWrittenUnverified(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		user, p := accounttest.Snapshot().Integration.Account(), account.DefaultPolicy()
-		db := newStore()
-		verifier := rotation.NewVerifier(&fakePod{}, db)
+		db := newStorage(t)
+		verifier := rotation.NewVerifier(&fakePod{}, db.node.Store)
 		written := func(password account.Fingerprint) bool {
 			t.Helper()
 			tried, err := verifier.PasswordWritten(t.Context(), user, password, p)
@@ -172,14 +172,14 @@ func TestAPasswordWrittenUnverified(t *testing.T) {
 			}
 			return tried
 		}
-		if !written("p") || len(db.ledgers) != 0 {
-			t.Errorf("an account of which nothing is known: %+v", db.ledgers)
+		if !written("p") || len(db.List("ledger/")) != 0 {
+			t.Errorf("an account of which nothing is known: %+v", db.Ledger(user))
 		}
-		db.ledgers[user] = accounttest.See(account.Ledger{}, accounttest.LockedView(), time.Now())
-		if !written("p") || account.Allow(db.ledgers[user], p, account.ByEngine, time.Now()).Denial != account.Allowed {
-			t.Errorf("seen locked before: %+v", db.ledgers[user])
+		db.SetLedger(user, accounttest.See(account.Ledger{}, accounttest.LockedView(), time.Now()))
+		if !written("p") || account.Allow(db.Ledger(user), p, account.ByEngine, time.Now()).Denial != account.Allowed {
+			t.Errorf("seen locked before: %+v", db.Ledger(user))
 		}
-		db.ledgers[user] = account.Ledger{}.Rejected("bad", time.Now())
+		db.SetLedger(user, account.Ledger{}.Rejected("bad", time.Now()))
 		if written("bad") || !written("good") {
 			t.Error("the refused password is not told from another")
 		}
@@ -198,12 +198,12 @@ func TestForgetKeepsWhatProtects(t *testing.T) {
 		"a ping":     {account.Ledger{Ping: true}, false},
 		"a view":     {accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start), true},
 	} {
-		db := newStore()
-		db.ledgers[user] = tt.ledger
-		if err := rotation.NewVerifier(&fakePod{}, db).Forget(t.Context(), user); err != nil {
+		db := newStorage(t)
+		db.SetLedger(user, tt.ledger)
+		if err := rotation.NewVerifier(&fakePod{}, db.node.Store).Forget(t.Context(), user); err != nil {
 			t.Fatal(err)
 		}
-		if _, found := db.ledgers[user]; found == tt.gone {
+		if found := len(db.List("ledger/")) > 0; found == tt.gone {
 			t.Errorf("%s: kept is %v", name, found)
 		}
 	}

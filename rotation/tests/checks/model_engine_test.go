@@ -8,7 +8,6 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
@@ -28,7 +27,7 @@ type model struct {
 	dead      bool   // the process has stopped: nothing is stored any more
 	logins    int
 	trace     []string
-	*fakeStore
+	*faultyStorage
 	verifier *rotation.Verifier
 }
 
@@ -40,7 +39,19 @@ func newModel(t *testing.T, a *rotationtest.ModelAccount, d rotationtest.ModelDi
 		accounttest.WithDirectory(&one)
 	}
 	a.Password, a.Set = "right", time.Now()
-	m := &model{t: t, account: a, directory: d, known: known, stored: "right", fakeStore: newStore(one)}
+	m := &model{t: t, account: a, directory: d, known: known, stored: "right", faultyStorage: newStorage(t, one)}
+	m.EditDirectory("idm", func(d *store.DirectoryEntry) {
+		*d = store.DirectoryEntry{
+			ID: accounttest.DirectoryID, Kind: oracle.IdentityDomain, URL: "https://domain.example", User: "client",
+			AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"},
+		}
+	})
+	m.before(func(context.Context, rotationtest.Op) error {
+		if m.dead {
+			return rotationtest.ErrStorage
+		}
+		return nil
+	})
 	m.restart()
 	m.check(account.ByEngine) // as a write verifies what it stores
 	m.logins = 0
@@ -49,7 +60,8 @@ func newModel(t *testing.T, a *rotationtest.ModelAccount, d rotationtest.ModelDi
 
 func (m *model) restart() {
 	m.dead = false
-	m.verifier = rotation.NewVerifier(m, m)
+	m.faultyStorage.restart()
+	m.verifier = rotation.NewVerifier(m, m.node.Store)
 }
 
 func (m *model) say(format string, facts ...any) {
@@ -64,7 +76,7 @@ func (m *model) fail(what string) {
 	m.t.Fatalf("%s; the account: %v\nthe ledger: %+v", what, m.account, m.ledger())
 }
 
-func (m *model) ledger() account.Ledger { return m.fakeStore.ledger(m.snapshot("gl")) }
+func (m *model) ledger() account.Ledger { return m.faultyStorage.ledger(m.Snapshot("gl")) }
 
 // Ping implements rotation.Pinger.
 func (m *model) Ping(context.Context, oracle.Endpoint) oracle.Answer {
@@ -94,7 +106,7 @@ func (m *model) login(password string) oracle.Findings {
 	f, dies := travels.Deliver(m.account, password, by)
 	m.dead = dies
 	m.say("  a login by the %s with %q: %s, dies: %v; %v", by, password, f.Login, dies, m.account)
-	if m.account.Engine > m.snapshot("gl").Policy.LoginFailureBudget {
+	if m.account.Engine > m.Snapshot("gl").Policy.LoginFailureBudget {
 		m.fail("the engine by itself caused more failed logins in a row than its budget")
 	}
 	return f
@@ -113,51 +125,6 @@ func (m *model) charged() account.Initiator {
 
 func (m *model) look(context.Context) (rotation.Seen, bool) {
 	return rotation.Seen{Status: m.directory.View(m.account, m.known), At: time.Now().UTC().Round(0)}, !m.down
-}
-
-func (m *model) LoadLedger(ctx context.Context, a account.ID) (account.Ledger, error) {
-	if m.dead {
-		return account.Ledger{}, rotationtest.ErrStorage
-	}
-	return m.fakeStore.LoadLedger(ctx, a)
-}
-
-func (m *model) StoreLedger(ctx context.Context, a account.ID, l account.Ledger) error {
-	if m.dead {
-		return rotationtest.ErrStorage
-	}
-	return m.fakeStore.StoreLedger(ctx, a, l)
-}
-
-// AccountOf implements rotation.Integrations.
-func (m *model) AccountOf(_ context.Context, name string, _ account.Side) (account.ID, error) {
-	return m.snapshot(name).Integration.Account(), nil
-}
-
-// LoadIntegration implements rotation.Integrations.
-func (m *model) LoadIntegration(_ context.Context, name string, _ account.Side) (account.Snapshot, store.StoredLogin, error) {
-	return m.snapshot(name), store.StoredLogin{
-		Login: oracle.Login{Password: secret.New(m.stored)}, Fingerprint: account.Fingerprint(m.stored),
-	}, nil
-}
-
-func (m *model) SaveRecord(ctx context.Context, seen account.Snapshot, l account.Ledger, c account.Change) error {
-	if m.dead {
-		return rotationtest.ErrStorage
-	}
-	return m.fakeStore.SaveRecord(ctx, seen, l, c)
-}
-
-// LoadDirectory, SaveHealth, LookUp, LookUpByToken and ForgetToken let a directories ask the model's directory.
-func (m *model) LoadDirectory(context.Context, string) (account.Directory, oracle.Directory, account.Policy, error) {
-	return account.Directory{
-		Name: "idm", ID: accounttest.DirectoryID, Kind: oracle.IdentityDomain, URL: "https://domain.example", User: "client",
-		AllowedUsernames: []string{"*"}, AllowedServerHosts: []string{"*"},
-	}, oracle.Directory{}, account.DefaultPolicy(), nil
-}
-
-func (m *model) SaveHealth(context.Context, account.Directory, oracle.LookUp, time.Time) error {
-	return nil
 }
 
 func (m *model) LookUpByToken(ctx context.Context, _ oracle.Directory, _ string) (oracle.LookUp, bool) {
@@ -179,8 +146,8 @@ func (m *model) LookUp(context.Context, oracle.Directory, string) oracle.LookUp 
 func (m *model) check(by account.Initiator) account.Decision {
 	ctx, cancel := context.WithTimeout(m.t.Context(), 36*time.Second)
 	defer cancel()
-	directories := rotation.NewDirectoryClient(m, m, m.verifier, func(ctx context.Context) (context.Context, context.CancelFunc) { return context.WithCancel(ctx) }, func(string, ...any) {})
-	decision, _ := rotation.NewChecker(m, m.verifier, m, directories).Check(ctx, "gl", rotation.CheckOptions{By: by})
+	directories := rotation.NewDirectoryClient(m.node.Store, m, m.verifier, func(ctx context.Context) (context.Context, context.CancelFunc) { return context.WithCancel(ctx) }, func(string, ...any) {})
+	decision, _ := rotation.NewChecker(m.node.Store, m.verifier, m, directories).Check(ctx, "gl", rotation.CheckOptions{By: by})
 	m.say("check by the %s: %s", by, decision.Denial)
 	if m.dead {
 		m.restart()
@@ -190,7 +157,7 @@ func (m *model) check(by account.Initiator) account.Decision {
 
 // write is a person's write of a password, verified or not.
 func (m *model) write(password string, verify bool) {
-	one := m.snapshot("gl")
+	one := m.Snapshot("gl")
 	user := one.Integration.Account()
 	m.say("somebody writes %q, verified: %v", password, verify)
 	var verification account.Verification
@@ -199,7 +166,7 @@ func (m *model) write(password string, verify bool) {
 		defer cancel()
 		attempt := rotation.Attempt{
 			IntegrationID: one.Integration.ID, CredentialVersion: one.Integration.CredentialVersion + 1, Policy: one.Policy,
-			Fingerprint: account.Fingerprint(password), NotIfRejected: true, Directory: one.Integration.DirectoryID,
+			Fingerprint: m.Fingerprint(user, password), NotIfRejected: true, Directory: one.Integration.DirectoryID,
 			Login: func(context.Context) oracle.Findings { return m.login(password) },
 		}
 		if m.directory != rotationtest.NoDirectory {
@@ -221,8 +188,9 @@ func (m *model) write(password string, verify bool) {
 	if verify {
 		one.Record = account.Checked(one, verification, false, time.Now())
 	}
-	m.stored, m.snapshots["gl"] = password, one
+	m.stored = password
+	m.put(one, password)
 	if !verify {
-		_, _ = m.verifier.PasswordWritten(m.t.Context(), user, account.Fingerprint(password), one.Policy)
+		_, _ = m.verifier.PasswordWritten(m.t.Context(), user, m.Fingerprint(user, password), one.Policy)
 	}
 }

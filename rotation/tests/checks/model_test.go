@@ -50,11 +50,12 @@ func TestSearchForALock(t *testing.T) {
 
 // vary varies what may be configured.
 func (m *model) vary(dice *rand.Rand) {
-	one := m.snapshot("gl")
-	one.Policy.HoldPeriod = []time.Duration{24 * time.Hour, 2 * time.Hour, time.Hour, 0}[dice.IntN(4)]
-	one.Policy.LoginFailureBudget = 1 + dice.IntN(2)
-	one.Policy.OperatorLoginWindow = []time.Duration{time.Hour, time.Minute, 5 * time.Hour}[dice.IntN(3)]
-	m.snapshots["gl"] = one
+	m.EditPolicy(func(p *account.Policy) {
+		p.HoldPeriod = []time.Duration{24 * time.Hour, 2 * time.Hour, time.Hour, 0}[dice.IntN(4)]
+		p.LoginFailureBudget = 1 + dice.IntN(2)
+		p.OperatorLoginWindow = []time.Duration{time.Hour, time.Minute, 5 * time.Hour}[dice.IntN(3)]
+	})
+	m.node.Refresh()
 }
 
 // step is one thing that happens.
@@ -127,12 +128,12 @@ func (m *model) recovers(dice *rand.Rand) {
 		a.Unlock()
 		time.Sleep(a.Lag)
 		m.runs(2 * time.Hour)
-		trusted := m.ledger().Counts && (m.ledger().Counted || account.HoldOf(m.ledger(), m.snapshot("gl").Policy, time.Now()).Refused == 0)
+		trusted := m.ledger().Counts && (m.ledger().Counted || account.HoldOf(m.ledger(), m.Snapshot("gl").Policy, time.Now()).Refused == 0)
 		time.Sleep(time.Second)
 		a.Try(a.Password, "")
 		m.say("somebody else logged in")
 		m.runs(26 * time.Hour)
-		if m.state() != account.StateOK && trusted && m.snapshot("gl").Policy.HoldPeriod > 0 {
+		if m.state() != account.StateOK && trusted && m.Snapshot("gl").Policy.HoldPeriod > 0 {
 			m.fail("nothing is counted any more, and the engine does not come back")
 		}
 	default:
@@ -147,7 +148,7 @@ func (m *model) recovers(dice *rand.Rand) {
 	decision := m.check(account.ByPerson)
 	if decision.Denial == account.DenyInARow {
 		m.say("somebody says that Oracle counts from 0 again")
-		one := m.snapshot("gl")
+		one := m.Snapshot("gl")
 		if err := m.verifier.CountReset(m.t.Context(), one.Integration.Account(), one.Policy); err != nil {
 			m.fail(err.Error())
 		}
@@ -158,14 +159,14 @@ func (m *model) recovers(dice *rand.Rand) {
 	}
 }
 
-func (m *model) state() account.State { return account.Judge(m.snapshot("gl"), time.Now()).State }
+func (m *model) state() account.State { return account.Judge(m.Snapshot("gl"), time.Now()).State }
 
 // runs lets the schedule run that long.
 func (m *model) runs(d time.Duration) {
 	end := time.Now().Add(d)
 	for n := 0; ; n++ {
 		now := time.Now()
-		due := m.snapshot("gl").DueAt(now)
+		due := m.Snapshot("gl").DueAt(now)
 		if due.IsZero() || due.After(end) {
 			break
 		}

@@ -18,8 +18,8 @@ import (
 func loggedIn(t *testing.T, passwords ...string) account.Ledger {
 	t.Helper()
 	const user = "user@pod.example"
-	db := &fakeStore{ledgers: map[account.ID]account.Ledger{}}
-	verifier := rotation.NewVerifier(&fakePod{}, db)
+	db := newStorage(t)
+	verifier := rotation.NewVerifier(&fakePod{}, db.node.Store)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	for _, password := range passwords {
@@ -33,7 +33,7 @@ func loggedIn(t *testing.T, passwords ...string) account.Ledger {
 			t.Fatalf("%q: %+v, %v", password, verification, err)
 		}
 	}
-	return db.ledgers[user]
+	return db.Ledger(user)
 }
 
 func TestWhichPasswordsARotationReplaced(t *testing.T) {

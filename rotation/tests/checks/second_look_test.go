@@ -55,7 +55,7 @@ func TestTwoLooksAroundALogin(t *testing.T) {
 				directory, pod := newDirectory(tt.before), &fakePod{findings: []oracle.Findings{tt.login}}
 				directory.byToken = true
 				pod.onSurvey = func() { directory.sees(tt.after) }
-				b := newBench(directory, pod, one)
+				b := newBench(t, directory, pod, one)
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
@@ -76,12 +76,10 @@ func TestALookThatAnotherProcessOvertook(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one := recentBehind("gl")
 		directory := newDirectory(loggedInAt(0, 2))
-		b := newBench(directory, &fakePod{findings: []oracle.Findings{acceptedAnswered}}, one)
+		b := newBench(t, directory, &fakePod{findings: []oracle.Findings{acceptedAnswered}}, one)
 		directory.onLogin = func() {
 			if directory.onLogin = nil; b.pod.surveys == 0 {
-				b.db.mu.Lock()
-				defer b.db.mu.Unlock()
-				b.db.ledgers[one.Integration.Account()] = account.Ledger{Revision: 7}
+				b.db.SetLedger(one.Integration.Account(), account.Ledger{Revision: 7})
 				directory.view = loggedInAt(time.Hour, 0)
 			}
 		}
@@ -100,12 +98,12 @@ func TestASecondLookWithoutAnAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one := recentBehind("gl")
 		pod := &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
-		b := newBench(newDirectory(accounttest.Counted(3)), pod, one)
-		pod.onSurvey = func() { b.directory.loadFails = true }
+		b := newBench(t, newDirectory(accounttest.Counted(3)), pod, one)
+		pod.onSurvey = func() { b.db.fail(reads, "directory") }
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		after := b.db.snapshot("gl")
+		after := b.db.Snapshot("gl")
 		if shown, v := account.StateAt(after, time.Now()); shown != after.Record.Reported || v.Reason != account.ReasonRefused {
 			t.Errorf("stored as %+v, shown as %+v", after.Record.Reported, shown)
 		}
@@ -118,11 +116,11 @@ func TestNoLookWhileALoginIsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one := recentBehind("gl")
 		one.Ledger = account.Ledger{}.Charged(accounttest.Login("x", time.Now()))
-		b := newBench(newDirectory(accounttest.Counted(1)), &fakePod{}, one)
+		b := newBench(t, newDirectory(accounttest.Counted(1)), &fakePod{}, one)
 		if decision, err := b.check(t, "gl", account.ByPerson); err != nil || decision.Denial != account.DenyInFlight {
 			t.Errorf("%+v, %v", decision, err)
 		}
-		if logins, _, _ := b.directory.asked(); logins != 0 {
+		if logins, _ := b.directory.asked(); logins != 0 {
 			t.Error("the directory was asked")
 		}
 		time.Sleep(35 * time.Second)
@@ -168,16 +166,16 @@ func TestALookIsDatedByItsAnswer(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		one := recentBehind("gl")
 		directory := newDirectory(accounttest.LockedView())
-		b := newBench(directory, &fakePod{}, one)
+		b := newBench(t, directory, &fakePod{}, one)
 		answered := time.Time{}
 		directory.onLogin = func() {
 			answered = time.Now()
-			b.db.slow(3 * time.Second)
+			b.db.delay(reads, "ledger", 3*time.Second)
 		}
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if seen := b.db.snapshot("gl").Ledger.Observation; seen == nil || !seen.Observed.Equal(answered) {
+		if seen := b.db.Snapshot("gl").Ledger.Observation; seen == nil || !seen.Observed.Equal(answered) {
 			t.Errorf("answered at %v, and dated %+v", answered, seen)
 		}
 	})

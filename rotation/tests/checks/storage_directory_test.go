@@ -37,7 +37,7 @@ func TestStorageFailsAtEveryOperationWithADirectory(t *testing.T) {
 				synctest.Test(t, func(t *testing.T) {
 					one := recentBehind("gl")
 					directory, pod := newDirectory(accounttest.Counted(0)), &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
-					b := newBench(directory, pod, one)
+					b := newBench(t, directory, pod, one)
 					b.db.failAt = n
 					directory.answers = []oracle.LookUp{lookUp}
 					directory.onLogin = func() {
@@ -90,7 +90,7 @@ func TestNoRequestWithoutAWriteJustBefore(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			directory, pod := newDirectory(accounttest.Counted(0)), &fakePod{}
 			directory.byToken = byToken
-			b := newBench(directory, pod, recentBehind("gl"))
+			b := newBench(t, directory, pod, recentBehind("gl"))
 			b.db.failAt = 3 // load when its turn has come, the ledger, and its write
 			if _, err := b.check(t, "gl", account.ByEngine); !errors.Is(err, rotationtest.ErrStorage) {
 				t.Fatal(err)
@@ -106,7 +106,7 @@ func TestNoRequestWithoutAWriteJustBefore(t *testing.T) {
 func TestALookAfterTheLoginThatFails(t *testing.T) {
 	t.Parallel()
 	for name, fails := range map[string]func(*bench){
-		"the directory is gone":       func(b *bench) { b.directory.loadFails = true },
+		"the directory is gone":       func(b *bench) { b.db.fail(reads, "directory") },
 		"its answer cannot be stored": func(b *bench) { b.db.failAt = b.db.ops + 8 },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -114,7 +114,7 @@ func TestALookAfterTheLoginThatFails(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				one := recentBehind("gl")
 				pod := &fakePod{findings: []oracle.Findings{rotationtest.Refusal}}
-				b := newBench(newDirectory(accounttest.Counted(0)), pod, one)
+				b := newBench(t, newDirectory(accounttest.Counted(0)), pod, one)
 				pod.onSurvey = func() { fails(b) }
 				decision, err := b.check(t, "gl", account.ByEngine)
 				if err != nil || decision.Denial != account.Allowed {
@@ -126,21 +126,6 @@ func TestALookAfterTheLoginThatFails(t *testing.T) {
 			})
 		})
 	}
-}
-
-// counting counts the writes of accounts, and refuses them when its process was replaced.
-type counting struct {
-	*fakeStore
-	replaced bool
-	writes   int
-}
-
-func (s *counting) StoreLedger(ctx context.Context, a account.ID, l account.Ledger) error {
-	if s.replaced {
-		return rotationtest.ErrStorage
-	}
-	s.writes++
-	return s.fakeStore.StoreLedger(ctx, a, l)
 }
 
 // A directory is asked only by a process that may write: one that has just stored something, or stores something first.
@@ -158,15 +143,24 @@ func TestADirectoryIsAskedByWhoMayWrite(t *testing.T) {
 	} {
 		for _, replaced := range []bool{false, true} {
 			synctest.Test(t, func(t *testing.T) {
-				db := &counting{fakeStore: newStore(), replaced: replaced}
+				db, written := newStorage(t), 0
+				db.before(func(_ context.Context, op rotationtest.Op) error {
+					if op.Write && replaced {
+						return rotationtest.ErrStorage
+					}
+					if op.Write && op.In("ledger") {
+						written++
+					}
+					return nil
+				})
 				asked, writes := 0, 0
 				ctx, cancel := context.WithTimeout(t.Context(), 36*time.Second)
 				defer cancel()
-				_, err := rotation.NewVerifier(&fakePod{}, db).Verify(ctx, "user@pod.example", account.ByEngine, func(context.Context) (rotation.Attempt, error) {
+				_, err := rotation.NewVerifier(&fakePod{}, db.node.Store).Verify(ctx, "user@pod.example", account.ByEngine, func(context.Context) (rotation.Attempt, error) {
 					return rotation.Attempt{
 						Policy: account.DefaultPolicy(), Directory: accounttest.DirectoryID, Stored: tt.stored(time.Now()),
 						Look: func(context.Context) (rotation.Seen, bool) {
-							asked, writes = asked+1, db.writes
+							asked, writes = asked+1, written
 							return rotation.Seen{}, false
 						},
 						Login: func(context.Context) oracle.Findings { return rotationtest.Accepted },

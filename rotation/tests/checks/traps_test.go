@@ -30,7 +30,7 @@ func TestTrapANewlySetPasswordIsNoEvidence(t *testing.T) {
 			if m.logins != 2 || m.account.Locked {
 				m.fail("a password that was set elsewhere was taken as evidence")
 			}
-			v := account.Judge(m.snapshot("gl"), time.Now())
+			v := account.Judge(m.Snapshot("gl"), time.Now())
 			if directory == rotationtest.CountsLogins && (v.Reason != account.ReasonSetElsewhere || v.Confidence != account.Inferred) {
 				t.Errorf("shown as %s, %s", v.Reason, v.Confidence)
 			}
@@ -60,7 +60,7 @@ func TestTrapALoginInTheLagAfterAnUnlock(t *testing.T) {
 			before := m.logins
 			m.account.Unlock()
 			m.runs(59 * time.Minute)
-			if v := account.Judge(m.snapshot("gl"), time.Now()); m.logins != before || v.State != account.StateRejected || v.Reason != account.ReasonUnlockedWaiting {
+			if v := account.Judge(m.Snapshot("gl"), time.Now()); m.logins != before || v.State != account.StateRejected || v.Reason != account.ReasonUnlockedWaiting {
 				t.Errorf("in the lag: %d logins, %s %s", m.logins-before, v.State, v.Reason)
 			}
 			m.runs(2 * time.Hour)
@@ -89,14 +89,14 @@ func TestTrapALoginThatArrivesLate(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		one := recent("gl")
-		db, late, pod := newStore(one), &stoppedPod{wakes: 10 * time.Minute}, &fakePod{}
+		db, late, pod := newStorage(t, one), &stoppedPod{wakes: 10 * time.Minute}, &fakePod{}
 		done := make(chan error)
 		go func() {
-			_, err := checkWith(t, rotation.NewChecker(db, rotation.NewVerifier(late, db), late, nil), account.ByEngine)
+			_, err := checkWith(t, rotation.NewChecker(db.node.Store, rotation.NewVerifier(late, db.node.Store), late, nil), account.ByEngine)
 			done <- err
 		}()
 		synctest.Wait()
-		other := rotation.NewChecker(db, rotation.NewVerifier(pod, db), pod, nil)
+		other := rotation.NewChecker(db.node.Store, rotation.NewVerifier(pod, db.node.Store), pod, nil)
 		time.Sleep(35*time.Second - 1)
 		if got, _ := checkWith(t, other, account.ByPerson); got.Denial != account.DenyInFlight || pod.surveys != 0 {
 			t.Errorf("while the first may still leave: %+v, %d logins", got, pod.surveys)
@@ -145,9 +145,9 @@ func TestTrapAGuardThatTwoCrashesClosed(t *testing.T) {
 				if state := m.state(); state != account.StateOK {
 					t.Errorf("while the second may still be answered: %s", state)
 				}
-				changes := account.Judge(m.snapshot("gl"), time.Now()).ChangesAt
+				changes := account.Judge(m.Snapshot("gl"), time.Now()).ChangesAt
 				time.Sleep(time.Until(changes))
-				v := account.Judge(m.snapshot("gl"), time.Now())
+				v := account.Judge(m.Snapshot("gl"), time.Now())
 				if v.State != account.StateUnreachable || v.Reason != account.ReasonLoginUnanswered || !strings.Contains(v.Message, "action=release") {
 					t.Errorf("at once: %s %s: %s", v.State, v.Reason, v.Message)
 				}
@@ -240,11 +240,11 @@ func TestTrapAnOldViewOfALock(t *testing.T) {
 		m.down = true
 		m.account.Unlock()
 		m.check(account.ByEngine)
-		v := account.Judge(m.snapshot("gl"), time.Now())
+		v := account.Judge(m.Snapshot("gl"), time.Now())
 		if v.State != account.StateOK || account.HoldOf(m.ledger(), account.DefaultPolicy(), time.Now()).Held {
 			t.Errorf("shown as %s %s %s after %d logins", v.State, v.Reason, v.Confidence, m.logins)
 		}
-		if view, _, found := m.snapshot("gl").UserStatus(); !found || view.Locked != oracle.Yes {
+		if view, _, found := m.Snapshot("gl").UserStatus(); !found || view.Locked != oracle.Yes {
 			t.Error("what the directory last said is not remembered")
 		}
 		if m.runs(24 * time.Hour); m.state() != account.StateOK {
@@ -271,7 +271,7 @@ func TestADirectoryThatIsDownForGood(t *testing.T) {
 				m.down = true
 				m.account.Unlock()
 				m.account.Inactive, m.account.Count = false, 0
-				if m.runs(3 * time.Hour); m.state() != account.StateOK || !strings.Contains(account.Judge(m.snapshot("gl"), time.Now()).Message, "did not answer") {
+				if m.runs(3 * time.Hour); m.state() != account.StateOK || !strings.Contains(account.Judge(m.Snapshot("gl"), time.Now()).Message, "did not answer") {
 					m.fail("the account does not come back without its directory, or nobody is told")
 				}
 			})

@@ -13,6 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // What a clock wrote that was ahead is corrected in storage before anything of it is believed.
@@ -25,21 +26,24 @@ func TestAClockThatWasAheadIsCorrected(t *testing.T) {
 		right func(w *world, now time.Time) bool
 	}{
 		"a request": {
-			isSent, func(w *world, ahead time.Time) { w.credential.Progress.Deadline = ahead },
+			isSent, func(w *world, ahead time.Time) { w.edit(func(c *account.Credential) { c.Progress.Deadline = ahead }) },
 			func(w *world, now time.Time) bool {
-				return w.credential.Progress.Deadline.Equal(now.Add(40 * time.Second))
+				return w.credential().Progress.Deadline.Equal(now.Add(40 * time.Second))
 			},
 		},
 		"the beginning": {
-			isSent, func(w *world, ahead time.Time) { w.credential.Progress.Began = ahead },
-			func(w *world, now time.Time) bool { return w.credential.Progress.Began.Equal(now) },
+			isSent, func(w *world, ahead time.Time) { w.edit(func(c *account.Credential) { c.Progress.Began = ahead }) },
+			func(w *world, now time.Time) bool { return w.credential().Progress.Began.Equal(now) },
 		},
 		"a refusal": {
-			isPromised, func(w *world, ahead time.Time) { w.credential.Progress.RefusedAt = ahead },
-			func(w *world, now time.Time) bool { return w.credential.Progress.RefusedAt.Equal(now) },
+			isPromised, func(w *world, ahead time.Time) { w.edit(func(c *account.Credential) { c.Progress.RefusedAt = ahead }) },
+			func(w *world, now time.Time) bool { return w.credential().Progress.RefusedAt.Equal(now) },
 		},
 		"a kept password": {
-			atRest, func(w *world, ahead time.Time) { keeping("kept")(w); w.target().Candidates[0].Deadline = ahead },
+			atRest, func(w *world, ahead time.Time) {
+				keeping("kept")(w)
+				w.edit(func(c *account.Credential) { targetOf(c).Candidates[0].Deadline = ahead })
+			},
 			func(w *world, now time.Time) bool { return w.target().Candidates[0].Deadline.Equal(now) },
 		},
 	}
@@ -54,11 +58,11 @@ func TestAClockThatWasAheadIsCorrected(t *testing.T) {
 				if action, at := w.due(); tt.stage != atRest && (action != account.ActionRotate || at.After(now)) {
 					t.Errorf("%s: due at %v", name, at)
 				}
-				w.beforeSave[w.saves+2] = func() { w.saveFails = w.saves } // only the first step
+				w.saveFails = w.saves + 2 // only the first step
 				p := w.process()
 				_, _ = p.rotate(account.ByEngine)
-				if !strings.HasPrefix(w.took(), "store "+string(w.credential.Progress.InPhase())) || !tt.right(w, now) {
-					t.Errorf("%s, of %s: %s: %+v", name, k, w.inStore(), w.credential.Progress)
+				if !strings.HasPrefix(w.took(), "store "+string(w.credential().Progress.InPhase())) || !tt.right(w, now) {
+					t.Errorf("%s, of %s: %s: %+v", name, k, w.inStore(), w.credential().Progress)
 				}
 			})
 		}
@@ -71,7 +75,7 @@ func TestAClockThatIsAheadABitIsBelieved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, overDomain)
 		w.reaches(isSent)
-		w.credential.Progress.Deadline = time.Now().Add(5*time.Minute + 40*time.Second)
+		w.edit(func(c *account.Credential) { c.Progress.Deadline = time.Now().Add(5*time.Minute + 40*time.Second) })
 		outcome, err := w.process().rotate(account.ByEngine)
 		if err != nil || outcome.Error != account.AnswerLost || w.took() != "" {
 			t.Errorf("%+v, %v, %s", outcome, err, w.inStore())
@@ -88,7 +92,7 @@ func TestAPauseBeforeAnythingWasSent(t *testing.T) {
 			p := w.process()
 			p.stopsAt = 3 // once it has read the account and stored what it prepared
 			_, _ = p.rotate(by)
-			w.credential.Integration.PausedUntil = time.Now().Add(time.Hour)
+			w.pause(time.Hour)
 			outcome, err := w.process().rotate(account.ByEngine)
 			if err != nil || outcome.Error != want || strings.Contains(w.took(), "set new-1") != (want == account.NoFailure) {
 				t.Errorf("prepared by the %s: %+v, %v, %s", by, outcome, err, w.inStore())
@@ -102,15 +106,17 @@ func TestWhatWasPreparedMayNotBeWanted(t *testing.T) {
 	t.Parallel()
 	for why, alter := range map[account.Failure]func(*world){
 		account.LoginsCharged: ledgerWith(refusedBy(account.ByEngine)),
-		account.SharedAccount: func(w *world) { w.credential.Shared = true },
-		account.NeverLoggedIn: func(w *world) { w.credential.Current.KnownUser = false },
+		account.SharedAccount: func(w *world) {
+			w.EditDirectory("other", func(d *store.DirectoryEntry) { *d = directoryEntry(ofDirectory) })
+		},
+		account.NeverLoggedIn: func(w *world) { w.EditIntegration("gl", func(e *store.IntegrationEntry) { e.KnownUser = false }) },
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, overFusion)
 			w.reaches(isPrepared)
 			alter(w)
 			outcome, err := w.process().rotate(account.ByEngine)
-			if err != nil || outcome.Error != why || w.took() != "store idle (rotation failed)" || len(w.credential.Current.Candidates) != 0 {
+			if err != nil || outcome.Error != why || w.took() != "store idle (rotation failed)" || len(w.credential().Current.Candidates) != 0 {
 				t.Errorf("%s: %+v, %v, %s", why, outcome, err, w.inStore())
 			}
 		})
@@ -133,7 +139,7 @@ func TestADirectoryThatShowsALockRightBefore(t *testing.T) {
 				if sent := strings.Contains(w.took(), "set new-1"); err != nil || sent != sends || !sends && outcome.Error != account.LoginHeldBack {
 					t.Errorf("by the %s: sent %v, %+v, %v", by, sent, outcome, err)
 				}
-				if l := w.ledgers[w.account()]; !l.SeenLocked && !l.SeenInactive && !sends {
+				if l := w.Ledger(w.account()); !l.SeenLocked && !l.SeenInactive && !sends {
 					t.Errorf("it is not remembered: %+v", l)
 				}
 			})
@@ -146,7 +152,7 @@ func TestAUserWithoutTimeDoesNotSetItsOwnPassword(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, bySelf)
-		w.credential.Endpoint.Timeout = time.Minute
+		w.EditIntegration("gl", func(e *store.IntegrationEntry) { e.Timeout = time.Minute })
 		p := w.process()
 		ctx, cancel := context.WithTimeout(t.Context(), 15*time.Second)
 		defer cancel()
@@ -169,21 +175,21 @@ func TestADirectoryThatIsHeldSetsNothing(t *testing.T) {
 		alter func(w *world)
 		want  account.Failure
 	}{
-		"held, before the look": {func(w *world) { w.ledgers[admin] = accounttest.Spent(refused, refused) }, account.DirectorySilent},
+		"held, before the look": {func(w *world) { w.SetLedger(admin, accounttest.Spent(refused, refused)) }, account.DirectorySilent},
 		"held, between look and request": {func(w *world) {
-			w.beforeSave[2] = func() { w.ledgers[admin], w.written[admin] = accounttest.Spent(refused, refused), w.written[admin]+1 }
+			w.beforeSave[2] = func() { w.SetLedger(admin, accounttest.Spent(refused, refused)) }
 		}, account.NotDone},
 		"no answer to the ping": {func(w *world) {
-			w.beforeSave[2] = func() { w.ledgers[admin], w.podDown = account.Ledger{Ping: true}, true; w.written[admin]++ }
+			w.beforeSave[2] = func() { w.SetLedger(admin, account.Ledger{Ping: true}); w.podDown = true }
 		}, account.NotDone},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, overFusion, tt.alter)
 			outcome, err := w.process().rotate(account.ByEngine)
-			if err != nil || outcome.Error != tt.want || strings.Contains(w.took(), "set ") || w.credential.Progress.InPhase() != account.PhaseIdle {
+			if err != nil || outcome.Error != tt.want || strings.Contains(w.took(), "set ") || w.credential().Progress.InPhase() != account.PhaseIdle {
 				t.Errorf("%s: %+v, %v, %s", name, outcome, err, w.inStore())
 			}
-			if len(w.credential.Current.Candidates) != 0 {
+			if len(w.credential().Current.Candidates) != 0 {
 				t.Errorf("%s: what was not sent is kept: %s", name, w.inStore())
 			}
 		})
@@ -214,8 +220,7 @@ func TestARotationWaitsForTheUsersLogins(t *testing.T) {
 			waited <- err
 		}()
 		synctest.Wait()
-		other := *w.credential.Standby
-		w.credential.Current, w.credential.Standby = other, &account.Passwords{Username: gl, Stored: w.credential.Current.Stored, KnownUser: true, LoggedIn: true}
+		w.EditIntegration("gl", func(e *store.IntegrationEntry) { *e = e.Swapped() })
 		close(release)
 		if err := <-done; !errors.Is(err, errNotDue) {
 			t.Error(err)

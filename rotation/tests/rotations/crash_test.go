@@ -36,7 +36,7 @@ func (p *process) runs(d time.Duration) {
 // isRight says whether nothing is left to settle, and the stored password is the live one.
 func (w *world) isRight() bool {
 	w.carriesOut()
-	return w.credential.Progress.InPhase() == account.PhaseIdle && w.target().Stored.Reveal() == w.user().Password
+	return w.credential().Progress.InPhase() == account.PhaseIdle && w.target().Stored.Reveal() == w.user().Password
 }
 
 // personSettles is a person who says which password is live, until one is.

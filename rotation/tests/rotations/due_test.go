@@ -174,12 +174,12 @@ func TestNothingIsDueAtOnceAgain(t *testing.T) {
 		"unlocked recently":            unlocked(10 * time.Minute),
 		"locked":                       func(w *world) { w.counts = true; w.user().Locked, w.user().Count = true, 5 },
 		"one more refusal would lock":  func(w *world) { w.counts = true; w.user().Count = 4 },
-		"the permission was withdrawn": func(w *world) { w.forbidden = true },
+		"the permission was withdrawn": func(w *world) { w.forbid(true) },
 		"somebody set another":         liveIs(byHand),
 		"one is kept":                  keeping("kept"),
 		"one is kept and refused":      func(w *world) { keeping("kept")(w); ledgerWith(refusedBy(account.ByEngine))(w); liveIs(byHand)(w) },
 		"one is kept, the pod down":    func(w *world) { keeping("kept")(w); ledgerWith(refusedBy(account.ByEngine))(w); w.podDown = true },
-		"paused":                       func(w *world) { w.credential.Integration.PausedUntil = time.Now().Add(account.Day) },
+		"paused":                       func(w *world) { w.pause(account.Day) },
 		"a budget of one":              budget(1),
 	}
 	for name, trouble := range troubles {
@@ -192,7 +192,7 @@ func TestNothingIsDueAtOnceAgain(t *testing.T) {
 						w.quiet = true
 						w.reaches(s)
 						trouble(w)
-						w.credential.Policy.RotationPeriod = time.Hour
+						w.EditPolicy(func(p *account.Policy) { p.RotationPeriod = time.Hour })
 						p := w.process()
 						p.runs(6 * time.Hour)
 						if t.Failed() {
@@ -213,7 +213,7 @@ func TestARotationThatIsNotPermittedAnyMore(t *testing.T) {
 		p := w.process()
 		refused := errors.New("put off")
 		_, err := p.rotator.Rotate(t.Context(), p.owner(), rotation.RotateOptions{By: account.ByEngine, Permitted: func(h account.Credential) error {
-			if h.Revision != w.credential.Revision {
+			if h.Revision != w.credential().Revision {
 				t.Error("it is asked of another step")
 			}
 			return refused

@@ -10,6 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // liveIs sets another password in Oracle than the stored one.
@@ -20,8 +21,8 @@ func liveIs(password string) func(*world) {
 // refusedAs is a kept password that Oracle refused so long ago.
 func refusedAs(password string, ago time.Duration) func(*world) {
 	return func(w *world) {
-		l := w.ledgers[w.account()]
-		w.ledgers[w.account()] = l.Rejected(account.Fingerprint(string(w.account())+"/"+password), time.Now().Add(-ago))
+		l := w.Ledger(w.account())
+		w.SetLedger(w.account(), l.Rejected(w.Fingerprint(w.account(), password), time.Now().Add(-ago)))
 	}
 }
 
@@ -76,19 +77,23 @@ func TestTryKept(t *testing.T) {
 		},
 		"it is a month old, and nobody has logged in since": {
 			bySelf,
-			[]func(*world){keeping("kept"), liveIs("kept"), func(w *world) { w.target().Candidates[0].Deadline = time.Now().Add(-30 * account.Day) }},
+			[]func(*world){keeping("kept"), liveIs("kept"), func(w *world) {
+				w.edit(func(c *account.Credential) { targetOf(c).Candidates[0].Deadline = time.Now().Add(-30 * account.Day) })
+			}},
 			"login kept: accepted, store idle (rotation done); idle | API_GL kept was old",
 		},
 		"Oracle said that it set it, however long ago": {
 			bySelf,
 			[]func(*world){keeping("kept"), liveIs("kept"), func(w *world) {
-				w.target().Candidates[0].Deadline, w.target().Candidates[0].Acknowledged = time.Now().Add(-1000*time.Hour), true
+				w.edit(func(c *account.Credential) {
+					targetOf(c).Candidates[0].Deadline, targetOf(c).Candidates[0].Acknowledged = time.Now().Add(-1000*time.Hour), true
+				})
 			}},
 			"login kept: accepted, store idle (rotation done); idle | API_GL kept was old",
 		},
 		"the hold does not keep it": {
 			overFusion,
-			[]func(*world){keeping("kept"), liveIs("kept"), refused, func(w *world) { w.credential.Policy.HoldPeriod = 0 }},
+			[]func(*world){keeping("kept"), liveIs("kept"), refused, func(w *world) { w.EditPolicy(func(p *account.Policy) { p.HoldPeriod = 0 }) }},
 			"look, login kept: accepted, store idle (rotation done); idle | API_GL kept was old",
 		},
 		"a budget of one does": {
@@ -104,7 +109,9 @@ func TestTryKept(t *testing.T) {
 		},
 		"the stored one never logged in": {
 			bySelf,
-			[]func(*world){keeping("kept"), liveIs("kept"), func(w *world) { w.credential.Current.LoggedIn, w.credential.Current.SetByUs = false, true }},
+			[]func(*world){keeping("kept"), liveIs("kept"), func(w *world) {
+				w.EditIntegration("gl", func(e *store.IntegrationEntry) { e.LoggedIn, e.PasswordSetSource = false, "engine" })
+			}},
 			"login kept: accepted, store idle (rotation done); idle | API_GL kept or old",
 		},
 	}
@@ -128,7 +135,7 @@ func TestTryKeptWaitsForARotation(t *testing.T) {
 	for _, phase := range account.Phases() {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, bySelf, keeping("kept"), liveIs("kept"))
-			w.credential.Progress.Phase = phase
+			w.edit(func(c *account.Credential) { c.Progress.Phase = phase })
 			_, err := w.process().tryKept(account.SideCurrent)
 			if tried := w.took() != ""; tried != (phase == account.PhaseIdle) || err != nil {
 				t.Errorf("%s: tried %v, %v", phase, tried, err)
@@ -156,8 +163,8 @@ func TestTryKeptOfTheCurrentAccountOfAPair(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, pairOverFusion, keeping("other"))
-		sent := account.Candidate{Password: w.credential.Standby.Candidates[0].Password, Deadline: time.Now()}
-		w.credential.Current.Candidates = []account.Candidate{sent}
+		sent := account.Candidate{Password: w.credential().Standby.Candidates[0].Password, Deadline: time.Now()}
+		w.edit(func(c *account.Credential) { c.Current.Candidates = []account.Candidate{sent} })
 		w.users[gl].Password = "other"
 		_, err := w.process().tryKept(account.SideCurrent)
 		want := "look, login other: accepted, store idle (rotation done); idle | API_GL other was old | API_GL_2 old-2 or other"
@@ -189,19 +196,21 @@ func TestHowLongAPasswordIsKept(t *testing.T) {
 			if tt.alter != nil {
 				tt.alter(w)
 			}
-			sent := w.credential.Current.Candidates[0].Deadline
+			sent := w.credential().Current.Candidates[0].Deadline
 			for _, at := range tt.logins {
 				time.Sleep(time.Until(sent.Add(at)))
 				w.process().check(account.SideCurrent, account.ByPerson)
 			}
-			if kept := len(w.credential.Current.Candidates) == 1; kept != tt.kept {
+			if kept := len(w.credential().Current.Candidates) == 1; kept != tt.kept {
 				t.Errorf("%s: kept %v", name, kept)
 			}
 		})
 	}
 }
 
-func acknowledged(w *world) { w.target().Candidates[0].Acknowledged = true }
+func acknowledged(w *world) {
+	w.edit(func(c *account.Credential) { targetOf(c).Candidates[0].Acknowledged = true })
+}
 
 func TestKeptUntil(t *testing.T) {
 	t.Parallel()
@@ -257,11 +266,11 @@ func TestFiveAreKept(t *testing.T) {
 				t.Errorf("by the %s, as old as it gets: %+v", by, outcome)
 			}
 			time.Sleep(time.Nanosecond)
-			if outcome, _ := p.rotate(by); outcome.Error != account.NoFailure || w.credential.Current.Stored.Reveal() != "5" {
+			if outcome, _ := p.rotate(by); outcome.Error != account.NoFailure || w.credential().Current.Stored.Reveal() != "5" {
 				t.Errorf("by the %s, a day later: %+v, %s", by, outcome, w.inStore())
 			}
 			// The one that was sent again too: its first request may still come.
-			if kept := fmt.Sprint(len(w.credential.Current.Candidates)); kept != "4" {
+			if kept := fmt.Sprint(len(w.credential().Current.Candidates)); kept != "4" {
 				t.Errorf("%s are kept: %s", kept, w.inStore())
 			}
 		})

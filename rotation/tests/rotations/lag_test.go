@@ -140,7 +140,7 @@ func TestAReleaseWhileTheAPILagsEndsNoRotation(t *testing.T) {
 					t.Fatalf("the rotation ended with %+v, %v", outcome, err)
 				}
 				time.Sleep(10 * time.Minute)
-				if outcome, err := p.rotate(account.ByPerson); err != nil || outcome.Error != account.NotProved || w.credential.Progress.InPhase() != account.PhaseUnverified {
+				if outcome, err := p.rotate(account.ByPerson); err != nil || outcome.Error != account.NotProved || w.credential().Progress.InPhase() != account.PhaseUnverified {
 					t.Fatalf("%s: released too early it ended with %+v, %v: %s", k, outcome, err, w.inStore())
 				}
 				time.Sleep(time.Hour)
@@ -194,7 +194,7 @@ var lateEnvironments = map[string]tale{
 	},
 	"with a budget of one it waits, and spends the login of the engine": {
 		kind: overDomain, by: account.ByPerson, alter: []func(*world){
-			answering(late), func(w *world) { w.credential.Policy.OperatorLoginBudget = 1 },
+			answering(late), func(w *world) { w.EditPolicy(func(p *account.Policy) { p.OperatorLoginBudget = 1 }) },
 		},
 		want: []string{
 			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,

@@ -80,7 +80,7 @@ func (p *process) logsIn(ctx context.Context, login oracle.Login) oracle.Finding
 
 // charged is on whose budget a login goes, by what is stored.
 func (w *world) charged(user string) account.Initiator {
-	for _, c := range w.ledgers[account.IDOf(user, podURL)].Charges {
+	for _, c := range w.Ledger(account.IDOf(user, podURL)).Charges {
 		if c.State == account.ChargePending {
 			if time.Now().After(c.Deadline) {
 				w.t.Errorf("a login of %s left after its deadline", user)
@@ -152,7 +152,7 @@ func (w *world) view(username string) oracle.UserStatus {
 	if w.unknown {
 		return oracle.UserStatus{Found: oracle.No}
 	}
-	if w.credential.Integration.DirectoryKind == oracle.IdentityDomain && !w.undated {
+	if w.kind.overDomain() && !w.undated {
 		view.PasswordSet = user.Set
 	}
 	return view
@@ -168,31 +168,7 @@ func (p *process) LookUpByToken(ctx context.Context, _ oracle.Directory, usernam
 
 func (*process) ForgetToken(oracle.Directory) {}
 
-// LoadDirectory implements rotation.Directories.
-func (p *process) LoadDirectory(context.Context, string) (account.Directory, oracle.Directory, account.Policy, error) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.dead {
-		return account.Directory{}, oracle.Directory{}, account.Policy{}, errDead
-	}
-	d := account.Directory{
-		Name: "idm", ID: accounttest.DirectoryID, LoginRevision: 1, Kind: p.credential.Integration.DirectoryKind, URL: podURL, User: "ADMIN",
-		AllowedUsernames: []string{"API_*"}, AllowedServerHosts: []string{"*"},
-	}
-	if d.Kind == oracle.IdentityDomain {
-		d.URL = "https://domain.example"
-	}
-	if p.forbidden {
-		d.AllowedUsernames = []string{"NOBODY"}
-	}
-	return d, oracle.Directory{Kind: d.Kind, Login: oracle.Login{Username: "ADMIN", Password: secret.New("admin")}}, account.DefaultPolicy(), nil
-}
-
-func (*process) SaveHealth(context.Context, account.Directory, oracle.LookUp, time.Time) error {
-	return nil
-}
-
-// Draw implements rotation.Surroundings.
+// Draw implements rotation.PasswordSource.
 func (p *process) Draw(_ context.Context, h account.Credential, username string) (secret.Value, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -211,9 +187,9 @@ func (p *process) Draw(_ context.Context, h account.Credential, username string)
 	return secret.New(fmt.Sprintf("new-%d", p.draws)), nil
 }
 
-// Fingerprint implements rotation.Surroundings.
+// Fingerprint implements rotation.PasswordSource.
 func (p *process) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
-	return account.Fingerprint(string(user) + "/" + password.Reveal()), ctx.Err()
+	return p.Storage.Fingerprint(user, password.Reveal()), ctx.Err()
 }
 
 func (*process) Jitter() float64 { return 1 }

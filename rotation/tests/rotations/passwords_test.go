@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // candidates gives what is kept of the account that a rotation changes, the stored one included.
@@ -48,7 +48,7 @@ func TestALateRequestIsKeptBesideItsOwnPassword(t *testing.T) {
 			if !w.isRight() || w.candidates() != tt.kept {
 				t.Fatalf("%s: %s; %s", name, w.inStore(), w.candidates())
 			}
-			if _, err := p.rotate(account.ByEngine); err != nil || w.credential.Current.Stored.Reveal() != "new-2" {
+			if _, err := p.rotate(account.ByEngine); err != nil || w.credential().Current.Stored.Reveal() != "new-2" {
 				t.Fatalf("%s: %v, %s", name, err, w.inStore())
 			}
 			if w.candidates() != tt.kept {
@@ -76,7 +76,7 @@ func TestALateRequestComesBack(t *testing.T) {
 			}
 		}
 		p.runs(23 * time.Hour)
-		if w.user().Password != "new-1" || w.credential.Current.Stored.Reveal() != "new-1" {
+		if w.user().Password != "new-1" || w.credential().Current.Stored.Reveal() != "new-1" {
 			t.Errorf("%q is live; %s", w.user().Password, w.inStore())
 		}
 		w.livePasswordIsStored()
@@ -91,12 +91,12 @@ func TestALateRequestOfAnEarlierRotationComesBack(t *testing.T) {
 		p := w.process()
 		p.story(account.ByEngine) // not applied, and kept
 		for _, want := range []string{"new-1", "new-2", "new-3"} {
-			if _, err := p.rotate(account.ByEngine); err != nil || w.credential.Current.Stored.Reveal() != want {
+			if _, err := p.rotate(account.ByEngine); err != nil || w.credential().Current.Stored.Reveal() != want {
 				t.Fatalf("%v, %s", err, w.inStore())
 			}
 		}
 		p.runs(23 * time.Hour)
-		if w.user().Password != "new-1" || w.credential.Current.Stored.Reveal() != "new-1" {
+		if w.user().Password != "new-1" || w.credential().Current.Stored.Reveal() != "new-1" {
 			t.Errorf("%q is live; %s", w.user().Password, w.inStore())
 		}
 		w.livePasswordIsStored()
@@ -108,7 +108,7 @@ func TestAPersonsPasswordIsNeverSent(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, overFusion, keeping("of the engine", "of a person"))
-		w.target().Candidates[1].Own = false
+		w.edit(func(c *account.Credential) { targetOf(c).Candidates[1].Own = false })
 		if _, err := w.process().rotate(account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
@@ -116,7 +116,7 @@ func TestAPersonsPasswordIsNeverSent(t *testing.T) {
 			t.Error(line)
 		}
 		w = newWorld(t, overFusion, keeping("of a person"))
-		w.target().Candidates[0].Own = false
+		w.edit(func(c *account.Credential) { targetOf(c).Candidates[0].Own = false })
 		if _, err := w.process().rotate(account.ByEngine); err != nil || !strings.HasPrefix(w.took(), "draw") {
 			t.Errorf("%v, %s", err, w.inStore())
 		}
@@ -126,20 +126,21 @@ func TestAPersonsPasswordIsNeverSent(t *testing.T) {
 // A stored password that never logged in is no previous one, and is kept all the same.
 func TestAnUnverifiedPasswordIsKept(t *testing.T) {
 	t.Parallel()
+	own := func(w *world) { w.EditIntegration("gl", func(e *store.IntegrationEntry) { e.Own = true }) }
 	tests := map[string]struct {
 		alter       []func(*world)
 		store, kept string
 	}{
 		"a person wrote it":          {nil, "idle | API_GL new-1 was older or old", "old of a person"},
-		"the engine set it":          {[]func(*world){func(w *world) { w.credential.Current.Own = true }}, "idle | API_GL new-1 was older or old", "old"},
-		"another unverified comes":   {[]func(*world){verifiedOnce, func(w *world) { w.credential.Current.Own = true }, answering(saysSo)}, "unverified served refusals=1 | API_GL new-1? was older or old", "old acknowledged"},
+		"the engine set it":          {[]func(*world){own}, "idle | API_GL new-1 was older or old", "old"},
+		"another unverified comes":   {[]func(*world){verifiedOnce, own, answering(saysSo)}, "unverified served refusals=1 | API_GL new-1? was older or old", "old acknowledged"},
 		"a person's, and unverified": {[]func(*world){verifiedOnce, answering(saysSo)}, "unverified served refusals=1 | API_GL new-1? was older or old", "old of a person"},
 		"the one before is refused":  {[]func(*world){answering(denies)}, "idle | API_GL old? was older | directory_refused tries=1", ""},
 	}
 	for name, tt := range tests {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, overFusion, tt.alter...)
-			w.credential.Current.LoggedIn, w.credential.Current.Previous = false, secret.New("older")
+			w.EditIntegration("gl", func(e *store.IntegrationEntry) { e.LoggedIn, e.Previous = false, "older" })
 			if _, err := w.process().rotate(account.ByEngine); err != nil {
 				t.Fatal(err)
 			}
@@ -173,13 +174,18 @@ func TestWhatAPromotionStores(t *testing.T) {
 	for k := range kinds {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, k)
-			w.credential.Retry, w.credential.LastError, w.credential.LastErrorDetail = account.Retry{Failures: 10, Stopped: true}, account.NotDone, "HTTP 404"
-			before, first := *w.target(), w.credential.Current
+			w.edit(func(c *account.Credential) {
+				c.Retry, c.LastError, c.LastErrorDetail = account.Retry{Failures: 10, Stopped: true}, account.NotDone, "HTTP 404"
+			})
+			before, first := w.target(), w.credential().Current
 			if _, err := w.process().rotate(account.ByPerson); err != nil {
 				t.Fatal(err)
 			}
-			h := w.credential
+			h := w.credential()
 			now, passwords := time.Now().UTC(), h.Current
+			if k == ofDirectory { // its entry has the date in a field of its own, and does not say who set the password
+				passwords.Set, passwords.SetByUs = w.snapshot(account.SideCurrent).Integration.PasswordSet, true
+			}
 			if passwords.Username != before.Username || !passwords.LoggedIn || !passwords.KnownUser || !passwords.SetByUs || !passwords.Own || passwords.LoginRevision <= max(before.LoginRevision, first.LoginRevision) {
 				t.Errorf("%s: %+v", k, passwords)
 			}
@@ -192,9 +198,12 @@ func TestWhatAPromotionStores(t *testing.T) {
 			if h.Progress != (account.Progress{}) || h.Retry != (account.Retry{}) || h.LastError != account.NoFailure || h.LastErrorDetail != "" || !h.LastRotation.Equal(passwords.Set) || h.VerifiedBy != h.SetBy {
 				t.Errorf("%s: %+v", k, h)
 			}
-			m := w.told[len(w.told)-1]
-			if len(w.told) != 1 || m.Kind != account.EventRotation || !m.Done || m.Failed || m.Actor != "person" || m.Side != account.SideCurrent || m.Verification == nil || !m.At.Equal(passwords.Set) {
-				t.Errorf("%s: told %+v", k, w.told)
+			wantOneResult(t, w.took(), "(rotation done)")
+			if !w.lastSuccess().Equal(passwords.Set) {
+				t.Errorf("%s: the last recorded login was at %v, want %v", k, w.lastSuccess(), passwords.Set)
+			}
+			if e := w.events(account.EventRotation); k != ofDirectory && (len(e) != 1 || e[0].Actor != "person" || !e[0].Time.Equal(passwords.Set)) {
+				t.Errorf("%s: events %+v", k, e)
 			}
 		})
 	}
@@ -208,15 +217,16 @@ func TestWhatAFailureStores(t *testing.T) {
 		if _, err := w.process().rotate(account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		h := w.credential
+		h := w.credential()
 		if h.LastError != account.DirectoryRefused || h.LastErrorDetail != "HTTP 401" || h.Retry.Failures != 1 || !h.LastRotation.IsZero() {
 			t.Errorf("%+v", h)
 		}
 		if at := time.Until(h.Retry.NotBefore); at != time.Minute {
 			t.Errorf("tried again in %v", at)
 		}
-		if m := w.told[0]; len(w.told) != 1 || !m.Failed || m.Done || m.Verification != nil || m.Actor != "engine" || m.Kind != account.EventRotation {
-			t.Errorf("told %+v", w.told)
+		wantOneResult(t, w.took(), "(rotation failed)")
+		if e := w.events(account.EventRotation); len(e) != 1 || e[0].Actor != "engine" || !w.lastSuccess().Before(e[0].Time) {
+			t.Errorf("events %+v, last login at %v", e, w.lastSuccess())
 		}
 	})
 }
@@ -228,8 +238,8 @@ func TestAnotherDirectoryIsNotBelieved(t *testing.T) {
 	for by, served := range map[string]bool{"dir " + podURL: true, "another " + podURL: false, "": false} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWorld(t, overFusion, answering(saysSo))
-			w.credential.VerifiedBy = by
-			if _, err := w.process().rotate(account.ByEngine); err != nil || w.credential.Progress.Served != served {
+			w.edit(func(c *account.Credential) { c.VerifiedBy = by })
+			if _, err := w.process().rotate(account.ByEngine); err != nil || w.credential().Progress.Served != served {
 				t.Errorf("verified by %q: %s, %v", by, w.inStore(), err)
 			}
 		})
@@ -248,11 +258,11 @@ func TestAnOutageDoesNotStopRotations(t *testing.T) {
 			p := w.process()
 			for range 3 * account.MaxRotationRetries {
 				time.Sleep(8 * time.Hour)
-				if _, err := p.rotate(account.ByEngine); err != nil || w.credential.LastError != why {
+				if _, err := p.rotate(account.ByEngine); err != nil || w.credential().LastError != why {
 					t.Fatalf("%s, %v", w.inStore(), err)
 				}
 			}
-			if stopped := w.credential.Retry.Stopped; stopped != (why != account.DirectorySilent) {
+			if stopped := w.credential().Retry.Stopped; stopped != (why != account.DirectorySilent) {
 				t.Errorf("%s: stopped %v", why, stopped)
 			}
 		})

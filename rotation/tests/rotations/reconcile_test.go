@@ -26,7 +26,7 @@ type statementRow struct {
 // run states it, of a owner with an older password that logged in once.
 func (s statementRow) run(t *testing.T) string {
 	w := newWorld(t, s.kind)
-	w.target().Previous = secret.New("older")
+	w.edit(func(c *account.Credential) { targetOf(c).Previous = secret.New("older") })
 	w.reaches(s.stage)
 	if s.side == account.SideStandby || s.kind != pairOverFusion {
 		user := w.user()
@@ -189,16 +189,20 @@ func TestWhatAStatementTells(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			w := newWorld(t, overDomain)
-			w.credential.Current.Previous, w.credential.Current.PreviousSet = secret.New("older"), began.Add(-30*account.Day)
+			w.edit(func(c *account.Credential) {
+				c.Current.Previous, c.Current.PreviousSet = secret.New("older"), began.Add(-30*account.Day)
+			})
 			if tt.live == "kept" {
 				keeping("kept")(w)
 			}
-			w.credential.Retry = account.Retry{Failures: account.MaxRotationRetries, Stopped: true}
+			w.edit(func(c *account.Credential) {
+				c.Retry = account.Retry{Failures: account.MaxRotationRetries, Stopped: true}
+			})
 			w.reaches(tt.stage)
 			w.user().Password = tt.live
-			revision, verifiedBy := w.credential.Current.LoginRevision, w.credential.VerifiedBy
-			w.process().states(tt.statement, account.SideCurrent, tt.live)
-			h := w.credential
+			revision, verifiedBy := w.credential().Current.LoginRevision, w.credential().VerifiedBy
+			trace := w.process().states(tt.statement, account.SideCurrent, tt.live)
+			h := w.credential()
 			if h.Current.SetByUs != tt.byUs || h.Current.Set.Sub(began).Round(time.Second) != tt.set || !h.Current.LoggedIn || !h.Current.KnownUser {
 				t.Errorf("%s: set %v after the beginning, %+v", name, h.Current.Set.Sub(began), h.Current)
 			}
@@ -211,12 +215,13 @@ func TestWhatAStatementTells(t *testing.T) {
 			if tt.stage == atRest && h.VerifiedBy != verifiedBy {
 				t.Errorf("%s: it counts as a verification of Oracle's word", name)
 			}
-			if len(w.told) != 1 {
-				t.Fatalf("%s: told %+v", name, w.told)
+			wantOneResult(t, trace, map[bool]string{true: "(reconcile done)", false: "(reconcile)"}[tt.done])
+			if !w.lastSuccess().Equal(time.Now()) {
+				t.Errorf("%s: the last recorded login was at %v", name, w.lastSuccess())
 			}
-			m := w.told[0]
-			if m.Kind != account.EventReconcile || m.Actor != "person" || m.Done != tt.done || m.Failed || m.Verification == nil || m.Side != account.SideCurrent || m.At.IsZero() {
-				t.Errorf("%s: told %+v", name, m)
+			// Without a new password, only a change of state has an event.
+			if e := w.events(account.EventReconcile); tt.done && len(e) != 1 || len(e) > 0 && e[0].Actor != "person" {
+				t.Errorf("%s: events %+v", name, e)
 			}
 		})
 	}
@@ -230,7 +235,9 @@ func TestAKeptPasswordOfThePairsCurrentAccountIsStated(t *testing.T) {
 			w := newWorld(t, pairOverFusion)
 			w.reaches(at)
 			before := w.inStore()
-			w.credential.Current.Candidates = []account.Candidate{{Password: secret.New("kept"), Deadline: time.Now(), Own: true}}
+			w.edit(func(c *account.Credential) {
+				c.Current.Candidates = []account.Candidate{{Password: secret.New("kept"), Deadline: time.Now(), Own: true}}
+			})
 			w.users[gl].Password = "kept"
 			w.process().states(account.UsePending, account.SideCurrent, "")
 			if got, want := w.inStore(), strings.Replace(before, "API_GL old", "API_GL kept was old", 1); got != want {
@@ -245,7 +252,7 @@ func TestAStatementSpendsOneLoginOfAPerson(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWorld(t, bySelf)
-		w.credential.Current.Previous = secret.New("older")
+		w.edit(func(c *account.Credential) { c.Current.Previous = secret.New("older") })
 		w.user().Password = byHand
 		p := w.process()
 		for range 2 {
@@ -256,7 +263,7 @@ func TestAStatementSpendsOneLoginOfAPerson(t *testing.T) {
 		if line := p.states(account.UsePrevious, account.SideCurrent, ""); line != " -> operator_budget" {
 			t.Error(line)
 		}
-		for _, c := range w.ledgers[w.account()].Charges {
+		for _, c := range w.Ledger(w.account()).Charges {
 			if c.By != account.ByPerson || c.For != (account.Subject{IntegrationID: "id", LoginRevision: 1}) {
 				t.Errorf("charged %+v", c)
 			}

@@ -189,7 +189,7 @@ var rotations = map[string]tale{
 		},
 	},
 	"the directory may not be used for the user": {
-		kind: overFusion, alter: []func(*world){func(w *world) { w.forbidden = true }},
+		kind: overFusion, alter: []func(*world){func(w *world) { w.forbid(true) }},
 		want: []string{
 			`draw, store prepared, store idle (rotation failed) -> directory_forbids`,
 			`idle | API_GL old | directory_forbids tries=1`,
@@ -238,7 +238,7 @@ var rotations = map[string]tale{
 		},
 	},
 	"a ping is not answered for a user that sets its own": {
-		kind: bySelf, alter: []func(*world){func(w *world) { w.podDown, w.ledgers[w.account()] = true, account.Ledger{Ping: true} }},
+		kind: bySelf, alter: []func(*world){func(w *world) { w.podDown = true; w.SetLedger(w.account(), account.Ledger{Ping: true}) }},
 		want: []string{
 			`draw, store prepared, ping, store idle (rotation failed) -> directory_unanswered`,
 			`idle | API_GL old | directory_unanswered tries=1`,
@@ -288,7 +288,9 @@ var rotations = map[string]tale{
 		},
 	},
 	"what is kept for a day is sent no more": {
-		kind: overFusion, alter: []func(*world){keeping("kept"), func(w *world) { w.target().Candidates[0].Deadline = time.Now().Add(-25 * time.Hour) }},
+		kind: overFusion, alter: []func(*world){keeping("kept"), func(w *world) {
+			w.edit(func(c *account.Credential) { targetOf(c).Candidates[0].Deadline = time.Now().Add(-25 * time.Hour) })
+		}},
 		want: []string{
 			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
@@ -320,9 +322,9 @@ func ruled(w *world) { w.rules = &oracle.PasswordRules{MinDigits: 10} }
 
 // known is a directory that showed the same rules before.
 func known(w *world) {
-	ledger := w.ledgers[w.account()]
+	ledger := w.Ledger(w.account())
 	ledger.Observation = &account.Observation{Directory: accounttest.DirectoryID, Status: oracle.UserStatus{Found: oracle.Yes, Rules: oracle.Rules{Password: &oracle.PasswordRules{MinDigits: 10}}}}
-	w.ledgers[w.account()] = ledger
+	w.SetLedger(w.account(), ledger)
 }
 
 // A password is drawn by the rules that are in force when it is sent, and never exchanged once it was.

@@ -3,6 +3,7 @@ package rotations_test
 import (
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"testing"
 	"testing/synctest"
 
@@ -13,7 +14,11 @@ import (
 // locked an account or spent more than its budget, or nobody can settle it any more.
 func TestSearchForALostPassword(t *testing.T) {
 	t.Parallel()
-	const walks, inOneBubble, steps = 1140, 57, 10
+	const inOneBubble, steps = 57, 10
+	walks := uint64(2 * inOneBubble)
+	if os.Getenv("SOAK") != "" {
+		walks *= 10
+	}
 	for k := range kinds {
 		for _, lockAfter := range []int{3, 5, 10} {
 			t.Run(fmt.Sprintf("%s/%d", k, lockAfter), func(t *testing.T) {
@@ -43,7 +48,7 @@ func searched(t *testing.T, k kind, lockAfter int, seed uint64, steps int, quiet
 		user.LockAfter = lockAfter
 	}
 	o := newWalk(w, dice)
-	if w.credential.Method == account.MethodSelf && lockAfter == 3 { // the one exception, see trap 14
+	if w.credential().Method == account.MethodSelf && lockAfter == 3 { // the one exception, see trap 14
 		o.strangers = false
 	}
 	for range steps {

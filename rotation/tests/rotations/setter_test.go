@@ -111,7 +111,7 @@ func (w *world) nextSet(user *rotationtest.ModelAccount, text string) setAnswer 
 
 // permitted holds a request that sets a password against what is stored.
 func (p *process) permitted(userID, username string, password secret.Value) {
-	h := p.credential
+	h := p.credential()
 	target := h.Current
 	if h.Standby != nil {
 		target = *h.Standby

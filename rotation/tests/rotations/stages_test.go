@@ -45,7 +45,6 @@ func (w *world) reaches(s stage) {
 	}
 	time.Sleep(10 * time.Second)
 	w.took()
-	w.told = nil
 }
 
 // states is a person's statement.

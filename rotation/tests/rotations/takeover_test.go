@@ -63,7 +63,7 @@ func TestNobodySettlesAnothersRequestBeforeItsTime(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, k)
 				_, goesOn := w.stopped(n)
-				at := w.credential.Progress.Deadline.Add(5 * time.Second)
+				at := w.credential().Progress.Deadline.Add(5 * time.Second)
 				w.took()
 				other := w.process()
 				for _, by := range []account.Initiator{account.ByEngine, account.ByPerson} {
@@ -140,7 +140,7 @@ func TestWhoIsOvertakenSendsNothingMore(t *testing.T) {
 		for n := 1; n <= 3; n++ {
 			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, k)
-				w.beforeSave[n] = func() { w.credential.Revision++ }
+				w.beforeSave[n] = func() { w.overtake(); w.say("store overtaken") }
 				p := w.process()
 				_, err := p.rotate(account.ByEngine)
 				if !errors.Is(err, store.ErrOvertaken) {
@@ -195,9 +195,9 @@ func TestWhoHasNotChargedYetLogsInNoMore(t *testing.T) {
 				w := newWorld(t, k)
 				p, goesOn := w.stopped(n)
 				reached = p.ops >= n
-				charged := slices.ContainsFunc(w.ledgers[w.account()].Charges, func(c account.Charge) bool { return c.State == account.ChargePending })
+				charged := slices.ContainsFunc(w.Ledger(w.account()).Charges, func(c account.Charge) bool { return c.State == account.ChargePending })
 				w.took()
-				w.credential.Revision++
+				w.overtake()
 				_, err := goesOn()
 				if trace := w.took(); reached && !charged && (!errors.Is(err, store.ErrOvertaken) && err != nil || strings.Contains(trace, "login ")) {
 					t.Errorf("%s, stopped at %d: it goes on: %v; %s", k, n, err, trace)
@@ -215,7 +215,7 @@ func TestNothingIsSetBesideAnothersLogin(t *testing.T) {
 			w := newWorld(t, k)
 			w.beforeSave[2] = func() { // right before it stores that it sends
 				user := w.account()
-				w.ledgers[user] = w.ledgers[user].Charged(account.Charge{ID: "another's", By: account.ByEngine, Time: time.Now(), Deadline: time.Now().Add(20 * time.Second)})
+				w.SetLedger(user, w.Ledger(user).Charged(account.Charge{ID: "another's", By: account.ByEngine, Time: time.Now(), Deadline: time.Now().Add(20 * time.Second)}))
 			}
 			outcome, err := w.process().rotate(account.ByEngine)
 			if err != nil || outcome.Error != account.NotDone || !strings.Contains(outcome.Detail, "another process is logging in as this user") || strings.Contains(w.took(), "set ") {
@@ -237,7 +237,7 @@ func TestAStepThatCannotBeStoredEndsIt(t *testing.T) {
 				w.saveFails = n
 				p := w.process()
 				_, err := p.rotate(account.ByEngine)
-				if !errors.Is(err, rotationtest.ErrStorage) || !strings.Contains(err.Error(), w.credential.Owner.Name) {
+				if !errors.Is(err, rotationtest.ErrStorage) || !strings.Contains(err.Error(), w.credential().Owner.Name) {
 					t.Errorf("%s, step %d: %v", k, n, err)
 				}
 				if trace := w.took(); !strings.HasSuffix(trace, "store fails") {
@@ -305,12 +305,11 @@ func TestWhatWasSeenBeforeAnothersLoginIsNoEvidence(t *testing.T) {
 				time.Sleep(10 * time.Second)
 				asked := len(w.looks) == 0
 				w.mu.Lock()
-				w.ledgers[w.account()] = w.ledgers[w.account()].Accepted()
-				w.written[w.account()]++
-				generation := w.ledgers[w.account()].Revision
+				w.SetLedger(w.account(), w.Ledger(w.account()).Accepted())
+				generation := w.Ledger(w.account()).Revision
 				w.mu.Unlock()
 				_, _ = goesOn()
-				seen := w.ledgers[w.account()].Observation
+				seen := w.Ledger(w.account()).Observation
 				if asked && seen != nil && seen.LedgerRevision == generation {
 					t.Errorf("%s, stopped at %d: a view from before an accepted login is evidence: %+v", k, n, seen)
 				}
@@ -330,13 +329,13 @@ func TestAfterALongRequestTheProcessStoresBeforeItLooks(t *testing.T) {
 				w := newWorld(t, overDomain, verifiedOnce) // else it waits for a late environment before it looks
 				sent := 0
 				w.onSet = func() {
-					sent = w.written[w.account()]
+					sent = w.ledgerWrites
 					time.Sleep(takes)
 				}
 				p, goesOn := w.stopped(n)
 				answered := slices.IndexFunc(w.trace, func(line string) bool { return strings.HasPrefix(line, "set ") })
 				looked = p.ops < n || answered >= 0 && slices.Contains(w.trace[answered:], "look")
-				writes = w.written[w.account()] - sent
+				writes = w.ledgerWrites - sent
 				if outcome, err := goesOn(); err != nil || outcome.Error != account.NoFailure || !w.isRight() {
 					t.Errorf("it ended with %+v, %v: %s", outcome, err, w.inStore())
 				}

@@ -22,7 +22,7 @@ func (p *process) story(by account.Initiator) []string {
 	lines := []string{p.took() + ended(outcome, err)}
 	for range 4 {
 		action, at := p.due()
-		phase := p.credential.Progress.InPhase()
+		phase := p.credential().Progress.InPhase()
 		if at.IsZero() || phase == account.PhaseIdle || phase == account.PhaseUnresolved {
 			break
 		}
@@ -99,8 +99,8 @@ func (w *world) livePasswordIsStored() {
 }
 
 func (w *world) stored(name, password string) bool {
-	passwords := w.credential.Current
-	if other := w.credential.Standby; other != nil && other.Username == name {
+	passwords := w.credential().Current
+	if other := w.credential().Standby; other != nil && other.Username == name {
 		passwords = *other
 	}
 	texts := []string{passwords.Stored.Reveal(), passwords.Previous.Reveal()}
@@ -108,7 +108,7 @@ func (w *world) stored(name, password string) bool {
 		texts = append(texts, c.Password.Reveal())
 	}
 	if w.target().Username == name {
-		texts = append(texts, w.credential.Progress.Password.Reveal())
+		texts = append(texts, w.credential().Progress.Password.Reveal())
 	}
 	return slices.Contains(texts, password)
 }
@@ -122,7 +122,7 @@ func ledgerWith(charges ...account.Charge) func(*world) {
 			c.Deadline = c.Time.Add(30 * time.Second)
 			l = l.Charged(c).Kept(c, c.State, c.Time)
 		}
-		w.ledgers[w.account()] = l
+		w.SetLedger(w.account(), l)
 	}
 }
 
@@ -132,7 +132,9 @@ func keeping(passwords ...string) func(*world) {
 	return func(w *world) {
 		for i, password := range passwords {
 			sent := time.Now().Add(-time.Duration(len(passwords)-i) * time.Hour)
-			w.target().Candidates = append(w.target().Candidates, account.Candidate{Password: secret.New(password), Deadline: sent, Own: true})
+			w.edit(func(c *account.Credential) {
+				targetOf(c).Candidates = append(targetOf(c).Candidates, account.Candidate{Password: secret.New(password), Deadline: sent, Own: true})
+			})
 		}
 	}
 }
@@ -141,7 +143,7 @@ func looking(answers ...oracle.LookUp) func(*world) { return func(w *world) { w.
 
 // withdrawn is a permission that is withdrawn right before the n-th step is stored.
 func withdrawn(n int) func(*world) {
-	return func(w *world) { w.beforeSave[n] = func() { w.forbidden = true } }
+	return func(w *world) { w.beforeSave[n] = func() { w.forbid(true) } }
 }
 
 func drawFails(n int) func(*world) { return func(w *world) { w.drawFails = n } }
@@ -152,7 +154,7 @@ func refusedBy(by account.Initiator) account.Charge {
 }
 
 func budget(n int) func(*world) {
-	return func(w *world) { w.credential.Policy.LoginFailureBudget = n }
+	return func(w *world) { w.EditPolicy(func(p *account.Policy) { p.LoginFailureBudget = n }) }
 }
 
 func undated(w *world) { w.undated = true }
@@ -160,6 +162,6 @@ func undated(w *world) { w.undated = true }
 // unlocked is an account that was unlocked so long ago.
 func unlocked(ago time.Duration) func(*world) {
 	return func(w *world) {
-		w.ledgers[w.account()] = account.Ledger{Lifted: time.Now().Add(-ago), Observation: &account.Observation{Directory: accounttest.DirectoryID}}
+		w.SetLedger(w.account(), account.Ledger{Lifted: time.Now().Add(-ago), Observation: &account.Observation{Directory: accounttest.DirectoryID}})
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // seenLocked is an account that a directory showed locked when it was last asked.
 func seenLocked(w *world) {
-	w.ledgers[w.account()] = account.Ledger{SeenLocked: true, Revision: 1, Observation: &account.Observation{Directory: accounttest.DirectoryID}}
+	w.SetLedger(w.account(), account.Ledger{SeenLocked: true, Revision: 1, Observation: &account.Observation{Directory: accounttest.DirectoryID}})
 }
 
 // What the directory then shows of the lock.

@@ -27,11 +27,12 @@ func newWalk(w *world, dice *rand.Rand) *walk {
 	for i := range one.processes {
 		one.processes[i] = w.process()
 	}
-	p := &w.credential.Policy
-	p.CheckPeriod = 7 * time.Hour
-	p.LoginFailureBudget = 1 + dice.IntN(2)
-	p.HoldPeriod = []time.Duration{24 * time.Hour, time.Hour, 0}[dice.IntN(3)]
-	p.RotationPeriod = []time.Duration{0, 2 * time.Hour, 30 * time.Hour}[dice.IntN(3)]
+	w.EditPolicy(func(p *account.Policy) {
+		p.CheckPeriod = 7 * time.Hour
+		p.LoginFailureBudget = 1 + dice.IntN(2)
+		p.HoldPeriod = []time.Duration{24 * time.Hour, time.Hour, 0}[dice.IntN(3)]
+		p.RotationPeriod = []time.Duration{0, 2 * time.Hour, 30 * time.Hour}[dice.IntN(3)]
+	})
 	w.counts, w.undated, w.byToken = dice.IntN(2) == 0 && w.byToken, dice.IntN(4) == 0, w.byToken && dice.IntN(3) > 0
 	for _, user := range w.users {
 		user.Lag = time.Duration(dice.IntN(2)) * 40 * time.Minute
@@ -98,7 +99,7 @@ func (o *walk) chance() {
 	case 2:
 		o.maintained = !o.maintained
 	case 3:
-		o.forbidden = !o.forbidden
+		o.forbid(!o.forbidden)
 	case 4:
 		o.users[gl].Unlock()
 		o.user().Unlock()
@@ -177,7 +178,7 @@ func (o *walk) act(p *process) (act func(), name string) {
 		options := account.ReconcileOptions{Statement: statement, Side: side, Password: secret.New(password)}
 		return func() { _, _ = p.reconcile(options) }, string(statement)
 	case 3:
-		if o.credential.Standby == nil {
+		if o.credential().Standby == nil {
 			side = account.SideCurrent
 		}
 		return func() { p.check(side, account.ByPerson) }, "a person checks"
@@ -207,11 +208,11 @@ func (o *walk) holds() {
 		if user.Alone > 0 {
 			o.t.Errorf("the engine alone locked %s", name)
 		}
-		if user.Engine > o.credential.Policy.LoginFailureBudget {
+		if user.Engine > o.credential().Policy.LoginFailureBudget {
 			o.t.Errorf("%d logins of %s in a row were refused by the engine alone", user.Engine, name)
 		}
 	}
-	if h := o.credential; h.Standby != nil && !h.Current.LoggedIn {
+	if h := o.credential(); h.Standby != nil && !h.Current.LoggedIn {
 		o.t.Errorf("an unverified password of a pair is served: %s", o.inStore())
 	}
 }
@@ -224,8 +225,9 @@ func (o *walk) recovers() {
 			o.goesOn(i)
 		}
 	}
-	o.podDown, o.directoryDown, o.maintained, o.forbidden, o.sets, o.travels = false, false, false, false, nil, nil
-	o.credential.Policy.RotationPeriod = 0
+	o.podDown, o.directoryDown, o.maintained, o.sets, o.travels = false, false, false, nil, nil
+	o.forbid(false)
+	o.EditPolicy(func(p *account.Policy) { p.RotationPeriod = 0 })
 	p := o.process()
 	if p.runs(time.Hour); o.isRight() && len(o.queue) == 0 {
 		return
@@ -243,8 +245,8 @@ func (o *walk) recovers() {
 			user.Unlock()
 		}
 		time.Sleep(2 * time.Hour)
-		o.user().Try(o.user().Password, "")                                                            // somebody signs in, so that the directory warns no more
-		if err := p.verifier.CountReset(o.t.Context(), o.account(), o.credential.Policy); err != nil { // and says so
+		o.user().Try(o.user().Password, "")                                                              // somebody signs in, so that the directory warns no more
+		if err := p.verifier.CountReset(o.t.Context(), o.account(), o.credential().Policy); err != nil { // and says so
 			o.t.Error(err)
 		}
 		_, _ = p.reconcile(o.rightStatement())
@@ -257,7 +259,7 @@ func (o *walk) recovers() {
 // rightStatement is what a person says who has looked.
 func (o *walk) rightStatement() account.ReconcileOptions {
 	o.carriesOut()
-	h, passwords, live := o.credential, *o.target(), secret.New(o.user().Password)
+	h, passwords, live := o.credential(), o.target(), secret.New(o.user().Password)
 	options := account.ReconcileOptions{Side: account.SideStandby}
 	switch {
 	case live.Equal(passwords.Stored):

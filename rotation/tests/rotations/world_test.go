@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
-	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/rotationtest"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -21,17 +21,18 @@ type world struct {
 	t  *testing.T
 	mu sync.Mutex
 
-	credential account.Credential // as stored
-	ledgers    map[account.ID]account.Ledger
-	written    map[account.ID]int        // how often each was
-	records    map[string]account.Record // by user name
-	users      map[string]*rotationtest.ModelAccount
-	queue      []queued // what Oracle will carry out late
+	*rotationtest.Storage
+	kind         kind
+	decoded      atomic.Pointer[decodedCredential]
+	ledgerWrites int // by all processes
+
+	users map[string]*rotationtest.ModelAccount
+	queue []queued // what Oracle will carry out late
 
 	sets          []setAnswer            // of requests that set a password, one each; then that it is set
 	travels       []rotationtest.Network // how logins travel, one each; then they arrive
 	looks         []oracle.LookUp
-	forbidden     bool                  // allowed_usernames does not permit the user any more
+	forbidden     bool                  // allowed_usernames does not permit the user any more; set by forbid
 	byToken       bool                  // the directory has a token in hand
 	unknown       bool                  // the directory does not know the user
 	undated       bool                  // the directory does not say when the password was set
@@ -51,7 +52,6 @@ type world struct {
 	beforeSave map[int]func() // right before the n-th
 	onSet      func()         // right before a request that sets a password has an effect
 	trace      []string       // what left and what was stored, in order
-	told       []store.Step
 }
 
 // queued is a password that Oracle sets later.
@@ -73,6 +73,10 @@ const (
 	kinds
 )
 
+func (k kind) pair() bool { return k == pairOverFusion || k == pairOverDomain }
+
+func (k kind) overDomain() bool { return k == overDomain || k == pairOverDomain }
+
 func (k kind) String() string {
 	return []string{"fusion", "identity_domain", "self_managed", "a pair over fusion", "a pair over identity_domain", "a directory"}[k]
 }
@@ -88,58 +92,71 @@ func newWorld(t *testing.T, k kind, alter ...func(*world)) *world {
 	t.Helper()
 	now := time.Now().UTC()
 	w := &world{
-		t: t, ledgers: map[account.ID]account.Ledger{}, written: map[account.ID]int{}, records: map[string]account.Record{},
+		t: t, Storage: rotationtest.NewStorage(t), kind: k, byToken: k.overDomain(),
 		users:      map[string]*rotationtest.ModelAccount{gl: {LockAfter: 5, Password: "old", Set: now}},
 		beforeSave: map[int]func(){},
 	}
-	w.credential = account.Credential{
-		Owner: account.Owner{Kind: account.OwnerIntegration, Name: "gl"}, ID: "id", ServerURL: podURL, Policy: account.DefaultPolicy(),
-		Current: passwords(gl, "old", 1), Method: account.MethodDirectory, SetBy: "dir " + podURL, Rotations: account.Rotations{LastLoginRevision: 1},
-		Integration: account.Integration{
-			Name: "gl", ID: "id", CredentialVersion: 1, LoginRevision: 1, ServerURL: podURL, Username: gl, BecameCurrent: now, PasswordSet: now, Modified: now,
-			Modules: []oracle.Module{oracle.GeneralLedger, oracle.Payables}, Directory: "idm", DirectoryID: accounttest.DirectoryID,
-		},
+	if k != bySelf {
+		w.EditDirectory("idm", func(d *store.DirectoryEntry) { *d = directoryEntry(k) })
 	}
-	switch k {
-	case overFusion, pairOverFusion, kinds:
-		w.credential.Integration.DirectoryKind = oracle.FusionDirectory
-	case overDomain, pairOverDomain:
-		w.credential.Integration.DirectoryKind, w.byToken = oracle.IdentityDomain, true
-	case bySelf:
-		w.credential.Method, w.credential.Integration.Directory, w.credential.Integration.DirectoryID = account.MethodSelf, "", ""
-	case ofDirectory:
-		w.credential.Owner = account.Owner{Kind: account.OwnerDirectory, Name: "idm"}
-		w.credential.Method, w.credential.Integration = account.MethodSelf, account.Integration{}
-		w.credential.Directory = account.Directory{Name: "idm", ID: accounttest.DirectoryID, Kind: oracle.FusionDirectory, User: gl, URL: podURL, ProbeUser: "PROBE"}
+	if k != ofDirectory {
+		w.EditIntegration("gl", func(e *store.IntegrationEntry) { *e = integrationEntry(k) })
 	}
-	if k == pairOverFusion || k == pairOverDomain {
-		other := passwords(standby, "old-2", 2)
-		w.credential.Standby, w.credential.LastLoginRevision = &other, 2
+	if k.pair() {
 		w.users[standby] = &rotationtest.ModelAccount{LockAfter: 5, Password: "old-2", Set: now}
 	}
 	for _, change := range alter {
 		change(w)
 	}
-	w.checked(account.SideCurrent)
-	if w.credential.Standby != nil {
-		w.checked(account.SideStandby)
+	if k != ofDirectory {
+		s, accepted := w.Snapshot("gl"), account.Verification{Findings: rotationtest.Accepted}
+		if s.Record = account.Checked(s, accepted, false, now); k.pair() {
+			s.Standby.Record = account.Checked(*s.Standby, accepted, false, now)
+		}
+		s.Record.Reported = account.FirstState(s, now)
+		w.SetRecords(s)
 	}
 	return w
 }
 
-// checked is an account that was just found well.
-func (w *world) checked(side account.Side) {
-	one := w.snapshot(side)
-	w.records[one.Integration.Username] = account.Checked(one, account.Verification{Findings: rotationtest.Accepted}, false, time.Now())
+func directoryEntry(k kind) store.DirectoryEntry {
+	d := store.DirectoryEntry{
+		ID: accounttest.DirectoryID, LoginRevision: 1, Kind: oracle.FusionDirectory, URL: podURL, User: "ADMIN", Secret: "admin", LoggedIn: true, KnownUser: true,
+		AllowedUsernames: []string{"API_*"}, AllowedServerHosts: []string{"*"}, PasswordSetTime: time.Now().UTC(),
+	}
+	d.Rotation.LastLoginRevision = 1
+	if k.overDomain() {
+		d.Kind, d.URL = oracle.IdentityDomain, "https://domain.example"
+	}
+	if k == ofDirectory {
+		d.User, d.Secret, d.AllowedUsernames, d.Policy = gl, "old", []string{"PROBE"}, rotationtest.Policy
+	}
+	return d
 }
 
-// passwords are those of a user whose stored password has logged in.
-func passwords(user, password string, revision int64) account.Passwords {
-	return account.Passwords{Username: user, Stored: secret.New(password), LoginRevision: revision, LoggedIn: true, KnownUser: true, Set: time.Now().UTC()}
+func integrationEntry(k kind) store.IntegrationEntry {
+	now := time.Now().UTC()
+	e := store.IntegrationEntry{
+		ID: "id", ServerURL: podURL, PasswordsEntry: passwords(gl, "old", 1), CredentialVersion: 1, BecameCurrent: now, Modified: now,
+		Modules: []oracle.Module{oracle.GeneralLedger, oracle.Payables}, Directory: "idm",
+	}
+	e.Rotation.LastLoginRevision = 1
+	if k == bySelf {
+		e.Directory, e.SelfManaged = "", true
+	}
+	if k.pair() {
+		e.Standby, e.Rotation.LastLoginRevision = new(passwords(standby, "old-2", 2)), 2
+	}
+	return e
+}
+
+// passwords returns the entry of a user whose stored password has logged in.
+func passwords(user, password string, revision int64) store.PasswordsEntry {
+	return store.PasswordsEntry{Username: user, Password: password, LoginRevision: revision, LoggedIn: true, KnownUser: true, PasswordSetTime: time.Now().UTC()}
 }
 
 // verifiedOnce is an owner of which a login has verified one rotation.
-func verifiedOnce(w *world) { w.credential.VerifiedBy = w.credential.SetBy }
+func verifiedOnce(w *world) { w.edit(func(c *account.Credential) { c.VerifiedBy = c.SetBy }) }
 
 func answering(answers ...setAnswer) func(*world) { return func(w *world) { w.sets = answers } }
 
@@ -148,7 +165,7 @@ func travelling(ways ...rotationtest.Network) func(*world) {
 }
 
 // target is the account that a rotation changes.
-func (w *world) target() *account.Passwords { return targetOf(&w.credential) }
+func (w *world) target() account.Passwords { return *targetOf(new(w.credential())) }
 
 func targetOf(h *account.Credential) *account.Passwords {
 	if h.Standby != nil {
@@ -177,7 +194,7 @@ func (w *world) took() string {
 
 // inStore is the owner in one line, without what is as it was at first.
 func (w *world) inStore() string {
-	h := w.credential
+	h := w.credential()
 	line := string(h.Progress.InPhase())
 	if !h.Progress.Password.IsZero() {
 		line += " new=" + h.Progress.Password.Reveal()
