@@ -19,32 +19,20 @@ type Surveyor interface {
 	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings
 }
 
-// Integrations keeps integrations and their records.
-type Integrations interface {
-	// AccountOf answers from memory, which may be old.
-	AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error)
-	// LoadIntegration reads an integration with the password of that account.
-	LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, store.StoredLogin, error)
-	// SaveRecord applies change to the current record and stores the result.
-	// It stores nothing if the integration or its password has changed since seen,
-	// because the result would describe the old login.
-	SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error
-}
-
 // Checker verifies stored credentials.
 type Checker struct {
-	integrations Integrations
-	verifier     *Verifier
-	surveyor     Surveyor
-	directories  *DirectoryClient
+	store       *store.Store
+	verifier    *Verifier
+	surveyor    Surveyor
+	directories *DirectoryClient
 
 	mu      sync.Mutex
 	running map[string]int // checks by name: of a pair, two
 }
 
 // NewChecker returns a Checker.
-func NewChecker(integrations Integrations, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient) *Checker {
-	return &Checker{integrations: integrations, verifier: verifier, surveyor: surveyor, directories: directories, running: map[string]int{}}
+func NewChecker(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient) *Checker {
+	return &Checker{store: s, verifier: verifier, surveyor: surveyor, directories: directories, running: map[string]int{}}
 }
 
 // Running reports whether this process is checking the integration.
@@ -197,7 +185,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	}
 	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	err = c.integrations.SaveRecord(late, seen, verification.Ledger, account.Change{
+	err = c.store.SaveRecord(late, seen, verification.Ledger, account.Change{
 		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
 		LoggedIn: verification.LoggedIn(), Decide: func(s account.Snapshot) account.Record {
 			if !spent {
@@ -214,14 +202,14 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 
 // verify logs in for a check. It loads the integration after locking the account, because it may change during the wait.
 func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
-	user, err := c.integrations.AccountOf(ctx, name, options.Side)
+	user, err := c.store.AccountOf(ctx, name, options.Side)
 	if err != nil {
 		return account.Verification{}, account.Snapshot{}, err
 	}
 	verification, err = c.verifier.Verify(ctx, user, options.By, func(ctx context.Context) (Attempt, error) {
 		var credential store.StoredLogin
 		var err error
-		seen, credential, err = c.integrations.LoadIntegration(ctx, name, options.Side)
+		seen, credential, err = c.store.LoadIntegration(ctx, name, options.Side)
 		switch {
 		case err != nil:
 		case seen.Integration.Account() != user:

@@ -10,15 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
-
-// Directories keeps directories.
-type Directories interface {
-	// LoadDirectory reads a directory, with its secret and the policy that its logins follow.
-	LoadDirectory(ctx context.Context, name string) (account.Directory, oracle.Directory, account.Policy, error)
-	// SaveHealth notes how a directory answered; it drops the note when the directory is another one by now.
-	SaveHealth(ctx context.Context, seen account.Directory, look oracle.LookUp, now time.Time) error
-}
 
 // LookUps asks directories.
 type LookUps interface {
@@ -30,19 +23,19 @@ type LookUps interface {
 
 // DirectoryClient looks up users in directories. The lockout guard covers each directory's own logins.
 type DirectoryClient struct {
-	directories Directories
-	lookUps     LookUps
-	verifier    *Verifier
-	detach      func(context.Context) (context.Context, context.CancelFunc)
-	logError    func(text string, args ...any)
+	store    *store.Store
+	lookUps  LookUps
+	verifier *Verifier
+	detach   func(context.Context) (context.Context, context.CancelFunc)
+	logError func(text string, args ...any)
 }
 
 // NewDirectoryClient returns a DirectoryClient. The context from detach lets a login outlive its check: a canceled login counts as
 // unanswered, and two of those put the directory on hold.
-func NewDirectoryClient(directories Directories, lookUps LookUps, verifier *Verifier,
+func NewDirectoryClient(s *store.Store, lookUps LookUps, verifier *Verifier,
 	detach func(context.Context) (context.Context, context.CancelFunc), logError func(text string, args ...any),
 ) *DirectoryClient {
-	return &DirectoryClient{directories, lookUps, verifier, detach, logError}
+	return &DirectoryClient{s, lookUps, verifier, detach, logError}
 }
 
 // Looker returns a function that looks up the integration's user, or nil if the integration has no directory.
@@ -132,7 +125,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 
 // permitted loads an integration's directory, and returns an error if it may not be used for the user now.
 func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
-	d, target, policy, err := c.directories.LoadDirectory(ctx, i.Directory)
+	d, target, policy, err := c.store.LoadDirectory(ctx, i.Directory)
 	switch {
 	case err != nil:
 		err = fmt.Errorf("load directory %q: %w", i.Directory, err)
@@ -156,7 +149,7 @@ type answer struct {
 func (c *DirectoryClient) note(ctx context.Context, d account.Directory, look oracle.LookUp) {
 	late, cancel := jobs.SaveContext(ctx) // a look-up that hung took all of ctx
 	defer cancel()
-	if err := c.directories.SaveHealth(late, d, look, clock.Now()); err != nil {
+	if err := c.store.SaveHealth(late, d, look, clock.Now()); err != nil {
 		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
 	}
 }
@@ -164,7 +157,7 @@ func (c *DirectoryClient) note(ctx context.Context, d account.Directory, look or
 // LogIn gets a token for an identity domain's client by looking up a permitted user, under the lockout guard.
 func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
 	load := func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-		return c.directories.LoadDirectory(ctx, name)
+		return c.store.LoadDirectory(ctx, name)
 	}
 	d, _, _, err := load(ctx)
 	if err != nil {
@@ -221,7 +214,7 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()
-	d, target, _, err := c.directories.LoadDirectory(ctx, name)
+	d, target, _, err := c.store.LoadDirectory(ctx, name)
 	if err != nil {
 		return err
 	}

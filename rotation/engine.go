@@ -77,7 +77,7 @@ func NewEngine(vault Host, storage logical.Storage, client Oracle, jitter func()
 	e.directories = NewDirectoryClient(e.store, client, e.verifier, e.jobs.LoginContext, logError)
 	e.tokens = tokens.NewManager(vault, e.store, e.jobs, client, e.directories)
 	e.checker = NewChecker(e.store, e.verifier, client, e.directories)
-	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.store, e.cache, jitter})
+	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.cache, jitter})
 	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}
 	e.writer = &Writer{shared, e.tokenChecker}

@@ -15,7 +15,6 @@ import (
 // passwordSource implements PasswordSource with Vault's password policies and the built-in generator.
 type passwordSource struct {
 	vault  Host
-	store  *store.Store
 	cache  *store.Cache
 	jitter func() float64
 }
@@ -60,11 +59,6 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 		rules.MinNew, rules.Previous = d.MinNew, cred.Served(username)
 	}
 	return rules
-}
-
-// Fingerprint implements rotation.PasswordSource.
-func (p *passwordSource) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
-	return p.store.Fingerprint(ctx, user, password)
 }
 
 // Jitter implements rotation.PasswordSource.

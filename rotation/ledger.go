@@ -8,23 +8,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Ledgers keeps the login ledger. An account that is not stored is an empty ledger.
-type Ledgers interface {
-	LoadLedger(ctx context.Context, user account.ID) (account.Ledger, error)
-	StoreLedger(ctx context.Context, user account.ID, ledger account.Ledger) error
-	DeleteLedger(ctx context.Context, user account.ID) error
-}
-
 // open reads a ledger and corrects timestamps in the future. It stores the correction, or else each read would restart the hold.
 func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
-	ledger, err := v.ledgers.LoadLedger(ctx, user)
+	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
 	now := clock.Now()
 	if ledger.Ahead(now) {
 		ledger = ledger.Rebased(now)
-		if err := v.ledgers.StoreLedger(ctx, user, ledger); err != nil {
+		if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 			return account.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)
 		}
 	}
@@ -33,11 +26,11 @@ func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, e
 
 // amend applies a change to the stored ledger. The caller holds the account's lock.
 func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.Ledger) account.Ledger) error {
-	ledger, err := v.ledgers.LoadLedger(ctx, user)
+	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
 	}
-	if err := v.ledgers.StoreLedger(ctx, user, by(ledger)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, by(ledger)); err != nil {
 		return fmt.Errorf("note on the login ledger what was asked: %w", err)
 	}
 	return nil
@@ -51,7 +44,7 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 		return false, err
 	}
 	defer unlock()
-	ledger, err := v.ledgers.LoadLedger(ctx, user)
+	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return false, fmt.Errorf("read the login ledger: %w", err)
 	}
@@ -60,7 +53,7 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 	if ledger.Empty() && ledger.Observation == nil {
 		return true, nil
 	}
-	if err := v.ledgers.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy, now)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, ledger.PasswordWritten(fingerprint, policy, now)); err != nil {
 		return false, fmt.Errorf("note the new password on the login ledger: %w", err)
 	}
 	return !known, nil
@@ -83,14 +76,14 @@ func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
 		return err
 	}
 	defer unlock()
-	ledger, err := v.ledgers.LoadLedger(ctx, user)
+	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return fmt.Errorf("read the login ledger: %w", err)
 	}
 	if !ledger.Empty() {
 		return nil
 	}
-	if err := v.ledgers.DeleteLedger(ctx, user); err != nil {
+	if err := v.store.DeleteLedger(ctx, user); err != nil {
 		return fmt.Errorf("delete an empty login ledger: %w", err)
 	}
 	return nil

@@ -14,6 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
@@ -24,14 +25,14 @@ type Pinger interface {
 
 // Verifier sends logins under the lockout guard. Every login goes through it.
 type Verifier struct {
-	pinger  Pinger
-	ledgers Ledgers
-	locks   keylock.Locks[account.ID]
+	pinger Pinger
+	store  *store.Store
+	locks  keylock.Locks[account.ID]
 }
 
 // NewVerifier returns a Verifier.
-func NewVerifier(pinger Pinger, ledgers Ledgers) *Verifier {
-	return &Verifier{pinger: pinger, ledgers: ledgers}
+func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
+	return &Verifier{pinger: pinger, store: s}
 }
 
 // Attempt is one credential to verify.
@@ -183,7 +184,7 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	charge := account.Charge{
 		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Change, Time: clock.Now(), Deadline: deadline.UTC().Round(0),
 	}
-	if err := v.ledgers.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
 	}
 	if err := a.beforeSend(ctx); err != nil {
@@ -235,7 +236,7 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
 	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	stored, err := v.ledgers.LoadLedger(late, user)
+	stored, err := v.store.LoadLedger(late, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger to settle a charge: %w", err)
 	}
@@ -248,7 +249,7 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now)
 	}
-	if err := v.ledgers.StoreLedger(late, user, ledger); err != nil {
+	if err := v.store.StoreLedger(late, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("settle the login's charge: %w", err)
 	}
 	return ledger, nil
@@ -281,7 +282,7 @@ func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, 
 	}
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{ID: rand.Text(), Other: true, Token: true, By: account.ByEngine, Time: now, Deadline: deadline.UTC().Round(0)}
-	if err := v.ledgers.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
+	if err := v.store.StoreLedger(ctx, user, ledger.Charged(charge)); err != nil {
 		return oracle.Findings{}, account.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
 	}
 	findings := survey(ctx)

@@ -43,7 +43,7 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 // so that a node that is no longer active sends no request.
 func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	if clock.Now().Sub(a.Stored) > justStored {
-		if err := v.ledgers.StoreLedger(ctx, user, stored); err != nil {
+		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
 			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
 		}
 	}
@@ -61,7 +61,7 @@ func (v *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, v
 
 // note stores a ledger after a look-up.
 func (v *Verifier) note(ctx context.Context, user account.ID, ledger account.Ledger) error {
-	if err := v.ledgers.StoreLedger(ctx, user, ledger); err != nil {
+	if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
 	}
 	return nil
@@ -73,7 +73,7 @@ func (v *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen ac
 	limited, cancel := context.WithTimeout(ctx, lookLimit)
 	defer cancel()
 	found, answered := a.Look(limited)
-	stored, err := v.ledgers.LoadLedger(ctx, user)
+	stored, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
 		return seen, false, fmt.Errorf("read the login ledger: %w", err)
 	}

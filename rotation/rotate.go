@@ -49,7 +49,7 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptio
 }
 
 func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (account.Ledger, error) {
-	ledger, err := r.verifier.ledgers.LoadLedger(ctx, cred.Account(*cred.Rotating()))
+	ledger, err := r.store.LoadLedger(ctx, cred.Account(*cred.Rotating()))
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
@@ -316,11 +316,11 @@ func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outco
 // refusedSince reports whether a login with a password was refused since then, and none accepted after it.
 func (r *Rotator) refusedSince(ctx context.Context, cred account.Credential, k account.Passwords, password secret.Value, since time.Time) (bool, error) {
 	user := cred.Account(k)
-	mark, err := r.source.Fingerprint(ctx, user, password)
+	mark, err := r.store.Fingerprint(ctx, user, password)
 	if err != nil {
 		return false, err
 	}
-	ledger, err := r.verifier.ledgers.LoadLedger(ctx, user)
+	ledger, err := r.store.LoadLedger(ctx, user)
 	if err != nil {
 		return false, fmt.Errorf("read the login ledger: %w", err)
 	}

@@ -15,30 +15,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Credentials loads and stores the passwords of integrations and directories.
-type Credentials interface {
-	LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error)
-	// SaveCredential stores the passwords and the phase in one write, and then the step's event. It returns
-	// ErrOvertaken and stores nothing if they have changed since seen.
-	SaveCredential(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error)
-}
-
 // ErrRunning is returned if a rotation of the same owner is running.
 var ErrRunning = errors.New("a rotation of this name is already running")
 
-// PasswordSource supplies a rotation with passwords, fingerprints and jitter.
+// PasswordSource supplies a rotation with passwords and jitter.
 type PasswordSource interface {
 	// Draw makes a password by the owner's policy.
 	Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error)
-	// Fingerprint stands for a password in the login ledger.
-	Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error)
 	// Jitter is a factor for the delay before a retry, from 0.75 to 1.25.
 	Jitter() float64
 }
 
 // Rotator changes passwords in Oracle, and resolves interrupted changes.
 type Rotator struct {
-	credentials Credentials
+	store       *store.Store
 	verifier    *Verifier
 	surveyor    Surveyor
 	directories *DirectoryClient
@@ -50,9 +40,9 @@ type Rotator struct {
 }
 
 // NewRotator returns a Rotator.
-func NewRotator(credentials Credentials, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordSource) *Rotator {
+func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directories *DirectoryClient, setter Setter, source PasswordSource) *Rotator {
 	return &Rotator{
-		credentials: credentials, verifier: verifier, surveyor: surveyor, directories: directories, setter: setter, source: source, running: map[account.Owner]bool{},
+		store: s, verifier: verifier, surveyor: surveyor, directories: directories, setter: setter, source: source, running: map[account.Owner]bool{},
 	}
 }
 
@@ -86,7 +76,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		defer r.mu.Unlock()
 		delete(r.running, owner)
 	}()
-	cred, err := r.credentials.LoadCredential(ctx, owner)
+	cred, err := r.store.LoadCredential(ctx, owner)
 	if err != nil {
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 	}
@@ -99,7 +89,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		return Outcome{}, err
 	}
 	defer unlock()
-	cred, err = r.credentials.LoadCredential(ctx, owner) // it may have changed during the wait
+	cred, err = r.store.LoadCredential(ctx, owner) // it may have changed during the wait
 	if err != nil {
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 	}
@@ -121,7 +111,7 @@ func (r *Rotator) save(ctx context.Context, seen, next account.Credential, step 
 	if step.At.IsZero() {
 		step.At = clock.Now()
 	}
-	stored, err := r.credentials.SaveCredential(late, seen, next, step)
+	stored, err := r.store.SaveCredential(late, seen, next, step)
 	if err != nil {
 		return stored, fmt.Errorf("store a step of the rotation of %s %q: %w", seen.Owner.Kind, seen.Owner.Name, err)
 	}
@@ -146,7 +136,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verific
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 	user := cred.Account(p.passwords)
-	mark, err := r.source.Fingerprint(limited, user, p.password)
+	mark, err := r.store.Fingerprint(limited, user, p.password)
 	if err != nil {
 		return account.Verification{}, err
 	}
@@ -169,7 +159,7 @@ func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verific
 
 // checkNotOvertaken returns ErrOvertaken if another process has continued the rotation.
 func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential) error {
-	now, err := r.credentials.LoadCredential(ctx, cred.Owner)
+	now, err := r.store.LoadCredential(ctx, cred.Owner)
 	if err != nil {
 		return fmt.Errorf("load the passwords of %s %q: %w", cred.Owner.Kind, cred.Owner.Name, err)
 	}

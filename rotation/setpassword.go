@@ -56,7 +56,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	defer cancel()
 	passwords := *cred.Rotating()
 	user := cred.Account(passwords)
-	mark, err := r.source.Fingerprint(limited, user, passwords.Stored)
+	mark, err := r.store.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
 		return Seen{}, Outcome{}, err
 	}
@@ -100,7 +100,7 @@ func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Sett
 func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
 	passwords := *cred.Rotating()
 	user := cred.Account(passwords)
-	mark, err := r.source.Fingerprint(ctx, user, passwords.Stored)
+	mark, err := r.store.Fingerprint(ctx, user, passwords.Stored)
 	if err != nil {
 		return oracle.Setting{}, err
 	}

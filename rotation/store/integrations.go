@@ -17,7 +17,7 @@ type StoredLogin struct {
 	Fingerprint account.Fingerprint
 }
 
-// AccountOf implements rotation.Integrations.
+// AccountOf returns one of an integration's accounts from the cache, which may be outdated.
 func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (account.ID, error) {
 	if err := s.cache.Load(ctx); err != nil {
 		return "", err
@@ -35,7 +35,7 @@ func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (
 	return entry.Account(), nil
 }
 
-// LoadIntegration implements rotation.Integrations.
+// LoadIntegration reads an integration from storage, with the password of the account on that side.
 func (s *Store) LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, StoredLogin, error) {
 	if err := s.cache.Load(ctx); err != nil {
 		return account.Snapshot{}, StoredLogin{}, err
@@ -62,7 +62,8 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	return snapshot, credential, err
 }
 
-// SaveRecord implements rotation.Integrations.
+// SaveRecord applies change to the current record and stores the result. It stores nothing if the integration or its password has
+// changed since seen, because the result would describe the old login.
 func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error {
 	name := seen.Integration.Name
 	if err := s.cache.Load(ctx); err != nil {

@@ -187,9 +187,4 @@ func (p *process) Draw(_ context.Context, h account.Credential, username string)
 	return secret.New(fmt.Sprintf("new-%d", p.draws)), nil
 }
 
-// Fingerprint implements rotation.PasswordSource.
-func (p *process) Fingerprint(ctx context.Context, user account.ID, password secret.Value) (account.Fingerprint, error) {
-	return p.Storage.Fingerprint(user, password.Reveal()), ctx.Err()
-}
-
 func (*process) Jitter() float64 { return 1 }
