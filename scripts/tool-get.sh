@@ -107,15 +107,17 @@ get_vault() {
 }
 
 # get_release DIR gets the Vault that tools/DIR/release names.
-get_release() {
-    local target version
-    target=$(released "$1") version=$(<"tools/$1/release")
-    command -v micromamba >/dev/null || die "Vault $version comes from conda-forge: install micromamba"
-    begin "$target" "Vault $version" || return 0
-    say "Downloading Vault $version from conda-forge, once (80 MB)"
-    MAMBA_ROOT_PREFIX=$scratch micromamba create --yes --prefix "$scratch/vault" --channel conda-forge "vault=$version" >"$log" 2>&1 ||
-        fail_with_log "could not get Vault $version from conda-forge: is it reachable?"
-    mv "$scratch/vault/bin/vault" "$target"
+get_release() { get_conda "$(released "$1")" "Vault $(<"tools/$1/release")" "vault=$(<"tools/$1/release")"; }
+
+# get_conda TARGET TITLE PACKAGE=VERSION takes the program with TARGET's file name out of the package.
+get_conda() {
+    local target=$1 title=$2
+    command -v micromamba >/dev/null || die "$title comes from conda-forge: install micromamba${variable:+, or set $variable}"
+    begin "$target" "$title" || return 0
+    say "Downloading $title from conda-forge, once"
+    MAMBA_ROOT_PREFIX=$scratch micromamba create --yes --prefix "$scratch/env" --channel conda-forge "$3" >"$log" 2>&1 ||
+        fail_with_log "could not get $title from conda-forge: is it reachable?"
+    mv "$(find "$scratch/env" -type f -perm -100 -name "${target##*/}")" "$target"
 }
 
 # --- Taken out of a Debian package, without installing it.

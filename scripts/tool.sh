@@ -48,11 +48,19 @@ describe() {
         ;;
     tofu)
         title=OpenTofu variable=TOFU_BIN commands=tofu
-        built opentofu github.com/opentofu/opentofu /cmd/tofu ''
+        conda opentofu 1.11.5 tofu
+        ;;
+    terraform-provider-vault)
+        title='Vault provider' variable=TERRAFORM_PROVIDER_VAULT
+        conda "$1" 5.9.0 "$1_v5.9.0"
+        ;;
+    alertmanager)
+        title=Alertmanager variable=ALERTMANAGER_BIN commands='alertmanager prometheus-alertmanager'
+        # Debian's build reads its templates from /usr/share, so unpacking it is not enough.
+        needs=prometheus-alertmanager packages=prometheus-alertmanager
         ;;
     prometheus) title=Prometheus variable=PROMETHEUS_BIN commands=prometheus && unpacked prometheus usr/bin/prometheus ;;
     promtool) title=promtool variable=PROMTOOL_BIN commands=promtool && unpacked prometheus usr/bin/promtool ;;
-    slapd) title=slapd variable=SLAPD_BIN commands=slapd && unpacked slapd usr/sbin/slapd ;;
     nginx) title=nginx variable=NGINX_BIN commands=nginx && unpacked nginx usr/sbin/nginx ;;
     axe)
         title=axe-core variable=AXE_PATH
@@ -75,6 +83,12 @@ describe() {
 built() {
     cached=$(cached_path "$1" "$2" "$2$3" "$4") || exit 1
     get=(get_build "$cached" "$title" "$1" "$2$3" "$4")
+}
+
+# conda PACKAGE VERSION FILE describes a program from conda-forge.
+conda() {
+    cached=$cache/$1-$2-release/$3
+    get=(get_conda "$cached" "$title $2" "$1=$2")
 }
 
 # unpacked PACKAGE FILE describes a program that is taken from a package of Debian's without installing it.

@@ -38,6 +38,7 @@ func TestWhereToolsComeFrom(t *testing.T) {
 			err: "apt-get update && apt-get install -y --no-install-recommends npm chromium fonts-dejavu-core",
 		},
 		"nothing that could unpack it": {args: []string{"promtool"}, err: "there is no promtool: install it, or set PROMTOOL_BIN"},
+		"no micromamba":                {args: []string{"terraform-provider-vault"}, err: "install micromamba, or set TERRAFORM_PROVIDER_VAULT"},
 		"no such tool":                 {args: []string{"hammer"}, err: "there is no tool hammer"},
 		"no tool named":                {err: "name a tool"},
 	} {

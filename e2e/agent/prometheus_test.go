@@ -60,7 +60,7 @@ type firing struct {
 	State       string            `json:"state"`
 }
 
-func startPrometheus(t *testing.T, target string) prometheusProcess {
+func startPrometheus(t *testing.T, target string, alertmanagers ...string) prometheusProcess {
 	t.Helper()
 	binary := prometheusProgram(t)
 	rules, err := filepath.Abs("../../deploy/prometheus/rules.yaml")
@@ -76,8 +76,17 @@ rule_files: [%q]
 scrape_configs:
   - job_name: oracle-financials-agent
     static_configs: [{targets: [%q]}]
-`, rules, target), 0o600))
-	cmd := exec.Command(binary, "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+port.Address())
+alerting:
+  alertmanagers: [{static_configs: [{targets: [%s]}]}]
+`, rules, target, strings.Join(alertmanagers, ", ")), 0o600))
+	startProgram(t, binary, "--config.file="+config, "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address="+port.Address())
+	return prometheusProcess{"http://" + port.Address()}
+}
+
+// startProgram runs a program until the test ends, and shows its log if the test failed.
+func startProgram(t *testing.T, binary string, args ...string) {
+	t.Helper()
+	cmd := exec.Command(binary, args...)
 	var log bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &log, &log
 	e2etest.MustDo(t, cmd.Start())
@@ -85,10 +94,9 @@ scrape_configs:
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		_ = cmd.Wait()
 		if t.Failed() {
-			t.Logf("Prometheus' log:\n%s", &log)
+			t.Logf("the log of %s:\n%s", filepath.Base(binary), &log)
 		}
 	})
-	return prometheusProcess{"http://" + port.Address()}
 }
 
 // prometheusProgram is the program, which is got if there is none.

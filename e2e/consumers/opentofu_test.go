@@ -25,8 +25,7 @@ type tofu struct {
 	env    []string
 }
 
-// newTofu is one that has a token of a shipped policy. It skips the test unless `make consumers` runs it: one program takes long to
-// build, and the other has to be brought.
+// newTofu returns a tofu with a token of a shipped policy. It skips the test without the programs, which make consumers gets.
 func newTofu(m e2etest.Mount, server *vaultdev.Server, policy string, examples ...string) tofu {
 	m.T.Helper()
 	binary, provider := os.Getenv("TOFU_BIN"), os.Getenv("TERRAFORM_PROVIDER_VAULT")

@@ -23,6 +23,12 @@ const (
 	renderLimit = 61*time.Second + 30*time.Second
 )
 
+// ttlRotations returns the number of rotations for a test that waits a minute, the shortest ttl, for each. make consumers raises it.
+func ttlRotations(t *testing.T) int {
+	t.Helper()
+	return e2etest.Rounds(t, "TTL_ROTATIONS", 1)
+}
+
 // held is the credential that a consumer has handed to an application.
 type held struct {
 	URL      string `json:"rest_api_url"`
@@ -144,7 +150,7 @@ func TestVaultAgentRendersAPairAndNeverADeadPassword(t *testing.T) {
 	p.example(server, "vault-agent/gl-prod.ctmpl")
 	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, renderInterval))
 	w := work(t, pod, func() held { return heldIn(t, filepath.Join(p.dir, "credential.json")) })
-	rotateUnderWorker(m, w, e2etest.Rounds(t, "SOAK_ROTATIONS", 3))
+	rotateUnderWorker(m, w, ttlRotations(t))
 	w.wantNoneRefused()
 }
 
@@ -155,7 +161,7 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 	m, pod := e2etest.NewMount(t, server, ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.AddRotating(pod, "gl", e2etest.AsPair)
 	p := newVaultProgram(m)
-	const rotations = 2 // each takes a minute to arrive
+	rotations := ttlRotations(t)
 	notes := filepath.Join(p.dir, "notes")
 	program := p.keep("application", "#!/bin/sh\n"+
 		`echo "$ORACLE_FINANCIALS_SERVER_URL $ORACLE_FINANCIALS_USERNAME $ORACLE_FINANCIALS_PASSWORD" >>`+notes+"\nexec sleep 3600\n")
@@ -184,7 +190,7 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 }
 
 // With a schedule, the credential's ttl says when to read again, whatever the configuration does: here an hour, in which
-// the engine rotates dozens of times. The shortest ttl is a minute, so this takes two.
+// the engine rotates dozens of times.
 func TestVaultAgentFollowsTheScheduleByTTL(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
@@ -197,7 +203,7 @@ func TestVaultAgentFollowsTheScheduleByTTL(t *testing.T) {
 	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, `static_secret_render_interval = "1h"`))
 	w := work(t, pod, func() held { return heldIn(t, filepath.Join(p.dir, "credential.json")) })
 	e2etest.Await(t, e2etest.StartLimit, "the first file", func() bool { return w.now().Password != "" })
-	for first, n := w.now(), 0; n < 2; n++ {
+	for first, n := w.now(), 0; n < ttlRotations(t); n++ {
 		e2etest.Await(t, 2*time.Minute+renderLimit, "the file after a scheduled rotation", func() bool { return w.now() != first })
 		first = w.now()
 	}

@@ -1,4 +1,4 @@
-# The provider reads a path once for all objects of a mount request, so that user name and password belong together.
+# Use one secretPath for all objects. The provider then reads it once, so the user name and the password match.
 apiVersion: secrets-store.csi.x-k8s.io/v1
 kind: SecretProviderClass
 metadata:

@@ -1,5 +1,5 @@
-# extract takes all fields from one read, so that user name and password belong together; with an entry of data for each,
-# a rotation could fall between two reads. connector/ has no ttl, so that the Secret changes with a rotation only.
+# extract takes all fields from one read, so the user name and the password match. Separate data entries are separate reads.
+# connector/ has no ttl field, so the Secret changes only after a rotation.
 apiVersion: external-secrets.io/v1
 kind: ExternalSecret
 metadata:

@@ -1,4 +1,4 @@
-# version v1 reads a path as it is; v2 would put a data/ into it, which no engine but kv has.
+# Keep version v1. With v2 the operator inserts data/ into the path and gets a 404.
 apiVersion: external-secrets.io/v1
 kind: SecretStore
 metadata:

@@ -1,4 +1,4 @@
-# What each of the other files needs. The token needs Vault's default policy, besides the one that the file names.
+# Configures the provider for the other files. The token needs Vault's default policy and the one that each file names.
 
 terraform {
   required_providers {
@@ -12,6 +12,6 @@ terraform {
 
 # The address and the token come from VAULT_ADDR and VAULT_TOKEN.
 provider "vault" {
-  # The provider would else make a child of the token for each run, which no shipped policy permits. Give it a token that ends soon.
+  # The shipped Vault policies do not allow the provider to create a child token. Give it a short-lived token instead.
   skip_child_token = true
 }

@@ -16,8 +16,7 @@ auto_auth {
 }
 
 template_config {
-  # How often a credential that the engine cannot rotate is read again; Vault's default is 5m. With any other, the
-  # credential's own ttl says when, and this does not matter.
+  # How often to read a credential that the engine cannot rotate (default: 5m). Other credentials are read when their ttl ends.
   static_secret_render_interval = "1m"
 }
 

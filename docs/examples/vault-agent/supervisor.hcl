@@ -20,7 +20,7 @@ template_config {
   static_secret_render_interval = "1m"
 }
 
-# All name the same path, which the agent reads once for all of them.
+# Vault Agent reads the path once for all three templates, so the user name and the password match.
 env_template "ORACLE_FINANCIALS_SERVER_URL" {
   contents             = "{{ with secret \"oracle-financials/creds/gl-prod\" }}{{ .Data.server_url }}{{ end }}"
   error_on_missing_key = true

@@ -1,4 +1,4 @@
-# Vault Proxy on the application's own host: it logs in for the application, which reads creds/ over it without a token.
+# Vault Proxy runs on the application's host and logs in to Vault. The application reads creds/ through it without a token.
 
 vault {
   address = "https://vault.example.com:8200"
@@ -19,7 +19,7 @@ api_proxy {
   use_auto_auth_token = true
 }
 
-# What the engine serves is never in this cache: it has no lease, and is no kv secret.
+# The engine's answers are never cached, because they have no lease and are not kv secrets.
 cache {}
 
 listener "tcp" {

@@ -1,4 +1,4 @@
-# An integration that the engine rotates, by schedule or when somebody asks: the operator reads it again when its ttl is over.
+# For an integration that the engine rotates, by schedule or on request. The operator reads it again when its ttl ends.
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultDynamicSecret
 metadata:

@@ -1,5 +1,5 @@
-# An integration whose password people alone set: connector/ holds nothing that changes between two rotations, so that the operator
-# sees a change when there is one. It writes each field of connector/ into the Secret, under the connector's names.
+# For an integration whose password is set manually. The operator copies each field of connector/ into the Secret.
+# connector/ has no ttl field, so the application restarts only after a real change.
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultStaticSecret
 metadata:
