@@ -2,8 +2,7 @@ SHELL := bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
 
-# A semantic version with a v, as Vault's plugin catalog wants it: the last tag, and how far we are from it.
-VERSION ?= $(shell git describe --tags --match 'v[0-9]*' --dirty 2>/dev/null || echo v0.1.0-dev)
+VERSION ?= $(shell scripts/version.sh)
 COMMIT ?= $(shell git rev-parse HEAD 2>/dev/null)
 BUILD_TIME ?= $(shell git log -1 --format=%cI 2>/dev/null)
 FUZZTIME ?= 20s
@@ -14,6 +13,7 @@ SOAK_LEADERS ?= 50
 SOAK_ROTATIONS ?= 100
 BENCH ?=
 COMPAT ?=
+VULNDB ?=
 MODULE := vault-plugin-secrets-oracle-financials
 BUILT = version=$(VERSION) commit=$(COMMIT) buildTime=$(BUILD_TIME)
 LDFLAGS = -s -w $(addprefix -X $(MODULE)/plugin., $(BUILT)) $(addprefix -X main., $(BUILT))
@@ -35,8 +35,8 @@ vault: ## Find a Vault to test with, or get one, once: from conda-forge with mic
 MODULES = tools/chart tools/openapi tools/release tools/bench tools/browser
 
 # As the plugin is released, so that each package is compiled once for all, Vault included, and no C compiler is needed.
-test demo dev: export CGO_ENABLED = 0
-test demo dev: export GOFLAGS += -trimpath -buildvcs=false
+test demo dev consumers: export CGO_ENABLED = 0
+test demo dev consumers: export GOFLAGS += -trimpath -buildvcs=false
 # Thousands of short connections, whose keys against quantum computers take a seventh of the time that the tests need.
 test race: export GODEBUG = tlsmlkem=0
 
@@ -83,9 +83,9 @@ race: ## Run the main module's tests with the race detector, in the plugin and t
 .PHONY: screenshots
 screenshots: ## Leave pictures of the status page, on screen, phone and paper, in bin/screenshots
 	SCREENSHOTS="$(CURDIR)/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...
-	cp bin/screenshots/mixed-desktop-light-first.png docs/images/estate.png
+	cp bin/screenshots/fleet-desktop-light-first.png docs/images/estate.png
 	cp bin/screenshots/one-desktop-dark-first.png docs/images/integration.png
-	cp bin/screenshots/mixed-phone-light-first.png docs/images/phone.png
+	cp bin/screenshots/fleet-phone-light-first.png docs/images/phone.png
 
 .PHONY: check
 check: fmt-check vet lint tidy-check shell-check chart-check vault-check ## Run what CI runs besides the tests
@@ -127,7 +127,7 @@ docs: ## Write docs/paths.md, docs/openapi.json and docs/codes.md from the code
 	go run ./scripts/reference
 
 .PHONY: consumers
-consumers: ## Run SOAP clients through the proxy, and docs/consumers.md: Vault Agent and Proxy and, if TERRAFORM_PROVIDER_VAULT is the provider's program, OpenTofu
+consumers: ## Run the shipped examples on Vault Agent, Vault Proxy, OpenTofu and Alertmanager, and SOAP clients through the proxy
 	scripts/consumers.sh
 
 .PHONY: fuzz
@@ -157,9 +157,16 @@ compat: ## Run the tests that need a Vault on each version that tools/vault and 
 soak: ## Play five years of each installation, SOAK (10,000) sequences, every crash point, SOAK_MISHAPS (60) pairs of them; on a real Vault SOAK_KILLS (200), SOAK_LEADERS (50), SOAK_ROTATIONS (100)
 	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestTheGuardInAnyOrder$$' ./backend/tests/sequences
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoMishaps)$$' ./backend/tests/crashes
+	SOAK=$(SOAK) scripts/tool.sh promtool -- go test -count=1 -timeout 1h ./deploy/prometheus
+	SOAK=$(SOAK) scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -timeout 1h ./...
 	YEARS=5 go test -count=1 -timeout 3h -v ./backend/tests/installation
 	SOAK_KILLS=$(SOAK_KILLS) SOAK_LEADERS=$(SOAK_LEADERS) SOAK_ROTATIONS=$(SOAK_ROTATIONS) \
 		scripts/tool.sh vault -- go test -count=1 -timeout 3h -v -run '^(TestKillsDuringRotations|TestLostLeadersDuringRotations|TestApplicationOf)' ./e2e/crashes ./e2e/consumers
+
+# Not part of check, because it needs the network and its result changes without a commit.
+.PHONY: vuln
+vuln: ## Look for known vulnerabilities in the programs (VULNDB=URL names a mirror of Go's database)
+	CGO_ENABLED=0 go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 $(if $(VULNDB),-db '$(VULNDB)') ./cmd/... ./client
 
 # Each platform twice, the second time from another folder with an empty cache: about twenty minutes on two cores.
 .PHONY: release
@@ -174,9 +181,9 @@ package: ## Build one archive for one machine into bin/: plugin, agent, checksum
 
 # Started from here, because the plugin that it measures is built of this module, as it is released.
 .PHONY: bench
-bench: ## Compare the engine with an empty plugin and others, and write docs/performance.md (BENCH=creds,sweep measures parts and writes nothing)
+bench: ## Compare the engine with an empty plugin and others, and write docs/performance.md (BENCH=reads,sweep measures parts and writes nothing)
 	go build -C tools/bench -o "$(CURDIR)/bin/bench" .
-	scripts/tool.sh vault slapd nginx -- bin/bench -only '$(BENCH)'
+	scripts/tool.sh vault nginx -- bin/bench -only '$(BENCH)'
 
 .PHONY: demo
 demo: ## Show the engine at work: a real Vault, a simulated Oracle, a password that expires

@@ -1,6 +1,10 @@
 package plugin
 
 import (
+	"crypto/sha256"
+	"fmt"
+	"io"
+	"os"
 	"runtime/debug"
 	"strings"
 
@@ -13,8 +17,11 @@ const Name = "vault-plugin-secrets-oracle-financials"
 // Set by the linker: -X vault-plugin-secrets-oracle-financials/plugin.version=v1.2.3
 var version, commit, buildTime string
 
-// unreleased is the version of a build that has no other. Vault requires a semantic version with a leading v.
+// unreleased is the start of every version before the first tag. Vault requires a semantic version with a leading v.
 const unreleased = "v0.1.0-dev"
+
+// dirty is the suffix with which Go marks a build with uncommitted changes.
+const dirty = "+dirty"
 
 const sdkModule = "github.com/hashicorp/vault/sdk"
 
@@ -25,14 +32,37 @@ func Version() backend.Version {
 		fill(&v, info)
 	}
 	if v.Version == "" {
-		v.Version = unreleased
+		v.Version = unreleased + dirty
+	}
+	// Vault keeps one program for each version, so two builds that no commit identifies must still differ.
+	if version == "" && strings.HasSuffix(v.Version, dirty) {
+		v.Version += checksumSuffix()
 	}
 	return v
 }
 
+// checksumSuffix returns a dot and the start of the running program's SHA-256, or "" if the program cannot be read.
+func checksumSuffix() string {
+	path, err := os.Executable()
+	if err != nil {
+		return ""
+	}
+	file, err := os.Open(path) //nolint:gosec // G304: the running program
+	if err != nil {
+		return ""
+	}
+	defer file.Close() //nolint:errcheck // opened for reading
+	hash := sha256.New()
+	if _, err := io.Copy(hash, file); err != nil {
+		return ""
+	}
+	return fmt.Sprintf(".%.4x", hash.Sum(nil))
+}
+
 func fill(v *backend.Version, info *debug.BuildInfo) {
 	if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-		v.Version = info.Main.Version
+		// A new mount gets the highest registered version, and Go's v0.0.0 is lower than the v0.1.0-dev of earlier builds.
+		v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
 	}
 	for _, setting := range info.Settings {
 		switch {

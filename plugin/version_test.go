@@ -1,19 +1,23 @@
 package plugin
 
 import (
-	"regexp"
+	"crypto/sha256"
+	"encoding/hex"
+	"os"
 	"runtime/debug"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-// semantic is what Vault's catalog takes for a version.
-var semantic = regexp.MustCompile(`^v\d+\.\d+\.\d+([-+].*)?$`)
-
-func TestVersionIsSemanticWithoutALinkersHelp(t *testing.T) {
+func TestBuildWithoutCommitIsNamedByItsChecksum(t *testing.T) {
 	t.Parallel()
-	if v := Version(); v.Name != Name || !semantic.MatchString(v.Version) {
+	program, err := os.ReadFile(os.Args[0])
+	if err != nil {
+		t.Fatal(err)
+	}
+	sum := sha256.Sum256(program)
+	if v := Version(); v.Name != Name || v.Version != "v0.1.0-dev+dirty."+hex.EncodeToString(sum[:4]) {
 		t.Errorf("the version is %+v", v)
 	}
 }
