@@ -55,6 +55,9 @@ func (r release) contents(t target, source string) ([]entry, error) {
 			return nil, fmt.Errorf("collect the pages: %w", err)
 		}
 	}
+	if err := r.unlinkSource(source, files); err != nil {
+		return nil, err
+	}
 	text, err := sums(files)
 	if err != nil {
 		return nil, err

@@ -209,7 +209,7 @@ func (r release) describe(ctx context.Context) error {
 	if err := errors.Join(sbom(file, r.build, goVersion, all), file.Close()); err != nil {
 		return err
 	}
-	fmt.Printf("%d modules are built in, each under a licence that may be\n", len(all))
+	fmt.Printf("%d modules are built in, all with permitted licences\n", len(all))
 	return write(r.out, noticesFile, text)
 }
 

@@ -64,6 +64,10 @@ func TestAReleaseOfThisPlatform(t *testing.T) {
 			t.Error("the plugin in it is another one")
 		}
 	})
+	t.Run("the archive has no dead link", func(t *testing.T) {
+		t.Parallel()
+		wantNoDeadLink(t, unpacked(t, filepath.Join(out, here.archive("v9.8.7"))))
+	})
 	t.Run("the list of what is built in names every module and its terms", func(t *testing.T) {
 		t.Parallel()
 		var bom struct {
