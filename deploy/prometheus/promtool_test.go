@@ -1,9 +1,15 @@
 package prometheus_test
 
 import (
+	"os"
 	"os/exec"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"go.yaml.in/yaml/v3"
 )
 
 func TestRulesAreWellFormed(t *testing.T) {
@@ -11,15 +17,78 @@ func TestRulesAreWellFormed(t *testing.T) {
 	succeeds(t, exec.CommandContext(t.Context(), promtool(t), "check", "rules", "--lint=all", "--lint-fatal", rulesFile))
 }
 
-// Each file of unit tests is a process of its own, so that two run at a time.
+// unitTests is a file of tests for promtool.
+type unitTests struct {
+	RuleFiles []string             `yaml:"rule_files"`
+	Tests     []unitTest           `yaml:"tests"`
+	Rest      map[string]yaml.Node `yaml:",inline"`
+}
+
+type unitTest struct {
+	Name    string               `yaml:"name"`
+	Alerts  []assertion          `yaml:"alert_rule_test"`
+	Queries []assertion          `yaml:"promql_expr_test"`
+	Rest    map[string]yaml.Node `yaml:",inline"`
+}
+
+// assertion holds the fields of a check of one alert or of a query.
+type assertion map[string]yaml.Node
+
+// With SOAK set, the files run unchanged. Otherwise each test is shortened, because promtool evaluates every rule at every step.
 func TestAlertsFireAndDoNot(t *testing.T) {
 	t.Parallel()
-	for _, file := range unitTestFiles(t) {
-		t.Run(file, func(t *testing.T) {
+	program, all := promtool(t), alerts(t)
+	for _, name := range unitTestFiles(t) {
+		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			succeeds(t, exec.CommandContext(t.Context(), promtool(t), "test", "rules", file))
+			if os.Getenv("SOAK") != "" {
+				succeeds(t, exec.CommandContext(t.Context(), program, "test", "rules", name))
+				return
+			}
+			var file unitTests
+			read(t, name, &file)
+			args := []string{"test", "rules"}
+			for _, test := range file.Tests {
+				short, rules := shorten(test, all)
+				type group struct {
+					Name  string
+					Rules []rule
+				}
+				path := writeYAML(t, map[string][]group{"groups": {{"all", rules}}})
+				args = append(args, writeYAML(t, unitTests{[]string{path}, []unitTest{short}, file.Rest}))
+			}
+			succeeds(t, exec.CommandContext(t.Context(), program, args...))
 		})
 	}
+}
+
+// shorten returns the test without the queries that list all alerts after more than an hour, and the rules that it still needs.
+func shorten(test unitTest, all map[string]rule) (unitTest, []rule) {
+	test.Queries = slices.DeleteFunc(test.Queries, func(query assertion) bool {
+		at, err := time.ParseDuration(query["eval_time"].Value)
+		return err == nil && at > time.Hour && strings.Contains(query["expr"].Value, watchdog) && len(test.Alerts) > 0
+	})
+	var rules []rule
+	for _, r := range all {
+		if len(test.Queries) > 0 || slices.ContainsFunc(test.Alerts, func(a assertion) bool { return a["alertname"].Value == r.Alert }) {
+			rules = append(rules, r)
+		}
+	}
+	return test, rules
+}
+
+// writeYAML writes value to a temporary file and returns its path.
+func writeYAML(t *testing.T, value any) string {
+	t.Helper()
+	text, err := yaml.Marshal(value)
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join(t.TempDir(), "file.yaml")
+	if err := os.WriteFile(path, text, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
 }
 
 // promtool is the program, which is got if there is none.
