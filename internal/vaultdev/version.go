@@ -6,7 +6,7 @@ import (
 	"regexp"
 )
 
-// Version is that of the Vault that Binary finds, as in 1.21.1. It asks the program itself.
+// Version returns the version of the Vault or OpenBao that Binary finds, such as 1.21.1.
 func Version(ctx context.Context) (string, error) {
 	binary, err := Binary(ctx)
 	if err != nil {
@@ -19,7 +19,7 @@ func Version(ctx context.Context) (string, error) {
 	return versionFrom(said)
 }
 
-var versionSaid = regexp.MustCompile(`^Vault v(\d+\.\d+\.\d+)`)
+var versionSaid = regexp.MustCompile(`^(?:Vault|OpenBao) v(\d+\.\d+\.\d+)`)
 
 func versionFrom(said string) (string, error) {
 	found := versionSaid.FindStringSubmatch(said)
