@@ -57,9 +57,10 @@ func TestGoInstallFromAClone(t *testing.T) {
 		"VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
 	developer.run(strings.Join(shellBlocks(t, installPage, "go install"), ""))
 	commit := developer.run("git -C oracle-financials rev-parse HEAD")
+	version := developer.run("cd oracle-financials && scripts/version.sh")
 	for _, command := range []string{"vault-plugin-secrets-oracle-financials -version", "oracle-financials-agent version"} {
-		if said := developer.run(command); !regexp.MustCompile(` v\d+\.\d+\.\d+-\d+-` + commit[:12] + `\b`).MatchString(said) {
-			t.Errorf("%s says %q, want a version with the commit %s", command, said, commit)
+		if said := developer.run(command); !slices.Contains(strings.Fields(said), version) {
+			t.Errorf("%s says %q, want %s as from make build", command, said, version)
 		}
 	}
 	developer.run("oracle-financials-sim --help")
