@@ -19,7 +19,7 @@ func TestThePageHasEveryMetric(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, section, _ := strings.Cut(string(page), "\n## Metrics\n")
-	section, _, _ = strings.Cut(section, "\n\n| `result` ")
+	section, _, _ = strings.Cut(section, "\n## ")
 	rows := strings.Count(section, "\n| `")
 	described := make(chan *prometheus.Desc, 100)
 	metrics.New(&source{}, build).Describe(described)
