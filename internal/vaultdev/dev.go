@@ -24,7 +24,7 @@ func startDev(ctx context.Context, s *Server, opts Options) error {
 	}
 	token := "root-" + rand.Text()
 	s.args = []string{
-		"server", "-dev", "-dev-no-store-token", "-dev-no-kv", "-config=" + path,
+		"server", "-dev", "-dev-no-store-token", "-config=" + path,
 		"-dev-listen-address=" + addresses[0], "-dev-root-token-id=" + token,
 	}
 	if err := s.connect(addresses[0]); err != nil {

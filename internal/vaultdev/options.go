@@ -108,5 +108,7 @@ func (l layout) baseConfig(opts Options) map[string]any {
 		"log_level":        cmp.Or(opts.LogLevel, "info"),
 		"disable_mlock":    true,
 		"ui":               false,
+		// OpenBao needs this for EnableFileAudit. Vault warns of the unknown key.
+		"unsafe_allow_api_audit_creation": true,
 	}
 }
