@@ -100,19 +100,19 @@ func newBackend(options Options, storage logical.Storage) *backend {
 
 func (b *backend) paths() []*framework.Path {
 	return []*framework.Path{
-		b.pathCreds(), b.pathConnector(), b.pathToken(), // the busiest paths come first, because patterns are tried in order
-		b.pathConfig(),
-		b.pathPoliciesList(), b.pathPolicies(),
-		b.pathDirectoriesList(), b.pathDirectoryRotate(), b.pathDirectoryReconcile(), b.pathDirectories(),
-		b.pathSignersList(), b.pathSignerCertificate(), b.pathSignerCheck(), b.pathSignerRotate(), b.pathSigners(),
-		b.pathIntegrationsList(), b.pathIntegrations(),
-		b.pathCredsList(), b.pathTokenList(),
-		b.pathCheck(),
-		b.pathRotate(), b.pathReconcile(), b.pathRelease(),
-		b.pathStatusList(), b.pathStatus(),
-		b.pathHistory(),
-		b.pathReport(),
-		b.pathSweep(),
-		b.pathInfo(),
+		pathCreds(b), pathConnector(b), pathToken(b), // the busiest paths come first, because patterns are tried in order
+		pathConfig(b),
+		pathPoliciesList(b), pathPolicies(b),
+		pathDirectoriesList(b), pathDirectoryRotate(b), pathDirectoryReconcile(b), pathDirectories(b),
+		pathSignersList(b), pathSignerCertificate(b), pathSignerCheck(b), pathSignerRotate(b), pathSigners(b),
+		pathIntegrationsList(b), pathIntegrations(b),
+		pathCredsList(b), pathTokenList(b),
+		pathCheck(b),
+		pathRotate(b), pathReconcile(b), pathRelease(b),
+		pathStatusList(b), pathStatus(b),
+		pathHistory(b),
+		pathReport(b),
+		pathSweep(b),
+		pathInfo(b),
 	}
 }

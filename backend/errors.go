@@ -9,7 +9,6 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
-	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
@@ -23,8 +22,6 @@ func errorResponse(err error) (*logical.Response, error) {
 		return logical.ErrorResponse(user.Text), nil
 	case errors.As(err, &user):
 		return nil, logical.CodedError(user.Code.Status(), user.Text)
-	case errors.Is(err, store.ErrOvertaken), errors.Is(err, rotation.ErrOtherAccount):
-		return logical.ErrorResponse("somebody else changed this name or its rotation at the same time: read the status, then try again"), nil
 	case errors.As(err, new(tokens.PacedError)): // Vault's clients retry a 503
 		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
 	case tokens.DomainGaveNone(err): // Vault uses 502 for the failure of an upstream service

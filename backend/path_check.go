@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
-func (b *backend) pathCheck() *framework.Path {
+func pathCheck(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:      nounCheck + "/" + namePattern + "$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -56,9 +56,6 @@ func (b *backend) check(ctx context.Context, req request) (*logical.Response, er
 
 // checkNow runs a check that an operator requested and returns the status.
 func (b *backend) checkNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
 	options.Actor = actorOf(req.Request)
 	if snapshot, found := b.cache.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
 		return b.resumeNow(ctx, req, options)

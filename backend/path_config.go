@@ -46,7 +46,7 @@ func configFields() map[string]*framework.FieldSchema {
 	}
 }
 
-func (b *backend) pathConfig() *framework.Path {
+func pathConfig(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:      "config",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -83,10 +83,7 @@ or signer uses a host that is no longer allowed.
 	}
 }
 
-func (b *backend) configRead(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, error) {
 	config := b.cache.Settings()
 	return &logical.Response{Data: map[string]any{
 		"allowed_hosts": config.AllowedHosts, "max_concurrent_checks": config.MaxChecks,

@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-func (b *backend) pathCreds() *framework.Path {
+func pathCreds(b *backend) *framework.Path {
 	content := map[string]*framework.FieldSchema{
 		"server_url":          {Type: framework.TypeString, Required: true, Description: "Address of the pod."},
 		"rest_api_url":        {Type: framework.TypeString, Required: true, Description: "Base URL of the REST API."},
@@ -70,21 +70,18 @@ func readPath(noun, suffix, synopsis string, content map[string]*framework.Field
 	}
 }
 
-func (b *backend) pathCredsList() *framework.Path {
+func pathCredsList(b *backend) *framework.Path {
 	return listPath(nounCreds, "List the integrations that have a password.", b.credsList)
 }
 
-func (b *backend) credsList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) credsList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(slices.DeleteFunc(b.cache.Names(), func(name string) bool {
 		entry, _ := b.cache.EntryOf(name)
 		return entry.NoPassword
 	})), nil
 }
 
-func (b *backend) pathConnector() *framework.Path {
+func pathConnector(b *backend) *framework.Path {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
 	}

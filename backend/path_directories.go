@@ -72,7 +72,7 @@ func directoryFields() map[string]*framework.FieldSchema {
 	return all
 }
 
-func (b *backend) pathDirectories() *framework.Path {
+func pathDirectories(b *backend) *framework.Path {
 	write := func(verb, summary string) *framework.PathOperation {
 		return &framework.PathOperation{
 			Callback: handle(b.directoryWrite), Summary: summary, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
@@ -127,21 +127,15 @@ directories.
 	}
 }
 
-func (b *backend) pathDirectoriesList() *framework.Path {
+func pathDirectoriesList(b *backend) *framework.Path {
 	return listPath(nounDirectories, "List the directories.", b.directoryList)
 }
 
-func (b *backend) directoryList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) directoryList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(b.cache.DirectoryNames()), nil
 }
 
-func (b *backend) directoryRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) directoryRead(_ context.Context, req request) (*logical.Response, error) {
 	known, found := b.cache.Directory(req.name)
 	if !found {
 		return nil, usererror.UnknownDirectory(req.name)

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-func (b *backend) pathDirectoryRotate() *framework.Path {
+func pathDirectoryRotate(b *backend) *framework.Path {
 	return directoryPath("rotate", "rotate", map[string]*framework.FieldSchema{"name": nameField("directory")}, b.directoryRotate,
 		"Rotate the password of a fusion directory's own user now.", `
 The engine stores the new password before it sends it to Oracle, and uses it after a login
@@ -26,7 +26,7 @@ engine does not rotate the client secret of an identity domain.
 `)
 }
 
-func (b *backend) pathDirectoryReconcile() *framework.Path {
+func pathDirectoryReconcile(b *backend) *framework.Path {
 	return directoryPath("reconcile", "reconcile", reconcileFields("directory"), b.directoryReconcile,
 		"Release a hold on a directory's own logins, or name the valid password of its user.", `
 This works like reconcile/ for integrations. While it is unclear which password is valid, the
@@ -55,10 +55,7 @@ func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, 
 }
 
 // fusionDirectory returns the named directory, or an error unless its type is fusion. Only that type has a password to rotate.
-func (b *backend) fusionDirectory(ctx context.Context, name string) (store.CachedDirectory, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return store.CachedDirectory{}, err
-	}
+func (b *backend) fusionDirectory(_ context.Context, name string) (store.CachedDirectory, error) {
 	known, found := b.cache.Directory(name)
 	if !found {
 		return store.CachedDirectory{}, usererror.UnknownDirectory(name)
@@ -110,9 +107,6 @@ func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotat
 }
 
 func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
 	if known, found := b.cache.Directory(req.name); found && get(req.fields, "count_reset", false) {
 		policy, _ := b.cache.Policy(store.DefaultPolicyName)
 		if err := b.engine.CountReset(ctx, known.Entry.Account(), policy); err != nil {

@@ -23,7 +23,7 @@ func actorOf(req *logical.Request) string {
 	return "unknown"
 }
 
-func (b *backend) pathHistory() *framework.Path {
+func pathHistory(b *backend) *framework.Path {
 	return readPath(nounHistory, "history", "Read the last 100 events of an integration.", map[string]*framework.FieldSchema{
 		"events": {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, release, reconcile or pause), from_state, to_state, reason, credential_version and actor."},
 	}, b.historyRead, fmt.Sprintf(`
@@ -36,9 +36,6 @@ in status/.
 }
 
 func (b *backend) historyRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
 	known, found := b.cache.Cached(req.name) // read first, so that an event that moves to the history meanwhile is not missed
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)

@@ -80,7 +80,7 @@ func integrationFields() map[string]*framework.FieldSchema {
 	return all
 }
 
-func (b *backend) pathIntegrations() *framework.Path {
+func pathIntegrations(b *backend) *framework.Path {
 	written := map[string]*framework.FieldSchema{
 		"credential_version":   {Type: framework.TypeInt, Description: "Version of the stored password."},
 		"state":                {Type: framework.TypeString, Description: "The state after the write."},
@@ -137,7 +137,7 @@ The connector's own field names (oracle-financials-server-url, -username, -passw
 	}
 }
 
-func (b *backend) pathIntegrationsList() *framework.Path {
+func pathIntegrationsList(b *backend) *framework.Path {
 	return listPath(nounIntegrations, "List the integrations.", b.integrationList)
 }
 
@@ -157,17 +157,11 @@ func listPath(noun, synopsis string, do operation) *framework.Path {
 	}
 }
 
-func (b *backend) integrationList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) integrationList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(b.cache.Names()), nil
 }
 
-func (b *backend) integrationRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) integrationRead(_ context.Context, req request) (*logical.Response, error) {
 	entry, found := b.cache.EntryOf(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)

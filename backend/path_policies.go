@@ -156,7 +156,7 @@ func policyFields() map[string]*framework.FieldSchema {
 	return all
 }
 
-func (b *backend) pathPolicies() *framework.Path {
+func pathPolicies(b *backend) *framework.Path {
 	content := policyFields()
 	sent := policyFields()
 	sent["name"] = nameField("policy")
@@ -212,7 +212,7 @@ schedule still rotates the passwords.
 	}
 }
 
-func (b *backend) pathPoliciesList() *framework.Path {
+func pathPoliciesList(b *backend) *framework.Path {
 	return listPath(nounPolicies, "List the policies.", b.policyList)
 }
 
@@ -222,17 +222,11 @@ func listAnswer() map[int][]framework.Response {
 	})
 }
 
-func (b *backend) policyList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) policyList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(b.cache.PolicyNames()), nil
 }
 
-func (b *backend) policyRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) policyRead(_ context.Context, req request) (*logical.Response, error) {
 	p, found := b.cache.Policy(req.name)
 	if !found {
 		return nil, usererror.UnknownPolicy(req.name)

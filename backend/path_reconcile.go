@@ -51,7 +51,7 @@ func reconcileFields(noun string) map[string]*framework.FieldSchema {
 	}
 }
 
-func (b *backend) pathReconcile() *framework.Path {
+func pathReconcile(b *backend) *framework.Path {
 	fields := reconcileFields("integration")
 	fields["account"] = &framework.FieldSchema{
 		Type: framework.TypeString, AllowedValues: []any{string(account.SideCurrent), string(account.SideStandby)},
@@ -95,9 +95,6 @@ adopt. Each of them logs in once, and changes nothing if Oracle refuses the pass
 }
 
 func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
 	action := get(req.fields, "action", "")
 	if !slices.Contains(reconcileActions(), action) {
 		return nil, usererror.BadRequest("action is required and must be one of %s", strings.Join(reconcileActions(), ", "))

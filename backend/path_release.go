@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
-func (b *backend) pathRelease() *framework.Path {
+func pathRelease(b *backend) *framework.Path {
 	const synopsis = "Release all held accounts of a pod after an outage."
 	return &framework.Path{
 		Pattern:      "release$",

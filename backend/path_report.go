@@ -19,7 +19,7 @@ const (
 	maxReportLimit     = 1000
 )
 
-func (b *backend) pathReport() *framework.Path {
+func pathReport(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:      "report$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -64,13 +64,10 @@ held, usage) do not count as a change.
 	}
 }
 
-func (b *backend) report(ctx context.Context, req request) (*logical.Response, error) {
+func (b *backend) report(_ context.Context, req request) (*logical.Response, error) {
 	limit, after := get(req.fields, "limit", defaultReportLimit), get(req.fields, "after", "")
 	if limit < 1 || limit > maxReportLimit {
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxReportLimit)
-	}
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
 	}
 	now := time.Now()
 	b.engine.BringUpToDate(now)

@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-func (b *backend) pathRotate() *framework.Path {
+func pathRotate(b *backend) *framework.Path {
 	return &framework.Path{
 		Pattern:      nounRotate + "/" + namePattern + "$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -50,9 +50,6 @@ changed and lost.
 }
 
 func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
 	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-func (b *backend) pathSignerCertificate() *framework.Path {
+func pathSignerCertificate(b *backend) *framework.Path {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
 	}
@@ -43,8 +43,8 @@ func (b *backend) pathSignerCertificate() *framework.Path {
 	}
 }
 
-func (b *backend) signerCertificate(ctx context.Context, req request) (*logical.Response, error) {
-	signer, err := b.signerOf(ctx, req.name)
+func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Response, error) {
+	signer, err := b.signerOf(req.name)
 	if err != nil {
 		return nil, err
 	}

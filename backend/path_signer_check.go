@@ -24,7 +24,7 @@ func signerPath(verb string, do operation, synopsis, help string) *framework.Pat
 	}
 }
 
-func (b *backend) pathSignerCheck() *framework.Path {
+func pathSignerCheck(b *backend) *framework.Path {
 	return signerPath("check", b.signerCheck, "Test now whether the identity domain trusts the signer's key.", `
 The engine requests a token with the next key, and if that fails with the current one. After a
 refusal it tries other permitted users. As soon as the domain trusts the next key, the engine
@@ -34,7 +34,7 @@ uses that key for all tokens.
 `)
 }
 
-func (b *backend) pathSignerRotate() *framework.Path {
+func pathSignerRotate(b *backend) *framework.Path {
 	path := signerPath("rotate", b.signerRotate, "Create the signer's next key now.", `
 The current key stays in use until the identity domain trusts the next one. If there is a
 next key already, it stays. After a leak, discard_next=true replaces it too.
@@ -50,7 +50,7 @@ next key already, it stays. After a leak, discard_next=true replaces it too.
 }
 
 func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Response, error) {
-	if _, err := b.signerOf(ctx, req.name); err != nil {
+	if _, err := b.signerOf(req.name); err != nil {
 		return nil, err
 	}
 	trial, err := b.engine.Tokens().TrySigner(ctx, req.name)
@@ -66,7 +66,7 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 }
 
 func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Response, error) {
-	if _, err := b.signerOf(ctx, req.name); err != nil {
+	if _, err := b.signerOf(req.name); err != nil {
 		return nil, err
 	}
 	discarded, err := b.engine.Tokens().RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))

@@ -49,7 +49,7 @@ func signerContent() map[string]*framework.FieldSchema {
 // read.
 var signerReadOnly = []string{"state", "state_since", "message", "last_success_time", "certificates"}
 
-func (b *backend) pathSigners() *framework.Path {
+func pathSigners(b *backend) *framework.Path {
 	fields := signerContent()
 	fields["name"] = nameField("signer")
 	write := func(verb, summary string) *framework.PathOperation {
@@ -99,14 +99,11 @@ matches.
 	}
 }
 
-func (b *backend) pathSignersList() *framework.Path {
+func pathSignersList(b *backend) *framework.Path {
 	return listPath(nounSigners, "List the signers.", b.signerList)
 }
 
-func (b *backend) signerList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) signerList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(b.cache.SignerNames()), nil
 }
 
@@ -134,10 +131,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 // signerOf returns the named signer, or a NotFound error.
-func (b *backend) signerOf(ctx context.Context, name string) (store.SignerEntry, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return store.SignerEntry{}, err
-	}
+func (b *backend) signerOf(name string) (store.SignerEntry, error) {
 	signer, found := b.cache.Signer(name)
 	if !found {
 		return store.SignerEntry{}, usererror.UnknownSigner(name)
@@ -145,8 +139,8 @@ func (b *backend) signerOf(ctx context.Context, name string) (store.SignerEntry,
 	return signer, nil
 }
 
-func (b *backend) signerRead(ctx context.Context, req request) (*logical.Response, error) {
-	signer, err := b.signerOf(ctx, req.name)
+func (b *backend) signerRead(_ context.Context, req request) (*logical.Response, error) {
+	signer, err := b.signerOf(req.name)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func (b *backend) pathStatus() *framework.Path {
+func pathStatus(b *backend) *framework.Path {
 	path := readPath(nounStatus, "status", "Read the state of an integration, without any secret.", statusContent(), b.statusRead, `
 Returns the last known state, its reason, and a message that explains the next step. Reading
 it sends nothing to Oracle.
@@ -25,7 +25,7 @@ it sends nothing to Oracle.
 	return path
 }
 
-func (b *backend) pathStatusList() *framework.Path {
+func pathStatusList(b *backend) *framework.Path {
 	path := listPath(nounStatus, "List the integrations with their states.", b.statusList)
 	list, _ := path.Operations[logical.ListOperation].(*framework.PathOperation)
 	list.ForwardPerformanceStandby = true
@@ -36,10 +36,7 @@ func (b *backend) pathStatusList() *framework.Path {
 	return path
 }
 
-func (b *backend) statusRead(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) statusRead(_ context.Context, req request) (*logical.Response, error) {
 	return b.statusOf(req)
 }
 
@@ -55,10 +52,7 @@ func (b *backend) statusOf(req request) (*logical.Response, error) {
 	return &logical.Response{Data: b.status(snapshot, entry, time.Now()), Warnings: snapshot.Violations}, nil
 }
 
-func (b *backend) statusList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) statusList(_ context.Context, _ request) (*logical.Response, error) {
 	now := time.Now()
 	names := b.cache.Names()
 	info := map[string]any{}

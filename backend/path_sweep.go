@@ -16,7 +16,7 @@ import (
 // maxSweepWait limits the wait for a sweep, because a request in flight delays sealing Vault.
 const maxSweepWait = 10 * time.Second
 
-func (b *backend) pathSweep() *framework.Path {
+func pathSweep(b *backend) *framework.Path {
 	number := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeInt, Required: true, Description: description}
 	}
@@ -61,9 +61,6 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	}
 	if wait > maxSweepWait {
 		return nil, usererror.BadRequest("wait must be from 0 to %d seconds", seconds(maxSweepWait))
-	}
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
 	}
 	plan := b.engine.Plan(time.Now())
 	if get(req.fields, "dry_run", false) {

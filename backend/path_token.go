@@ -18,7 +18,7 @@ const (
 	maxMinTTL     = time.Hour
 )
 
-func (b *backend) pathToken() *framework.Path {
+func pathToken(b *backend) *framework.Path {
 	path := readPath(nounToken, "token", "Read an access token of the integration user.", map[string]*framework.FieldSchema{
 		"token":           {Type: framework.TypeString, Required: true, Description: "The access token.", DisplayAttrs: &framework.DisplayAttributes{Sensitive: true}},
 		"token_type":      {Type: framework.TypeString, Required: true, Description: "Bearer."},
@@ -46,14 +46,11 @@ lifetime left.
 	return path
 }
 
-func (b *backend) pathTokenList() *framework.Path {
+func pathTokenList(b *backend) *framework.Path {
 	return listPath(nounToken, "List the integrations that have access tokens.", b.tokenList)
 }
 
-func (b *backend) tokenList(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.cache.Load(ctx); err != nil {
-		return nil, err
-	}
+func (b *backend) tokenList(_ context.Context, _ request) (*logical.Response, error) {
 	return logical.ListResponse(b.cache.NamesWithToken()), nil
 }
 

@@ -73,6 +73,11 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, fieldsKey{}, sent), requestLimit)
 	defer cancel()
+	if needsCache(req) {
+		if err := b.cache.Load(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if err := b.stillExists(ctx, req); err != nil {
 		return nil, err
 	}
@@ -81,6 +86,18 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 		return answer, err
 	}
 	return withWarnings(answer, unitWarnings(path.Fields, req.Data)), nil
+}
+
+// needsCache reports whether a request waits until the whole mount is loaded. Applications read their passwords without that,
+// and damaged settings must be deleted before it can succeed.
+func needsCache(req *logical.Request) bool {
+	switch noun, _, _ := strings.Cut(req.Path, "/"); noun {
+	case nounCreds, nounConnector, nounToken, "info":
+		return req.Operation == logical.ListOperation
+	case "config":
+		return req.Operation != logical.DeleteOperation
+	}
+	return true
 }
 
 // frameworkFor returns the framework.Backend that runs an operation. Before each operation, the SDK asks Vault whether this node is

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -57,7 +58,7 @@ func (c *Checker) begin(name string) (end func()) {
 }
 
 // ErrOtherAccount ends a check whose integration was given to another user or pod while it waited.
-var ErrOtherAccount = errors.New("the integration got another user or pod during the check: check it again")
+var ErrOtherAccount = usererror.New(usererror.Conflict, "somebody else changed the user at the same time: read the status, then try again")
 
 // errRotating ends a check of a password that may not be the live one.
 var errRotating = errors.New("a rotation is running")

@@ -76,11 +76,8 @@ func TestMethodsPerType(t *testing.T) {
 		}
 		return n
 	}
-	exceptions := map[string]int{
-		"backend.backend": 105, // has a method for each path and operation
-	}
 	for name := range methods {
-		if n, limit := count(name), max(80, exceptions[name]); n > limit {
+		if n, limit := count(name), 80; n > limit {
 			t.Errorf("%s has %d methods, want at most %d", name, n, limit)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -23,7 +24,7 @@ type Step struct {
 }
 
 // ErrOvertaken ends a rotation whose passwords somebody else changed meanwhile: another process, or a person.
-var ErrOvertaken = errors.New("somebody else changed the passwords or the rotation at the same time: read the status, then try again")
+var ErrOvertaken = usererror.New(usererror.Conflict, "somebody else changed the passwords or the rotation at the same time: read the status, then try again")
 
 // The events that tell of rotations.
 const (
