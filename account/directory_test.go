@@ -128,7 +128,7 @@ func TestDirectoryStatusOf(t *testing.T) {
 	}{
 		"never asked":             {fusion, account.Health{}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "Not queried yet"},
 		"asked of another secret": {fusion, account.Health{LoginRevision: 0, State: account.DirectoryOK}, account.Ledger{}, byDefault, account.DirectoryUnchecked, "Not queried yet"},
-		"answers":                 {fusion, of(account.DirectoryOK), account.Ledger{}, byDefault, account.DirectoryOK, "Answers."},
+		"answers":                 {fusion, of(account.DirectoryOK), account.Ledger{}, byDefault, account.DirectoryOK, "The directory works."},
 		"refused, and held":       {fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), byDefault, account.DirectoryHeld, "before 2026-03-03T06:00:00Z"},
 		"held for a person":       {fusion, of(account.DirectoryRejected), accounttest.Spent(accounttest.EngineRefused), noSecondTry, account.DirectoryHeld, "by itself"},
 		"held, and never asked":   {fusion, account.Health{}, accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), byDefault, account.DirectoryHeld, "by itself"},

@@ -39,6 +39,8 @@ func (s Snapshot) ReservingLogin() Snapshot {
 func (s Snapshot) ScheduleWarning(now time.Time) string {
 	p := s.Policy
 	switch {
+	case s.Integration.NoAutoRotate && s.Integration.Rotation.Method != MethodNone && !s.Integration.NoPassword:
+		return "no schedule rotates this password: when all applications read it from Vault, patch auto_rotate=true"
 	case p.RotationKey() == "" || p.DisableAutomatedRotation || s.Integration.NoPassword:
 		return ""
 	case s.Integration.Rotation.Method == MethodNone:

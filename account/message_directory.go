@@ -205,7 +205,7 @@ func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.
 	}
 	switch status.State {
 	case DirectoryOK:
-		return "Answers."
+		return "The directory works."
 	case DirectoryUnchecked:
 		return "Not queried yet. The next check of an integration with this directory does it."
 	case DirectoryHeld:

@@ -53,6 +53,8 @@ func renewWords(s Snapshot, now time.Time) string {
 		return fmt.Sprintf("Set a new one for %s in Fusion, then write it to %s.", s.Integration.Username, passwordPath(s))
 	case r.Error != NoFailure && r.Retry.Failures > 0:
 		return fmt.Sprintf("The last rotation failed: %s. Solve that, then write rotate/%s.", ErrorWords(s.Integration), name)
+	case s.Integration.NoAutoRotate:
+		return fmt.Sprintf("When all applications read it from Vault, write rotate/%s and patch auto_rotate=true.", name)
 	case !next.IsZero() && next.Before(s.Expiry()):
 		return fmt.Sprintf("The engine rotates it at %s. To rotate now, write rotate/%s.", clock.Stamp(next), name)
 	}

@@ -13,6 +13,9 @@ func SignerMessage(name string, s Signer, now time.Time) string {
 	next, waits := s.Key(KeyNext)
 	_, trusted := s.Key(KeyCurrent)
 	switch {
+	case s.Disabled:
+		s.Disabled = false
+		return signerDisabledMessage(name) + " Apart from that: " + SignerMessage(name, s, now)
 	case !trusted && !s.Configured():
 		return fmt.Sprintf("The identity domain must trust its certificate: follow the steps in signers/%s/certificate, then write client_id and scope.", name)
 	case !trusted && s.Directory != "" && next.DirectoryError != "":
@@ -29,6 +32,10 @@ func SignerMessage(name string, s Signer, now time.Time) string {
 	return stateWords(name, s) + nextWords(name, s, next, waits, now) + retiredWords(s)
 }
 
+func signerDisabledMessage(name string) string {
+	return fmt.Sprintf("The signer %s is disabled, so applications get no tokens. To undo that, an administrator has to patch signers/%[1]s disabled=false.", name)
+}
+
 func stateWords(name string, s Signer) string {
 	switch s.State() {
 	case SignerRefused:
@@ -39,7 +46,7 @@ func stateWords(name string, s Signer) string {
 		return fmt.Sprintf("It was changed, and the identity domain has not been queried since: write signers/%s/check.", name)
 	case SignerOK:
 	}
-	return fmt.Sprintf("Gets tokens. The certificate expires on %s, and the engine creates the next one %s before.", clock.Stamp(s.CertificateEnds()), words(s.RenewBefore))
+	return fmt.Sprintf("The signer works. The certificate expires on %s, and the engine creates the next one %s before.", clock.Stamp(s.CertificateEnds()), words(s.RenewBefore))
 }
 
 func unreachableWords(h SignerHealth) string {

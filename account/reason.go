@@ -16,7 +16,7 @@ type State string
 const (
 	StateUnresolved  State = "unresolved"  // it is unclear which password is valid after a rotation, and a person has to name it
 	StateLocked      State = "locked"      // the directory shows that the account is locked
-	StateDisabled    State = "disabled"    // the directory shows that the account is not active
+	StateDisabled    State = "disabled"    // the directory shows that the account is not active, or an operator disabled the integration
 	StateMustChange  State = "must_change" // the directory shows that the password must be changed before the next login
 	StateExpired     State = "expired"     // the password has expired: the directory shows it, or Oracle refuses the login and the password is past its maximum age
 	StateRejected    State = "rejected"    // Oracle refuses the login
@@ -85,6 +85,7 @@ const (
 	ReasonUnavailable         Reason = "unavailable"            // Oracle answers with a status from 500 on
 	ReasonUnexpected          Reason = "unexpected_content"     // the answer is HTML, a redirect or JSON of another program
 	ReasonPaused              Reason = "paused"                 // an operator paused the checks until a date
+	ReasonDisabled            Reason = "disabled_in_vault"      // an operator disabled the integration
 	ReasonLocked              Reason = "account_locked"         // the directory shows that the account is locked
 	ReasonInactive            Reason = "inactive"               // the directory shows that the account is suspended or, on some Fusion pods, locked
 	ReasonMustChange          Reason = "password_must_change"   // the directory shows that the password must be changed
@@ -108,6 +109,7 @@ const (
 	ReasonTokenRefused        Reason = "token_refused"         // the pod refuses a new token
 	ReasonTokenDenied         Reason = "token_denied"          // the identity domain issues no token for this user
 	ReasonNotSigned           Reason = "not_signed"            // the signer no longer allows this user or host
+	ReasonSignerDisabled      Reason = "signer_disabled"       // an administrator disabled the signer
 	ReasonSigner              Reason = "signer_trouble"        // the signer gets no tokens for any user
 	ReasonCertificateExpiring Reason = "certificate_expiring"  // the signer's certificate expires soon, and the identity domain does not trust the next one yet
 	ReasonCertificateExpired  Reason = "certificate_expired"   // the signer's certificate has expired
@@ -184,6 +186,9 @@ func passwordReasons() []reasonRow {
 		{ReasonUnexpected, StateUnreachable, SeverityCritical, telling.notAsked},
 		{ReasonPaused, StatePaused, SeverityOK, func(t telling) string {
 			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
+		}},
+		{ReasonDisabled, StateDisabled, SeverityCritical, func(t telling) string {
+			return fmt.Sprintf("The integration is disabled in Vault, so applications get no credential. To undo that, patch integrations/%s disabled=false.", t.Integration.Name)
 		}},
 		{ReasonLocked, StateLocked, SeverityCritical, telling.directorySays},
 		{ReasonInactive, StateDisabled, SeverityCritical, telling.directorySays},

@@ -29,6 +29,7 @@ func tokenReasons() []reasonRow {
 		{ReasonNotSigned, StateRejected, SeverityCritical, func(t telling) string {
 			return fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed)
 		}},
+		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t telling) string { return signerDisabledMessage(t.Token.Name) }},
 		{ReasonSigner, StateUnreachable, SeverityCritical, telling.signerWords},
 		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t telling) string {
 			return fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet: import it as signers/%s/certificate describes.", t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)

@@ -28,6 +28,8 @@ type Integration struct {
 	DirectoryKind          oracle.DirectoryKind
 	PausedUntil            time.Time
 	PauseReason            string
+	Disabled               bool // applications get neither passwords nor tokens
+	NoAutoRotate           bool // the policy's rotation schedule does not apply
 	Rotation               RotationStatus
 	Modified               time.Time // when anything of it last changed
 }

@@ -29,6 +29,7 @@ type Signer struct {
 	Directory          string        `json:"directory,omitempty"` // whose client imports certificates; empty: a person does
 
 	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	Disabled            bool     `json:"disabled,omitempty"`             // applications get no tokens
 	// Pod is the address of the first pod that accepted a token. It outlives the integration that sent the token.
 	Pod string `json:"pod,omitempty"`
 

@@ -93,6 +93,10 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	ends := signer.CertificateEnds()
 	verdict := Verdict{Confidence: Confirmed, Expiry: ends, byToken: true}
 	switch {
+	case s.Integration.Disabled:
+		verdict.Reason = ReasonDisabled
+	case signer.Disabled:
+		verdict.Reason = ReasonSignerDisabled
 	case s.Token.NotServed != nil:
 		verdict.Reason = ReasonNotSigned
 	case !ends.IsZero() && !now.Before(ends):

@@ -50,6 +50,9 @@ func judge(s Snapshot, now time.Time) Verdict {
 		v.Reason = ReasonConfiguration
 		v = v.shown()
 	}
+	if s.Integration.Disabled {
+		v = Verdict{Reason: ReasonDisabled, Confidence: Confirmed}.shown()
+	}
 	// A pause is for maintenance, so it also hides an unreachable pod.
 	if now.Before(s.Integration.PausedUntil) && (v.Severity != SeverityCritical || v.State == StateUnreachable && v.Reason != ReasonSigner) {
 		v = Verdict{Reason: ReasonPaused, Confidence: v.Confidence}.shown()

@@ -65,6 +65,7 @@ type backend struct {
 	local   *framework.Backend // the same paths without a connection to Vault: see frameworkFor
 	engine  *rotation.Engine
 	cache   *store.Cache
+	readers dailyReaders
 	version Version
 	onError func(context.Context, error)
 }

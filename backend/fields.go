@@ -187,16 +187,21 @@ func duration(raw any) (any, error) {
 	return nil, refused
 }
 
-// instant parses an RFC 3339 time. The empty string is the zero time.
+// instant parses a time in RFC 3339, or a shorter form of it. A time without an offset is UTC. The empty string is the zero time.
 func instant(raw any) (any, error) {
 	text, ok := raw.(string)
 	if ok && text == "" {
 		return time.Time{}, nil
 	}
-	if value, err := time.Parse(time.RFC3339, text); ok && err == nil {
-		return value.UTC(), nil
+	text = strings.Replace(strings.TrimSpace(text), " ", "T", 1)
+	for _, timeOfDay := range []string{"T15:04:05", "T15:04", ""} {
+		for _, offset := range []string{"Z07:00", "Z0700", " Z07:00", " Z0700", ""} {
+			if value, err := time.Parse(time.DateOnly+timeOfDay+offset, text); err == nil {
+				return value.UTC(), nil
+			}
+		}
 	}
-	return nil, fmt.Errorf("a time in RFC 3339, such as 2026-01-31T06:00:00Z")
+	return nil, fmt.Errorf("a date or a time in RFC 3339, such as 2026-01-31 or 2026-01-31T06:00:00Z")
 }
 
 func stringList(raw any) (any, error) {

@@ -1,11 +1,13 @@
 package backend
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -27,6 +29,8 @@ const (
 	// maxCACert is large enough for a long certificate chain.
 	maxCACert      = 64 << 10
 	maxPauseReason = 200
+	maxOwner       = 200
+	maxDescription = 1000
 	// clockSkew is how far password_set_time may be in the future, to allow for differences between clocks.
 	clockSkew = 5 * time.Minute
 )
@@ -56,7 +60,7 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 		}
 	}
 	m.Entry.NoPassword = m.Entry.NoPassword || !found && f["password"] == nil
-	for _, part := range []func(fields, *rotation.IntegrationChange) error{mergeAddress, mergeUser, mergeLimits, mergeModules, mergeProbes} {
+	for _, part := range []func(fields, *rotation.IntegrationChange) error{mergeAddress, mergeUser, mergeLimits, mergeLabels, mergeModules, mergeProbes} {
 		if err := part(f, &m); err != nil {
 			return rotation.IntegrationChange{}, err
 		}
@@ -168,11 +172,29 @@ func mergeLimits(f fields, m *rotation.IntegrationChange) error {
 	set(f, "policy", &m.Entry.Policy, store.DefaultPolicyName)
 	set(f, "directory", &m.Entry.Directory, "")
 	set(f, "signer", &m.Entry.Signer, "")
+	set(f, "disabled", &m.Entry.Disabled, false)
+	if _, sent := f["auto_rotate"]; sent {
+		m.Entry.NoAutoRotate = !get(f, "auto_rotate", true)
+	}
 	if m.Entry.Policy == "" {
 		m.Entry.Policy = store.DefaultPolicyName
 	}
 	if m.Entry.RetryAttempts < 0 || m.Entry.RetryAttempts > maxRetries {
 		return usererror.BadRequest("retry_attempts must be from 0 to %d", maxRetries)
+	}
+	return nil
+}
+
+func mergeLabels(f fields, m *rotation.IntegrationChange) error {
+	return cmp.Or(mergeLine(f, "owner", &m.Entry.Owner, maxOwner), mergeLine(f, "description", &m.Entry.Description, maxDescription))
+}
+
+// mergeLine applies a free-text field. Line breaks, as in a spreadsheet's cell, become spaces.
+func mergeLine(f fields, name string, target *string, limit int) error {
+	set(f, name, target, "")
+	*target = strings.Join(strings.Fields(*target), " ")
+	if utf8.RuneCountInString(*target) > limit || strings.ContainsFunc(*target, unicode.IsControl) {
+		return usererror.BadRequest("%s must have at most %d characters, and no control characters", name, limit)
 	}
 	return nil
 }
@@ -191,7 +213,7 @@ func mergeModules(f fields, m *rotation.IntegrationChange) error {
 	if !ok {
 		names = []string{string(oracle.GeneralLedger)}
 	}
-	modules, err := oracle.ParseModules(names)
+	modules, err := oracle.ParseModules(strings.FieldsFunc(strings.Join(names, ";"), func(r rune) bool { return r == ';' }))
 	if err != nil {
 		return usererror.BadRequest("modules: %v", err)
 	}

@@ -66,6 +66,13 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		"credential_version": snapshot.Integration.CredentialVersion,
 		"state":              string(verdict.State), "severity": string(verdict.Severity),
 	}}
+	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": m.NextRotation})
+	if !m.NextRotation.IsZero() && !m.NextRotation.After(time.Now()) {
+		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice)
+	}
+	if m.RemovesPassword {
+		m.Warnings = append(m.Warnings, readerWarnings(b.cache.RecentReaders(req.name, now))...)
+	}
 	if _, byDirectory := snapshot.PasswordSet(); m.AgeAssumed && !byDirectory {
 		m.Warnings = append(m.Warnings,
 			"password_set_time was not sent, so the password's age is counted from now: if the password is older, patch password_set_time")
@@ -91,4 +98,15 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		}
 	}
 	return withWarnings(answer, m.Warnings)
+}
+
+// ownCopyAdvice ends the warning about a rotation that a write has made due.
+const ownCopyAdvice = ", so applications with their own copy must read creds/: to put off such a rotation, write the integration with auto_rotate=false"
+
+// readerWarnings returns a warning that names the recent readers of a password, if there are any.
+func readerWarnings(readers []string) []string {
+	if len(readers) == 0 {
+		return nil
+	}
+	return []string{"the password was read in the last 35 days by " + usererror.SomeOf(readers) + ": let them read token/ instead"}
 }

@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -101,16 +102,30 @@ works only there.
 `)
 }
 
+// served returns an integration with the passwords that applications read, or an error if it is disabled.
+func (b *backend) served(ctx context.Context, name string) (store.IntegrationEntry, error) {
+	entry, err := b.engine.Store().Served(ctx, name)
+	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
+}
+
+// checkEnabled returns the error for reading through an integration or signer that is disabled.
+func checkEnabled(ref store.Reference, disabled bool) error {
+	if !disabled {
+		return nil
+	}
+	return usererror.New(usererror.Disabled, "%s %q is disabled: ask its owner to patch disabled=false", ref.Noun(), ref.Name)
+}
+
 // readCredential returns an integration with its password, and records the reader. The state is empty unless the request
 // asks for it.
 func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, state account.PasswordState, err error) {
-	entry, err = b.engine.Store().Served(ctx, req.name)
+	entry, err = b.served(ctx, req.name)
 	if err == nil && !entry.NoPassword {
-		b.engine.Store().RecordPasswordRead(req.name, entry, req.EntityID, req.DisplayName)
-		if get(req.fields, "watch", false) {
+		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
 			entry, state, err = b.engine.WatchPassword(ctx, req.name, rotation.Refusal{
 				Actor: actorOf(req.Request), Version: get(req.fields, "refused_version", 0), Logins: get(req.fields, "refused_logins", 0),
 			})
+			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
 		}
 	}
 	if err == nil && entry.NoPassword {
@@ -153,7 +168,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 }
 
 func (b *backend) connectorRead(ctx context.Context, req request) (*logical.Response, error) {
-	entry, err := b.engine.Store().Served(ctx, req.name)
+	entry, err := b.served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

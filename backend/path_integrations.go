@@ -31,10 +31,14 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"signer":              text("Name of the signer that gets access tokens for this user, in addition to the password or in place of it. Empty for none."),
 		"proxy_url":           text("Address of this integration's proxy, such as http://127.0.0.1:9721. connector/ then returns this address, and a password that works only for the proxy."),
 		"directory":           text("Name of a directory that has this user and is allowed to read it. Empty for none."),
-		"password_set_time":   {Type: framework.TypeTime, Description: "Time at which the password was set in Oracle (RFC 3339, default: the time of the write). The engine calculates the expiry from it."},
+		"password_set_time":   {Type: framework.TypeTime, Description: "Time at which the password was set in Oracle (RFC 3339 or a date, default: the time of the write). The engine calculates the expiry from it."},
 		"ca_cert":             text("PEM certificates to trust for this pod in addition to the system's."),
 		"paused_until":        {Type: framework.TypeTime, Description: "Pause scheduled checks until this time (RFC 3339). Needs pause_reason. null, an empty value or a past time ends the pause."},
 		"pause_reason":        text("Reason for the pause."),
+		"owner":               text("Person or team that is responsible for the integration, up to 200 characters."),
+		"description":         text("Purpose of the integration, up to 1,000 characters."),
+		"disabled":            {Type: framework.TypeBool, Description: "Answer 403 to creds/, connector/ and token/, which also stops proxies (default false). Checks and rotations continue."},
+		"auto_rotate":         {Type: framework.TypeBool, Description: "Rotate by the policy's schedule (default true). Set it to false while applications use their own copy of the password."},
 		"password_set":        {Type: framework.TypeBool, Description: "Read only: true if a password is stored."},
 		"self_managed":        {Type: framework.TypeBool, Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). Needs accept_broad_privilege."},
 		"standby_username":    text("User name of a second account for rotation without downtime. A rotation changes the password of this account, then exchanges the two accounts. Needs directory."),
@@ -86,6 +90,7 @@ func pathIntegrations(b *backend) *framework.Path {
 		"state":                {Type: framework.TypeString, Description: "The state after the write."},
 		"severity":             {Type: framework.TypeString, Description: "Severity of that state."},
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Time at which the password expires, calculated from its age."},
+		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
 	}
 	write := func(verb, summary string) *framework.PathOperation {
 		return &framework.PathOperation{
@@ -180,18 +185,8 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 	if len(e.Probes) > 0 {
 		data["probes"] = e.Probes
 	}
-	if e.CACert != "" {
-		data["ca_cert"] = e.CACert
-	}
-	if e.Directory != "" {
-		data["directory"] = e.Directory
-	}
-	if e.Signer != "" {
-		data["signer"] = e.Signer
-	}
-	if e.ProxyURL != "" {
-		data["proxy_url"] = e.ProxyURL
-	}
+	addTexts(data, map[string]string{"ca_cert": e.CACert, "signer": e.Signer, "proxy_url": e.ProxyURL})
+	addCommonFields(data, e)
 	if e.SelfManaged {
 		data["self_managed"] = true
 	}
@@ -202,6 +197,17 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 		data["paused_until"], data["pause_reason"] = clock.Stamp(e.PausedUntil), e.PauseReason
 	}
 	return data
+}
+
+// addCommonFields adds the settings that both an integration and its status show. Defaults are omitted.
+func addCommonFields(data map[string]any, e store.IntegrationEntry) {
+	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
+	if e.Disabled {
+		data["disabled"] = true
+	}
+	if e.NoAutoRotate {
+		data["auto_rotate"] = false
+	}
 }
 
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {

@@ -37,6 +37,7 @@ func signerContent() map[string]*framework.FieldSchema {
 		"directory":            text("Name of an identity_domain directory of the same domain whose client may manage certificates. The engine then imports the next certificate and removes the old one itself."),
 		"ca_cert":              text("PEM certificates to trust for the domain in addition to the system's."),
 		"timeout":              duration("Time limit for one request, 1 to 60 seconds (default 30)."),
+		"disabled":             {Type: framework.TypeBool, Description: "Answer 403 to token/ for all integrations of this signer (default false). Checks and key renewal continue."},
 		"state":                text("Read only: state of the signer: unproven, ok, refused or unreachable."),
 		"state_since":          {Type: framework.TypeTime, Description: "Read only: time since which the signer is in this state."},
 		"message":              text("Read only: explains the state and the next step."),
@@ -161,10 +162,9 @@ func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]
 		"token_ttl": seconds(s.TokenTTL), "certificate_ttl": seconds(s.CertificateTTL), "renew_before": seconds(s.RenewBefore), "timeout": seconds(e.Timeout),
 		"state": string(s.State()), "message": account.SignerMessage(name, s, now), "certificates": certificates,
 	}
-	for field, text := range map[string]string{"client_id": s.ClientID, "scope": s.Scope, "directory": s.Directory, "ca_cert": e.CACert} {
-		if text != "" {
-			data[field] = text
-		}
+	addTexts(data, map[string]string{"client_id": s.ClientID, "scope": s.Scope, "directory": s.Directory, "ca_cert": e.CACert})
+	if s.Disabled {
+		data["disabled"] = true
 	}
 	if len(s.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = s.AllowedIntegrations

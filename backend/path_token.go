@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 const (
@@ -59,7 +61,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if atLeast > maxMinTTL {
 		return nil, usererror.BadRequest("min_ttl must be at most 1h, the longest lifetime of a token")
 	}
-	entry, err := b.engine.Store().Served(ctx, req.name)
+	entry, err := b.served(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -69,8 +71,12 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 			req.name, req.name)
 	}
 	b.engine.Store().RecordTokenRead(req.name)
+	if err := checkTokensEnabled(b.cache, req.name); err != nil {
+		return nil, err
+	}
 	token, err := b.engine.Tokens().UserToken(ctx, req.name, entry, atLeast)
-	if err != nil {
+	// Check again, because UserToken may have waited for the domain.
+	if err := cmp.Or(checkTokensEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}
 	left := token.Left(time.Now())
@@ -88,6 +94,13 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		"username": entry.Username, "server_url": entry.ServerURL, "rest_api_url": oracle.RESTAPIURL(entry.ServerURL),
 		"timeout": seconds(entry.Timeout), "retry_attempts": entry.RetryAttempts, "modules": moduleCodes(entry.Modules),
 	}}, nil
+}
+
+// checkTokensEnabled returns an error if an integration or its signer is disabled.
+func checkTokensEnabled(cache *store.Cache, name string) error {
+	entry, _ := cache.EntryOf(name)
+	signer, _ := cache.Signer(entry.Signer)
+	return cmp.Or(checkEnabled(store.IntegrationRef(name), entry.Disabled), checkEnabled(store.SignerRef(entry.Signer), signer.Signer.Disabled))
 }
 
 // tokenLifetime returns the lifetime to report, with a warning if the domain ignored token_ttl. A difference of less than a minute

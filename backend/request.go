@@ -92,7 +92,7 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 // and damaged settings must be deleted before it can succeed.
 func needsCache(req *logical.Request) bool {
 	switch noun, _, _ := strings.Cut(req.Path, "/"); noun {
-	case nounCreds, nounConnector, nounToken, "info":
+	case nounCreds, nounConnector, "info":
 		return req.Operation == logical.ListOperation
 	case "config":
 		return req.Operation != logical.DeleteOperation

@@ -39,6 +39,7 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 	}
 	e, warnings, err := mergeEndpoint(next.Endpoint(), f, "the identity domain's address, such as https://idcs-0123.identity.oraclecloud.com")
 	next.Signer.URL, next.CACert, next.Timeout = e.URL, e.CACert, e.Timeout
+	set(f, "disabled", &next.Signer.Disabled, false)
 	broad, listErr := allowlist{&next.Signer.AllowedUsernames, &next.Signer.AllowedServerHosts, &next.Signer.AllowedIntegrations}.merge(f)
 	if err := cmp.Or(err, signerApplication(&next, f), listErr, checkSignerLists(next.Signer), signerTimes(&next, f)); err != nil {
 		return store.SignerEntry{}, nil, err

@@ -60,6 +60,11 @@ func statusContent() map[string]*framework.FieldSchema {
 		"standby":               object("For a pair, the other account: its username and the same fields."),
 		"warnings":              {Type: framework.TypeStringSlice, Description: "Permanent warnings about the settings of this integration."},
 		"usage":                 object("Reads of this credential in the last 24 hours, counted by this process, and the last readers of the password: password_last_read_time, and password_readers with display_name, entity_id and time."),
+		"owner":                 text("Person or team that is responsible for the integration."),
+		"description":           text("Purpose of the integration."),
+		"directory":             text("Name of the integration's directory."),
+		"disabled":              {Type: framework.TypeBool, Description: "True while the integration is disabled, and otherwise absent."},
+		"auto_rotate":           {Type: framework.TypeBool, Description: "False while the policy's schedule does not rotate the password, and otherwise absent."},
 		"access":                text("How applications log in: password, token or both."),
 		"token":                 object("Access by tokens, if there is a signer: state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
 	}
@@ -76,6 +81,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}
+	addCommonFields(data, entry)
 	addRotation(data, snapshot, now)
 	if snapshot.Standby != nil && entry.Standby != nil {
 		other := *snapshot.Standby
@@ -152,6 +158,15 @@ func addTimes(data map[string]any, times map[string]time.Time) {
 	for name, at := range times {
 		if !at.IsZero() {
 			data[name] = clock.Stamp(at)
+		}
+	}
+}
+
+// addTexts adds the non-empty texts to data.
+func addTexts(data map[string]any, texts map[string]string) {
+	for name, text := range texts {
+		if text != "" {
+			data[name] = text
 		}
 	}
 }

@@ -104,7 +104,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	}
 	shown, _ := account.StateAt(snapshot, now)
 	wake := shown.ChangesAt
-	if shown.Seq != snapshot.Current().Reported.Seq {
+	if shown.Seq != snapshot.Current().Reported.Seq || e.cache.HasUnsavedRead(name) {
 		wake = now // time, the policy or the settings changed it already; it only has to be stored
 		if e.busy(name) {
 			wake = now.Add(stateSaveDelay)
@@ -161,7 +161,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 		snapshot := e.cache.SnapshotOfCached(name, stored)
 		shown, _ := account.StateAt(snapshot, now)
 		record := snapshot.Current()
-		if record.Reported == shown {
+		if record.Reported == shown && !e.cache.HasUnsavedRead(name) {
 			return nil
 		}
 		after := snapshot

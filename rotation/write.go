@@ -40,6 +40,7 @@ type IntegrationChange struct {
 	RemovesPassword     bool // tokens take its place
 	AgeAssumed          bool // nobody said when the password was set
 	Warnings            []string
+	NextRotation        time.Time // as of the write; the scheduler may start it before the response is built
 }
 
 // WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -132,6 +133,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		m.giveRevisions(verifications)
 		before, _ := w.cache.Snapshot(name)
 		after := w.after(name, before, m, verifications, now)
+		m.NextRotation = after.NextRotation(now)
 		if err := tx.PutIntegration(ctx, m.Entry, after); err != nil {
 			return err
 		}

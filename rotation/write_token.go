@@ -74,7 +74,7 @@ func tokensProven(c *store.Cache, name string, m *IntegrationChange, verified *t
 	// A change of the signer resets its health, so a proof from before Health.Since may be one of other settings.
 	outdated := m.TokenVerification || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
 	snapshot.Token.Record = verified.after(snapshot, time.Now())
-	return (verified != nil || !outdated) && signer.State() == account.SignerOK && snapshot.OpenedModule()
+	return (verified != nil || !outdated) && !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()
 }
 
 // after is the record of access by tokens after a write.

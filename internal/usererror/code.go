@@ -21,6 +21,7 @@ const (
 	Conflict          Code = "conflict"            // another write came first
 	TryAgain          Code = "try_again"           // the request can be repeated as it is
 	NoPassword        Code = "no_password"         // the entry has no such password
+	Disabled          Code = "disabled"            // the integration or its signer is disabled
 	NoSigner          Code = "no_signer"           // the integration has no signer
 	PasswordNeeded    Code = "password_needed"     // the password cannot be removed or omitted
 	PasswordReplaced  Code = "password_replaced"   // a rotation has replaced this password
@@ -42,6 +43,8 @@ func (c Code) Status() int {
 	switch c {
 	case NotFound:
 		return http.StatusNotFound
+	case Disabled:
+		return http.StatusForbidden
 	case TryAgain:
 		return http.StatusServiceUnavailable
 	default:

@@ -163,6 +163,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 	if !found {
 		policy = account.DefaultPolicy() // the stored one is damaged, which violations reports
 	}
+	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 	if known, found := c.directories[entry.Directory]; found {
 		integration.DirectoryID, integration.DirectoryKind = known.Entry.ID, known.Entry.Kind
 		integration.NotServed = known.Entry.ToAccount(entry.Directory).Serves(integration.Name, integration.Username, entry.ServerURL)

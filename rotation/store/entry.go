@@ -50,14 +50,15 @@ func (r Reference) key() string { return string(r.Kind) + r.Name }
 // Label returns the entry's key in the scheduler and the locks, which messages show too.
 func (r Reference) Label() string { return strings.TrimPrefix(r.key(), integrationPrefix) }
 
-func (r Reference) noun() string { return strings.TrimSuffix(string(r.Kind), "/") }
+// Noun returns the kind of entry as messages name it.
+func (r Reference) Noun() string { return strings.TrimSuffix(string(r.Kind), "/") }
 
 // plural returns the path that lists entries of this kind.
 func (r Reference) plural() string {
-	if stem, found := strings.CutSuffix(r.noun(), "y"); found {
+	if stem, found := strings.CutSuffix(r.Noun(), "y"); found {
 		return stem + "ies"
 	}
-	return r.noun() + "s"
+	return r.Noun() + "s"
 }
 
 // references returns the names that are set, in the order in which they are locked.

@@ -57,7 +57,7 @@ func CheckEntry(c *Cache, entry Entry) error {
 	}
 	for _, ref := range entry.References() {
 		if !exists(c, ref) {
-			return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.noun(), ref.plural())
+			return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.Noun(), ref.plural())
 		}
 	}
 	return nil
@@ -66,7 +66,7 @@ func CheckEntry(c *Cache, entry Entry) error {
 // CheckUnused returns an error if other entries name ref. A damaged entry serves nobody, so it can always be deleted.
 func CheckUnused(c *Cache, ref Reference) error {
 	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 && exists(c, ref) {
-		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.noun(), ref.Name, usererror.SomeOf(users))
+		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.Noun(), ref.Name, usererror.SomeOf(users))
 	}
 	return nil
 }
@@ -133,7 +133,7 @@ func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	var found []string
 	for _, ref := range entry.References() {
 		if !existsLocked(c, ref) || ref.Kind == policyPrefix && c.damagedPolicies[ref.Name] {
-			found = append(found, fmt.Sprintf("The %s %s is damaged or missing: delete %s/%[2]s and write it again.", ref.noun(), ref.Name, ref.plural()))
+			found = append(found, fmt.Sprintf("The %s %s is damaged or missing: delete %s/%[2]s and write it again.", ref.Noun(), ref.Name, ref.plural()))
 		}
 	}
 	add := func(err error) {

@@ -31,7 +31,12 @@ type SigningKey struct {
 	Private     string `json:"private,omitempty"` // PKCS #8 in Base64
 }
 
-func (e *SignerEntry) firstVersion() int { return tokenVersion }
+func (e *SignerEntry) firstVersion() int {
+	if e.Signer.Disabled {
+		return switchVersion
+	}
+	return tokenVersion
+}
 
 // ToAccount converts the entry to its type in package account.
 func (e SignerEntry) ToAccount() account.Signer {

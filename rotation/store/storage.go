@@ -18,14 +18,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// storageVersion is the highest version of an entry that this engine knows. One with a higher one was written by a later engine.
-const storageVersion = 2
-
-// The versions of entries. Each entry is written in the lowest one that says all of it, so that an earlier engine opens
-// whatever it understands.
+// The storage formats. Each entry is written in the lowest one that can represent it, so that earlier releases can open it.
 const (
 	passwordVersion = 1
-	tokenVersion    = storageVersion // signers, and integrations that have one
+	tokenVersion    = 2 // signers, and integrations that have one
+	switchVersion   = 3 // entries that an earlier release would serve or rotate against the operator's will
+
+	storageVersion = switchVersion // the highest format that this release opens
 )
 
 // Every key of the mount's storage.
@@ -93,6 +92,10 @@ type IntegrationEntry struct {
 	CACert            string            `json:"ca_cert,omitempty"`
 	PausedUntil       time.Time         `json:"paused_until,omitzero"`
 	PauseReason       string            `json:"pause_reason,omitempty"`
+	Owner             string            `json:"owner,omitempty"`
+	Description       string            `json:"description,omitempty"`
+	Disabled          bool              `json:"disabled,omitempty"`
+	NoAutoRotate      bool              `json:"no_auto_rotate,omitempty"`
 	Modified          time.Time         `json:"modified"`
 	// StrictAddress is set by every write that gives the entry a signer or an address for tokens. Entries of earlier releases
 	// lack it, and are served even if account.Signer.PermitsAddress objects.
@@ -149,7 +152,10 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 
 // firstVersion returns the lowest storage version that can represent the entry.
 func (e *IntegrationEntry) firstVersion() int {
-	if e.Signer != "" || e.NoPassword {
+	switch {
+	case e.Disabled || e.NoAutoRotate:
+		return switchVersion
+	case e.Signer != "" || e.NoPassword:
 		return tokenVersion
 	}
 	return passwordVersion
@@ -189,6 +195,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		Name: name, ID: e.ID, CredentialVersion: e.CredentialVersion, LoginRevision: e.LoginRevision, ServerURL: e.ServerURL, Username: e.Username, NoPassword: e.NoPassword,
 		BecameCurrent: e.BecameCurrent, Modules: e.Modules, Probes: probes, PasswordSet: e.PasswordSetTime, Directory: e.Directory,
 		PausedUntil: e.PausedUntil, PauseReason: e.PauseReason, Modified: e.Modified, Rotation: e.rotationState(),
+		Disabled: e.Disabled, NoAutoRotate: e.NoAutoRotate,
 	}
 }
 
@@ -196,7 +203,7 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	integration := e.ToAccount(name)
 	integration.LoginRevision, integration.Username, integration.PasswordSet = e.Standby.LoginRevision, e.Standby.Username, e.Standby.PasswordSetTime
-	integration.BecameCurrent = e.Standby.PasswordSetTime
+	integration.BecameCurrent, integration.Disabled = e.Standby.PasswordSetTime, false
 	integration.Rotation.Standby, integration.Rotation.Kept = true, e.Standby.Kept()
 	integration.Rotation.KeptUntil, _ = e.Standby.keptUntil()
 	integration.Rotation.LoggedIn, integration.Rotation.Previous = e.Standby.LoggedIn, e.Standby.Previous != ""

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
@@ -47,6 +48,27 @@ func withReader(readers []Reader, one Reader) []Reader {
 func (c *Cache) PasswordReaders(name string) []Reader {
 	stored, _ := c.Cached(name)
 	return c.usage.withReaders(name, stored.readers)
+}
+
+// RecentReaders returns the names of the clients that read a password within account.UsageWindow.
+func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
+	for _, reader := range c.PasswordReaders(name) {
+		if now.Sub(reader.Time) < account.UsageWindow {
+			names = append(names, cmp.Or(reader.Name, reader.Entity, "unknown"))
+		}
+	}
+	return names
+}
+
+// HasUnsavedRead reports whether the last read of a password that could be retired is a day newer than the stored one.
+// Unless it is stored soon, a restart would hide a monthly reader.
+func (c *Cache) HasUnsavedRead(name string) bool {
+	cached, _ := c.Cached(name)
+	var stored time.Time
+	if len(cached.readers) > 0 {
+		stored = cached.readers[0].Time
+	}
+	return cached.Entry.Signer != "" && c.usage.lastReads(name, cached.checkResults).Password.Sub(stored) > account.Day
 }
 
 // withReaders merges the stored readers with those in memory.

@@ -23,7 +23,7 @@ func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
 		}
 		got := maps.Clone(m.Read("directories/" + kind))
-		if got["last_success_time"] == nil || got["message"] != "Answers." {
+		if got["last_success_time"] == nil || got["message"] != "The directory works." {
 			t.Errorf("%s: read %v", kind, got)
 		}
 		delete(got, "last_success_time")

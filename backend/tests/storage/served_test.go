@@ -199,6 +199,9 @@ func TestOnlyTheNodeThatWritesKeepsCredentials(t *testing.T) {
 	view, _ := standby.Config.System.(*logical.StaticSystemView)
 	view.ReplicationStateVal = consts.ReplicationPerformanceStandby
 	mounttest.Must(t, standby.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
+	if _, err := standby.Do(logical.ReadOperation, "creds/gl", nil); !errors.Is(err, logical.ErrReadOnly) {
+		t.Errorf("a reader's first read was not forwarded: %v", err)
+	}
 	if asks(standby) == 0 {
 		t.Error("a performance standby, which does not see writes, served from memory")
 	}
