@@ -11,6 +11,9 @@ type Change struct {
 	At    time.Time
 	Kind  EventKind
 	Actor string
+	// Result and Account describe a rotation.
+	Result  AuditResult
+	Account string
 	// Always records an event even if the visible status stays the same.
 	Always bool
 	// LoggedIn: the stored password has logged in.

@@ -20,18 +20,18 @@ const (
 
 	EventRotation  EventKind = "rotation"  // a rotation made a new password current, or failed
 	EventReconcile EventKind = "reconcile" // a person named the valid password
+	EventRoles     EventKind = "roles"     // a fusion directory shows that the user's roles have changed
 )
 
 // EventKinds lists every kind.
 func EventKinds() []EventKind {
-	return []EventKind{EventWrite, EventCheck, EventRotation, EventHold, EventRelease, EventReconcile, EventPause}
+	return []EventKind{EventWrite, EventCheck, EventRotation, EventHold, EventRelease, EventReconcile, EventPause, EventRoles}
 }
 
 // ActorEngine is the actor of events that no request caused.
 const ActorEngine = "engine"
 
-// MaxEvents is how many events of an integration are kept: a bad month of one that flaps every hour is
-// longer, but what began it is what people ask for, and Vault's audit log has the rest.
+// MaxEvents limits an integration's history. Rotations and changes are also in the audit record, which is limited by age.
 const MaxEvents = 100
 
 // MaxRecent is how many events are stored with the record, so that a number and its event are one write. Each makes
@@ -41,14 +41,17 @@ const MaxRecent = 8
 
 // Event is one change of what is shown of an integration. It holds no secret.
 type Event struct {
-	Seq               int64     `json:"seq"`
-	Time              time.Time `json:"time"`
-	Kind              EventKind `json:"kind"`
-	From              State     `json:"from_state,omitempty"`
-	To                State     `json:"to_state"`
-	Reason            Reason    `json:"reason"`
-	CredentialVersion int       `json:"credential_version"`
-	Actor             string    `json:"actor"`
+	Seq               int64        `json:"seq"`
+	Time              time.Time    `json:"time"`
+	Kind              EventKind    `json:"kind"`
+	From              State        `json:"from_state,omitempty"`
+	To                State        `json:"to_state"`
+	Reason            Reason       `json:"reason"`
+	CredentialVersion int          `json:"credential_version"`
+	Actor             string       `json:"actor"`
+	Result            AuditResult  `json:"result,omitempty"`  // of a rotation
+	Account           string       `json:"account,omitempty"` // the user whose password or roles changed
+	Roles             *RolesChange `json:"roles,omitempty"`
 }
 
 // History is the last events of one integration, the oldest first.
@@ -132,7 +135,10 @@ func EventsOf(before, after Snapshot, shown ReportedState, change Change) []Even
 		at = ReportedState{}
 	}
 	version = after.Integration.CredentialVersion
-	add(shown, kindOf(before, after, change), change.At, change.Actor)
+	n := len(events)
+	if add(shown, kindOf(before, after, change), change.At, change.Actor); len(events) > n {
+		events[n].Result, events[n].Account = change.Result, change.Account
+	}
 	return events
 }
 

@@ -118,6 +118,15 @@ func (l Ledger) Charged(charge Charge) Ledger {
 	return l
 }
 
+// WithChargesOf adds the charges of the same user's ledger at another address. Repeating it adds nothing.
+func (l Ledger) WithChargesOf(other Ledger) Ledger {
+	for _, charge := range other.Charges {
+		l = l.Refunded(charge.ID)
+	}
+	l.Charges = slices.Concat(other.Charges, l.Charges)
+	return l
+}
+
 // Refunded takes a charge back: nothing was sent, or Oracle answered something else than 401.
 func (l Ledger) Refunded(id string) Ledger {
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool { return c.ID == id })

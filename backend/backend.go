@@ -26,6 +26,7 @@ const (
 	nounCheck        = "check"
 	nounRotate       = "rotate"
 	nounReconcile    = "reconcile"
+	nounMoves        = "moves"
 	nounStatus       = "status"
 	nounHistory      = "history"
 )
@@ -34,7 +35,8 @@ const helpText = `
 The Oracle Financials secrets engine stores the user names and passwords of Oracle Fusion
 integration users. It verifies each password by a login before it stores it, then checks it on
 a schedule. It limits failed logins, so that Oracle does not lock the account, and reports
-passwords that Oracle refuses or that expire soon.
+passwords that Oracle refuses or that expire soon. With a directory, it rotates passwords. With
+a signer, it issues access tokens at token/, so that applications need no password.
 
     vault write oracle-financials/integrations/gl-prod \
         server_url=https://abcd.fa.us2.oraclecloud.com username=API_USER password=@password.txt
@@ -65,7 +67,7 @@ type backend struct {
 	local   *framework.Backend // the same paths without a connection to Vault: see frameworkFor
 	engine  *rotation.Engine
 	cache   *store.Cache
-	readers dailyReaders
+	readers store.DailyReaders
 	version Version
 	onError func(context.Context, error)
 }
@@ -109,9 +111,10 @@ func (b *backend) paths() []*framework.Path {
 		pathIntegrationsList(b), pathIntegrations(b),
 		pathCredsList(b), pathTokenList(b),
 		pathCheck(b),
-		pathRotate(b), pathReconcile(b), pathRelease(b),
+		pathRotate(b), pathReconcile(b), pathRelease(b), pathRetire(b),
+		pathMovesList(b), pathMoves(b), pathMove(b),
 		pathStatusList(b), pathStatus(b),
-		pathHistory(b),
+		pathHistory(b), pathAudit(b),
 		pathReport(b),
 		pathSweep(b),
 		pathInfo(b),

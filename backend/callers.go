@@ -2,13 +2,10 @@ package backend
 
 import (
 	"cmp"
-	"sync"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/helper/consts"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -28,41 +25,10 @@ func callerName(system logical.SystemView, req *logical.Request) string {
 	return req.DisplayName
 }
 
-// maxDailyReaders limits the memory of dailyReaders. Beyond it, the cache starts again.
-const maxDailyReaders = 50_000
-
-type readerKey struct{ integration, entity, displayName string }
-
-// dailyReaders caches the names of today's readers, so that only a reader's first read of the day costs calls to Vault.
-type dailyReaders struct {
-	mu    sync.Mutex
-	day   time.Time
-	names map[readerKey]string
-}
-
-// name returns the reader's name, and whether this is its first read of the integration today.
-func (d *dailyReaders) name(system logical.SystemView, req request) (name string, first bool) {
-	key, today := readerKey{req.name, req.EntityID, req.DisplayName}, time.Now().Truncate(account.Day)
-	d.mu.Lock()
-	if !d.day.Equal(today) || len(d.names) >= maxDailyReaders {
-		d.day, d.names = today, map[readerKey]string{}
-	}
-	name, found := d.names[key]
-	d.mu.Unlock()
-	if found {
-		return name, false
-	}
-	name = callerName(system, req.Request)
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.names[key] = name
-	return name, true
-}
-
 // recordReader records who reads a password. A standby cannot store that, so it makes Vault forward each reader's first read
 // of the day to the active node. If the forward fails, the standby serves the client's retry.
 func (b *backend) recordReader(req request, entry store.IntegrationEntry) error {
-	name, first := b.readers.name(b.System(), req)
+	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string { return callerName(b.System(), req.Request) })
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {
 		return logical.ErrReadOnly
 	}

@@ -4,13 +4,14 @@ import (
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
 // cutOffAnswer returns a warning that names the entries whose hosts allowed_hosts excludes, or nil if there are none.
-func (b *backend) cutOffAnswer() *logical.Response {
-	names := b.cache.CutOff()
+func cutOffAnswer(cache *store.Cache) *logical.Response {
+	names := cache.CutOff()
 	var cut []string
 	for _, kind := range []string{nounIntegrations, nounDirectories, nounSigners} {
 		if len(names[kind]) > 0 {
@@ -25,10 +26,10 @@ func (b *backend) cutOffAnswer() *logical.Response {
 }
 
 // signerWarnings returns warnings about the integrations that a signer's allowlists exclude.
-func (b *backend) signerWarnings(name string) []string {
+func signerWarnings(cache *store.Cache, name string) []string {
 	var warnings, cut, withPassword, pairs []string
-	for _, integration := range b.cache.UsersOfSigner(name) {
-		switch s, _ := b.cache.Snapshot(integration); {
+	for _, integration := range cache.UsersOfSigner(name) {
+		switch s, _ := cache.Snapshot(integration); {
 		case s.Token == nil: // a concurrent write removed the signer
 		case s.Token.NotServed != nil:
 			cut = append(cut, integration)

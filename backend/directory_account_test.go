@@ -90,7 +90,7 @@ func TestNothingIsLeftOfADirectory(t *testing.T) {
 		m.Ok(logical.DeleteOperation, "directories/"+kind, nil)
 	}
 	for key := range m.Stored() {
-		if key != "config" && key != "fingerprint_key" {
+		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") {
 			t.Errorf("left in storage: %s", key)
 		}
 	}

@@ -29,6 +29,12 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 		m.Entry.NoPassword, m.RemovesPassword, m.NewPassword = true, true, false
 		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
+		if old.Standby != nil && old.Standby.KnownUser {
+			m.Entry.RetiredStandby = old.Standby.Username
+		}
+	}
+	if !m.Entry.NoPassword || otherAccount(m, old) {
+		m.Entry.RetiredStandby, m.Entry.Invalidated = "", false
 	}
 	if m.Entry.NoPassword {
 		m.Verification = false

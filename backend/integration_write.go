@@ -14,10 +14,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// writeOf returns the engine's options for a write request.
+// writeOf returns the engine's options for a write request. An import may be repeated for months with the same outdated file,
+// so its cas does not insist on a password.
 func writeOf(req request) rotation.Write {
-	_, versioned := req.fields["cas"]
-	return rotation.Write{Name: req.name, Actor: actorOf(req.Request), Verify: get(req.fields, "verify_connection", true), HasCAS: versioned}
+	cas, versioned := req.fields["cas"]
+	isImport := cas == 0 && !get(req.fields, "auto_rotate", true)
+	return rotation.Write{
+		Name: req.name, Actor: req.actor, Verify: get(req.fields, "verify_connection", true), HasCAS: versioned && !isImport, Import: isImport,
+	}
 }
 
 func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.Response, error) {
@@ -72,6 +76,7 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	}
 	if m.RemovesPassword {
 		m.Warnings = append(m.Warnings, readerWarnings(b.cache.RecentReaders(req.name, now))...)
+		m.Warnings = append(m.Warnings, stillLogsIn(m.Entry))
 	}
 	if _, byDirectory := snapshot.PasswordSet(); m.AgeAssumed && !byDirectory {
 		m.Warnings = append(m.Warnings,

@@ -56,7 +56,7 @@ func (b *backend) check(ctx context.Context, req request) (*logical.Response, er
 
 // checkNow runs a check that an operator requested and returns the status.
 func (b *backend) checkNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
-	options.Actor = actorOf(req.Request)
+	options.Actor = req.actor
 	if snapshot, found := b.cache.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
 		return b.resumeNow(ctx, req, options)
 	}

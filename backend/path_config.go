@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -23,6 +24,9 @@ const (
 	maxChecks = 256
 	// maxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
 	maxHostPatterns = 256
+	// minAuditRetention keeps an administrator from erasing recent events.
+	minAuditRetention = 35 * account.Day
+	maxAuditRetention = 3650 * account.Day
 )
 
 func configFields() map[string]*framework.FieldSchema {
@@ -40,8 +44,11 @@ func configFields() map[string]*framework.FieldSchema {
 		"disable_automated_sweep": {
 			Type: framework.TypeBool, Description: "Stop the engine's own schedule. Checks and scheduled rotations then run only when sweep or check is written (default false).",
 		},
+		"audit_retention": {
+			Type: framework.TypeDurationSecond, Description: "How long the audit record keeps an event (35d to 3650d, default 400d).",
+		},
 		"password_end_date": {
-			Type: framework.TypeString, Description: "The day from which Oracle accepts no passwords, such as 2027-03-31, which is the default. Empty for none. The status page and alerts count the days until then.",
+			Type: framework.TypeString, Description: "The deadline for the move to tokens. The default, 2027-03-31, is reported and not confirmed by Oracle. Empty for none. The status page and alerts count the days until then.",
 		},
 	}
 }
@@ -64,13 +71,13 @@ func pathConfig(b *backend) *framework.Path {
 				ForwardPerformanceStandby: true,
 			},
 			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.configDelete), Summary: "Restore the default settings.",
+				Callback: handle(b.configDelete), Summary: "Restore the default settings, except a longer audit_retention.",
 				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "reset", OperationSuffix: "configuration"},
 				Responses:                 noAnswerOrWarnings(),
 				ForwardPerformanceStandby: true,
 			},
 		},
-		HelpSynopsis: "Settings of this mount: allowed hosts, parallel checks, and the end of password logins.",
+		HelpSynopsis: "Settings of this mount: allowed hosts, parallel checks, the audit record, and the deadline for tokens.",
 		HelpDescription: `
 The engine sends passwords only to hosts that allowed_hosts matches. List your pods by their
 exact names: with a pattern, everybody who can write integrations can choose any host that
@@ -88,7 +95,7 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 	return &logical.Response{Data: map[string]any{
 		"allowed_hosts": config.AllowedHosts, "max_concurrent_checks": config.MaxChecks,
 		"max_concurrent_checks_per_host": config.MaxChecksPerHost, "disable_automated_sweep": config.DisableSweep,
-		"password_end_date": endDate(config),
+		"password_end_date": endDate(config), "audit_retention": seconds(config.Retention()),
 	}}, nil
 }
 
@@ -100,7 +107,7 @@ func (b *backend) configWrite(ctx context.Context, req request) (*logical.Respon
 	if _, sent := req.fields["allowed_hosts"]; !sent {
 		return nil, nil
 	}
-	return b.cutOffAnswer(), nil
+	return cutOffAnswer(b.cache), nil
 }
 
 // endDate returns password_end_date as YYYY-MM-DD, or "" if there is none.
@@ -132,6 +139,11 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 	set(f, "max_concurrent_checks", &config.MaxChecks, byDefault.MaxChecks)
 	set(f, "max_concurrent_checks_per_host", &config.MaxChecksPerHost, byDefault.MaxChecksPerHost)
 	set(f, "disable_automated_sweep", &config.DisableSweep, byDefault.DisableSweep)
+	if retention := get(f, "audit_retention", config.Retention()); retention < minAuditRetention || retention > maxAuditRetention {
+		return config, usererror.BadRequest("audit_retention must be from %s to %s", formatDuration(minAuditRetention), formatDuration(maxAuditRetention))
+	} else if retention != config.Retention() {
+		config.AuditRetention = retention
+	}
 	if err := mergeEndDate(&config, f); err != nil {
 		return config, err
 	}
@@ -157,7 +169,7 @@ func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Respons
 	if err := b.engine.Store().ResetSettings(ctx); err != nil {
 		return nil, err
 	}
-	return b.cutOffAnswer(), nil
+	return cutOffAnswer(b.cache), nil
 }
 
 // answers describes a 200 response for OpenAPI. Durations become integers, because responses always use whole seconds.

@@ -123,7 +123,7 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
 			entry, state, err = b.engine.WatchPassword(ctx, req.name, rotation.Refusal{
-				Actor: actorOf(req.Request), Version: get(req.fields, "refused_version", 0), Logins: get(req.fields, "refused_logins", 0),
+				Actor: req.actor, Version: get(req.fields, "refused_version", 0), Logins: get(req.fields, "refused_logins", 0),
 			})
 			err = cmp.Or(err, checkEnabled(store.IntegrationRef(req.name), entry.Disabled))
 		}

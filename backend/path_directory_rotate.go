@@ -75,7 +75,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 		return nil, usererror.New(usererror.RotationOpen, "nothing was rotated, because the last rotation is unresolved: name the valid password with directories/%s/reconcile", req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
-	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
+	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 	if after, _ := b.cache.Directory(req.name); err == nil && after.Entry.Rotation.Phase() == account.PhaseIdle {
 		if err := notRotated(account.Integration{Directory: req.name}, outcome); err != nil {
 			return nil, err
@@ -122,7 +122,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	}
 	owner := account.Owner{Kind: account.OwnerDirectory, Name: req.name}
 	if get(req.fields, "action", "") == actionRelease && known.Entry.OpenRotation() {
-		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
+		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
 	options := account.ReconcileOptions{Statement: account.UseCurrent} // without an open rotation, release tests the current password
@@ -131,7 +131,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 			return nil, err
 		}
 	}
-	options.Side, options.Actor = account.SideCurrent, actorOf(req.Request)
+	options.Side, options.Actor = account.SideCurrent, req.actor
 	if err := b.applyStatement(ctx, owner, options, known.Entry.URL); err != nil {
 		return nil, err
 	}

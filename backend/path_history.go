@@ -12,20 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// actorOf returns the caller's name for the history: the token's display name, or else its entity ID.
-func actorOf(req *logical.Request) string {
-	switch {
-	case req.DisplayName != "":
-		return req.DisplayName
-	case req.EntityID != "":
-		return req.EntityID
-	}
-	return "unknown"
-}
-
 func pathHistory(b *backend) *framework.Path {
 	return readPath(nounHistory, "history", "Read the last 100 events of an integration.", map[string]*framework.FieldSchema{
-		"events": {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, release, reconcile or pause), from_state, to_state, reason, credential_version and actor."},
+		"events": {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has seq, time, kind (write, check, rotation, hold, release, reconcile, pause or roles), from_state, to_state, reason, credential_version and actor. Where they apply: result, account, roles_added and roles_removed."},
 	}, b.historyRead, fmt.Sprintf(`
 Each event shows what changed, when, why and by whom. The actor is the display name of a
 token, or %s. Checks are listed only if they changed something. seq corresponds to event_seq
@@ -51,8 +40,9 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 			"seq": e.Seq, "time": clock.Stamp(e.Time), "kind": string(e.Kind), "to_state": string(e.To), "reason": string(e.Reason),
 			"credential_version": e.CredentialVersion, "actor": e.Actor,
 		}
-		if e.From != "" {
-			row["from_state"] = string(e.From)
+		addTexts(row, map[string]string{"from_state": string(e.From), "result": string(e.Result), "account": e.Account})
+		if e.Roles != nil {
+			addLists(row, map[string][]string{"roles_added": e.Roles.Added, "roles_removed": e.Roles.Removed})
 		}
 		events = append(events, row)
 	}

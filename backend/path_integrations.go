@@ -66,7 +66,7 @@ func integrationFields() map[string]*framework.FieldSchema {
 		Type: framework.TypeBool, Default: true, Description: "Log in to verify the password before anything is stored (default true). Not stored.",
 	}
 	all["cas"] = &framework.FieldSchema{
-		Type: framework.TypeInt, Description: "Write only if this equals the current credential_version. 0 only creates. With cas, the engine also accepts a password that a rotation has replaced. Not stored.",
+		Type: framework.TypeInt, Description: "Write only if this equals the current credential_version. 0 only creates. With cas, the engine also accepts a password that a rotation has replaced. With 0 and auto_rotate=false, as in an import, it never tries a replaced or refused one. Not stored.",
 	}
 	all["rotate_proxy_password"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "Replace the password that connector/ shows for the proxy (default false). Proxies refuse the old one within 30 seconds. Not stored.",

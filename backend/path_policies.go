@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -9,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 // policyField describes one field of a policy.
@@ -264,9 +266,26 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 			return p, usererror.BadRequest("%v", err)
 		}
 		warnings, err = b.tryPasswordPolicy(ctx, req.fields)
+		if due := rotationsMadeDue(b.cache, req.name, p); len(due) > 0 {
+			warnings = append(warnings, "the policy rotates the passwords of "+usererror.SomeOf(due)+" now"+ownCopyAdvice)
+		}
 		return p, err
 	})
 	return warnings, err
+}
+
+// rotationsMadeDue returns the integrations whose first rotation becomes due at once if the named policy is replaced with next.
+func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
+	now := time.Now()
+	names := cache.NamesWith(func(e store.IntegrationEntry) bool {
+		return e.Policy == policy && !e.NoAutoRotate && e.Rotation.LastRotation.IsZero()
+	})
+	return slices.DeleteFunc(names, func(name string) bool {
+		s, _ := cache.Snapshot(name)
+		s.Policy = next
+		at := s.NextRotation(now)
+		return at.IsZero() || at.After(now)
+	})
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {

@@ -123,7 +123,7 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if err != nil {
 		return nil, err
 	}
-	options.Side, options.Actor = side, actorOf(req.Request)
+	options.Side, options.Actor = side, req.actor
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	if err := b.applyStatement(ctx, owner, options, snapshot.Integration.ServerURL); err != nil {
 		return nil, err
@@ -209,7 +209,7 @@ func (b *backend) release(ctx context.Context, req request, snapshot account.Sna
 		return b.checkNow(ctx, req, rotation.CheckOptions{By: account.ByPerson, Kind: account.EventRelease, Side: side})
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
-	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: actorOf(req.Request)})
+	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
 	}

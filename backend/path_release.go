@@ -47,7 +47,7 @@ func (b *backend) releasePod(ctx context.Context, req request) (*logical.Respons
 		return nil, usererror.BadRequest("%v", err)
 	}
 	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{
-		Actor: actorOf(req.Request), CountReset: get(req.fields, "count_reset", false),
+		Actor: req.actor, CountReset: get(req.fields, "count_reset", false),
 	})
 	if err != nil {
 		return nil, err

@@ -41,7 +41,7 @@ func pathReport(b *backend) *framework.Path {
 					"integrations":      {Type: framework.TypeSlice, Required: true, Description: "Status of each integration, ordered by name, with name, username, server_url, modules_selected and policy."},
 					"access":            {Type: framework.TypeMap, Required: true, Description: "Number of integrations by access (password, token or both), for the whole mount."},
 					"signers":           {Type: framework.TypeSlice, Required: true, Description: "All signers, each with its name and the fields of signers/:name."},
-					"password_end_time": {Type: framework.TypeTime, Description: "Time at which Oracle ends password logins, as set in config. Absent if never."},
+					"password_end_time": {Type: framework.TypeTime, Description: "The deadline for the move to tokens, as set in config. Absent if never."},
 					"directories":       {Type: framework.TypeSlice, Required: true, Description: "All directories, each with its name and the fields of directories/:name."},
 					"deleted":           {Type: framework.TypeStringSlice, Required: true, Description: "Names of integrations deleted since the given revision."},
 					"sweep":             {Type: framework.TypeMap, Required: true, Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due."},
@@ -88,17 +88,17 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 	}
 	data := map[string]any{
 		"generated_time": clock.Stamp(now), "revision": all.Token, "full": all.Full, "counts": counts, "access": access,
-		"integrations": page, "signers": b.reportSigners(now),
+		"integrations": page, "signers": reportSigners(b.cache, now),
 		"directories": b.reportDirectories(now), "deleted": all.Deleted, "sweep": b.sweepHealth(now), "version": b.version.Version,
 	}
 	addTimes(data, map[string]time.Time{"password_end_time": b.cache.Settings().PasswordsEnd()})
 	return &logical.Response{Data: data}, nil
 }
 
-func (b *backend) reportSigners(now time.Time) []any {
+func reportSigners(cache *store.Cache, now time.Time) []any {
 	rows := []any{}
-	for _, name := range b.cache.SignerNames() {
-		if signer, found := b.cache.Signer(name); found {
+	for _, name := range cache.SignerNames() {
+		if signer, found := cache.Signer(name); found {
 			row := readableSigner(name, signer, now)
 			row["name"] = name
 			rows = append(rows, row)

@@ -69,7 +69,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	before := snapshot.Integration.CredentialVersion
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
-		By: account.ByPerson, Actor: actorOf(req.Request), Permitted: func(c account.Credential) error {
+		By: account.ByPerson, Actor: req.actor, Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
 				return usererror.New(usererror.CASMismatch, "cas no longer matches, because somebody wrote or rotated the integration at the same time: read it again")
 			}

@@ -128,7 +128,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	if err != nil {
 		return nil, err
 	}
-	return withWarnings(answer, append(warnings, b.signerWarnings(req.name)...)), nil
+	return withWarnings(answer, append(warnings, signerWarnings(b.cache, req.name)...)), nil
 }
 
 // signerOf returns the named signer, or a NotFound error.

@@ -1,12 +1,14 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -22,8 +24,8 @@ const nameRule = `names are letters, digits, "_", "-" and ".", beginning with a 
 // namePattern captures a name at the end of a path.
 const namePattern = `(?P<name>\w[\w.-]*)`
 
-// fieldsKey is the context key under which serve passes the parsed fields to the operation.
-type fieldsKey struct{}
+// requestKey is the context key under which serve passes the parsed request to the operation.
+type requestKey struct{}
 
 // HandleRequest implements logical.Backend. It parses the fields itself and hides them from the framework, whose type errors quote
 // the value. Vault would write such an error to the audit log in clear text.
@@ -71,7 +73,12 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 			return nil, err
 		}
 	}
-	ctx, cancel := context.WithTimeout(context.WithValue(ctx, fieldsKey{}, sent), requestLimit)
+	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
+	if writes(req.Operation) || req.Operation == logical.DeleteOperation {
+		parsed.actor = cmp.Or(callerName(b.System(), req), parsed.actor)
+		ctx = store.WithActor(ctx, parsed.actor)
+	}
+	ctx, cancel := context.WithTimeout(context.WithValue(ctx, requestKey{}, parsed), requestLimit)
 	defer cancel()
 	if needsCache(req) {
 		if err := b.cache.Load(ctx); err != nil {
@@ -187,6 +194,7 @@ func withoutData(req *logical.Request) *logical.Request {
 type request struct {
 	*logical.Request
 	name   string
+	actor  string // the caller, as the history and the audit record name it
 	fields fields
 }
 
@@ -196,15 +204,15 @@ type operation func(ctx context.Context, req request) (*logical.Response, error)
 // handle adapts an operation to a framework callback.
 func handle(do operation) framework.OperationFunc {
 	return func(ctx context.Context, req *logical.Request, d *framework.FieldData) (*logical.Response, error) {
-		sent, _ := ctx.Value(fieldsKey{}).(fields)
-		r := request{Request: req, fields: sent}
+		r, _ := ctx.Value(requestKey{}).(request)
+		r.Request = req
 		if _, named := d.Schema["name"]; named {
 			r.name, _ = d.Get("name").(string)
 		}
 		answer, err := do(ctx, r)
 		if err != nil {
-			return nil, withEncodingHint(err, sent)
+			return nil, withEncodingHint(err, r.fields)
 		}
-		return withEncodingWarning(answer, sent), nil
+		return withEncodingWarning(answer, r.fields), nil
 	}
 }

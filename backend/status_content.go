@@ -59,12 +59,14 @@ func statusContent() map[string]*framework.FieldSchema {
 		"next_rotation_time":    instant("Time of the next automatic rotation. Absent if there is none."),
 		"standby":               object("For a pair, the other account: its username and the same fields."),
 		"warnings":              {Type: framework.TypeStringSlice, Description: "Permanent warnings about the settings of this integration."},
-		"usage":                 object("Reads of this credential in the last 24 hours, counted by this process, and the last readers of the password: password_last_read_time, and password_readers with display_name, entity_id and time."),
+		"usage":                 object("Reads of this credential in the last 24 hours, counted by this process, and the last readers of the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
 		"owner":                 text("Person or team that is responsible for the integration."),
 		"description":           text("Purpose of the integration."),
 		"directory":             text("Name of the integration's directory."),
 		"disabled":              {Type: framework.TypeBool, Description: "True while the integration is disabled, and otherwise absent."},
 		"auto_rotate":           {Type: framework.TypeBool, Description: "False while the policy's schedule does not rotate the password, and otherwise absent."},
+		"roles_change":          object("Last change of the user's roles in the past 35 days, as a fusion directory shows it: time, account, added and removed."),
+		"password_invalidated":  {Type: framework.TypeBool, Description: "True if retire/ has replaced the removed password in Oracle."},
 		"access":                text("How applications log in: password, token or both."),
 		"token":                 object("Access by tokens, if there is a signer: state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
 	}
@@ -75,7 +77,18 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	shown, _ := account.StateAt(snapshot, now)
 	data := accountStatus(snapshot, account.Judge(snapshot, now), entry.PasswordSetSource, now)
 	data["event_seq"], data["credential_version"] = shown.Seq, snapshot.Integration.CredentialVersion
-	data["usage"] = b.usageAnswer(snapshot.Integration.Name, now)
+	cached, _ := b.cache.Cached(snapshot.Integration.Name)
+	usage := usageAnswer(b.cache, snapshot.Integration.Name, now)
+	addTimes(usage, map[string]time.Time{"password_reads_since": cached.ReadsSince})
+	data["usage"] = usage
+	if last := cached.Roles.LastChange; last != nil && now.Sub(last.Time) < account.UsageWindow {
+		change := map[string]any{"time": clock.Stamp(last.Time), "account": last.Account}
+		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
+		data["roles_change"] = change
+	}
+	if entry.Invalidated {
+		data["password_invalidated"] = true
+	}
 	addTimes(data, map[string]time.Time{"state_since": shown.Since})
 	data["access"] = string(snapshot.Access())
 	if snapshot.Token != nil {
@@ -171,6 +184,15 @@ func addTexts(data map[string]any, texts map[string]string) {
 	}
 }
 
+// addLists adds the non-empty lists to data.
+func addLists(data map[string]any, lists map[string][]string) {
+	for name, list := range lists {
+		if len(list) > 0 {
+			data[name] = list
+		}
+	}
+}
+
 // addRotation adds the rotation's phase, last error, warnings and times to data.
 func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
@@ -210,14 +232,14 @@ func checklistAnswer(list account.Checklist) map[string]any {
 	}
 }
 
-func (b *backend) usageAnswer(name string, now time.Time) map[string]any {
-	report := b.cache.Usage(name, now)
+func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any {
+	report := cache.Usage(name, now)
 	answer := map[string]any{"reads_24h": report.Reads24h, "readers_24h": report.Readers24h, "since": clock.Stamp(report.Since)}
 	if !report.LastRead.IsZero() {
 		answer["last_read_time"] = clock.Stamp(report.LastRead)
 	}
 	readers := []any{}
-	for _, r := range b.cache.PasswordReaders(name) {
+	for _, r := range cache.PasswordReaders(name) {
 		readers = append(readers, map[string]any{"display_name": r.Name, "entity_id": r.Entity, "time": clock.Stamp(r.Time)})
 	}
 	if len(readers) > 0 {

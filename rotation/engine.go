@@ -2,7 +2,6 @@ package rotation
 
 import (
 	"context"
-	"errors"
 	"sync"
 	"time"
 
@@ -111,11 +110,21 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 				}
 			})
 			reloading.Go(func() { e.store.RereadFailedWrites(running) })
+			reloading.Go(func() { e.pruneAudit(running) })
 			e.sweeper.Run(running, work)
 			reloading.Wait()
 		}
 	})
 	return nil
+}
+
+// pruneAudit deletes old audit events daily until ctx ends. It waits an hour first, so that it does not slow the start.
+func (e *Engine) pruneAudit(ctx context.Context) {
+	for delay := time.Hour; jobs.Sleep(ctx, delay); delay = account.Day {
+		if err := e.store.PruneAudit(ctx); err != nil {
+			e.vault.Logger().Warn("old audit events could not be deleted", "error", err)
+		}
+	}
 }
 
 // Stop refuses new work, waits briefly for running work, and then cancels it.
@@ -179,7 +188,7 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 		detached, cancel := e.jobs.RotationContext(own)
 		defer cancel()
 		outcome, err := work(detached)
-		if err != nil && !errors.Is(err, ErrRunning) && !usererror.Is(err) {
+		if err != nil && !usererror.Is(err) {
 			e.vault.Logger().Error("a rotation or check could not go on", "error", err)
 		}
 		done <- ended{outcome, err}

@@ -36,6 +36,16 @@ func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.L
 	return nil
 }
 
+// update locks the account and calls amend.
+func (v *Verifier) update(ctx context.Context, user account.ID, change func(account.Ledger) account.Ledger) error {
+	unlock, err := v.locks.Lock(ctx, user)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	return v.amend(ctx, user, change)
+}
+
 // PasswordWritten records an unverified password, so that a scheduled check may try it once on the operator's budget. It returns
 // false if Oracle recently refused that password.
 func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {

@@ -67,24 +67,15 @@ func (e *Engine) recheck(ctx context.Context, name string, refused Refusal) {
 			return Outcome{}, nil
 		}
 		if n := min(refused.Logins, maxReported); n > s.Ledger.ReaderFailures {
-			err = e.verifier.recordReaderFailures(detached, s.Integration.Account(), n)
+			// Store the reader's failed logins, so that the engine's second try is not the one that locks.
+			err = e.verifier.update(detached, s.Integration.Account(), func(l account.Ledger) account.Ledger {
+				l.ReaderFailures = n
+				return l
+			})
 		}
 		if err == nil && s.MayRecheck(time.Now()) {
 			_, err = e.checkOne(detached, name, CheckOptions{By: account.ByEngine, Kind: account.EventCheck, Actor: refused.Actor})
 		}
 		return Outcome{}, err
-	})
-}
-
-// recordReaderFailures stores a reader's failed logins, so that the engine's second try is not the one that locks.
-func (p *Verifier) recordReaderFailures(ctx context.Context, user account.ID, n int) error {
-	unlock, err := p.locks.Lock(ctx, user)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	return p.amend(ctx, user, func(l account.Ledger) account.Ledger {
-		l.ReaderFailures = n
-		return l
 	})
 }

@@ -23,6 +23,7 @@ type Writer struct {
 type Write struct {
 	Name, Actor string
 	Verify      bool // by a login, before anything is stored
+	Import      bool // never try a password that Oracle has refused, however long ago
 	HasCAS      bool // the request has cas, so it may restore a replaced password
 }
 
@@ -133,6 +134,9 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		m.giveRevisions(verifications)
 		before, _ := w.cache.Snapshot(name)
 		after := w.after(name, before, m, verifications, now)
+		if seen.ID != "" && !store.Unchanged(seen, m.Entry) {
+			after.Record.Reported = after.Record.Reported.Counted(before, now)
+		}
 		m.NextRotation = after.NextRotation(now)
 		if err := tx.PutIntegration(ctx, m.Entry, after); err != nil {
 			return err
@@ -255,7 +259,7 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 		after.Token = &access
 	}
 	if existed {
-		after.Record.Reported = account.StateAfter(before, after, now).Counted(before, now)
+		after.Record.Reported = account.StateAfter(before, after, now)
 	} else {
 		after.Record.Reported = account.FirstState(after, now)
 	}
@@ -325,7 +329,7 @@ func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL 
 // errReplaced returns the error for a replaced password, with the way to override it.
 func errReplaced(d account.Decision, field, name string, old store.IntegrationEntry) error {
 	if old.ID == "" {
-		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, add cas=0", account.Denied(d))
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
 	}
 	return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: omit %s; if somebody set the old one again in Oracle, write it to reconcile/%s action=adopt, or add cas=%d",
 		account.Denied(d), field, name, old.CredentialVersion)

@@ -52,6 +52,10 @@ func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 	if err != nil {
 		return nil, err
 	}
+	if req.Import && w.cache.LedgerOf(integration.Account()).RejectedSince(fingerprint, time.Time{}) {
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
+			"correct it, or, if the account was unlocked since, write integrations/%s without cas", req.Name)
+	}
 	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
 		stored, _ := w.cache.EntryOf(req.Name)
 		policy, _ = w.cache.Policy(m.Entry.Policy)

@@ -2,6 +2,7 @@ package mounttest
 
 import (
 	"context"
+	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -118,8 +119,8 @@ func (m *Mount) Seqs(events []map[string]any) string {
 // Happens makes a number of events.
 func (m *Mount) Happens(events int) {
 	m.T.Helper()
-	for n := range events {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 10 + n%2})
+	for range events {
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"description": rand.Text()})
 	}
 }
 

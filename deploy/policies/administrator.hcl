@@ -1,6 +1,6 @@
-# Who sets the mount up: the hosts to which passwords may be sent, the directories, through which any user
-# that they permit could be taken over, and the signers, whose keys can name any user that they permit. Keep
-# it from those who write integrations; neither can read a password or a token.
+# The administrator sets up the mount: allowed hosts, directories and signers, and permits a pod's move.
+# A directory or signer can take over every user that it allows, so give this policy and the operator's
+# to different people. Neither can read a password or a token.
 
 path "oracle-financials/config" {
   capabilities = ["read", "update", "delete"]
@@ -10,7 +10,7 @@ path "oracle-financials/directories/*" {
   capabilities = ["create", "read", "update", "patch", "delete", "list"]
 }
 
-# A directory's own password. The path above permits these, too, but not when it is narrowed to names.
+# A directory's own password. These two are needed if you narrow the path above to names.
 path "oracle-financials/directories/+/rotate" {
   capabilities = ["update"]
 }
@@ -23,13 +23,17 @@ path "oracle-financials/signers/*" {
   capabilities = ["create", "read", "update", "patch", "delete", "list"]
 }
 
-# To have a signer's key tried, or the next one made. The path above permits these, too, but not when it is narrowed to names.
+# Test a signer's key, or create the next one. These two are needed if you narrow the path above to names.
 path "oracle-financials/signers/+/check" {
   capabilities = ["update"]
 }
 
 path "oracle-financials/signers/+/rotate" {
   capabilities = ["update"]
+}
+
+path "oracle-financials/moves/*" {
+  capabilities = ["read", "update", "delete", "list"]
 }
 
 path "oracle-financials/status/*" {

@@ -1,11 +1,9 @@
-# Who looks after the integrations: writes and deletes them, checks them, force included, rotates their
-# passwords, and settles holds and rotations. An operator does not read passwords or tokens, does not choose the
-# hosts to which they may be sent, and does not write directories or signers, which decide whose accounts are in
-# reach. But whoever imports a signer's certificate into Oracle may read it, have it tried, and have the next one made.
+# The operator writes, checks, rotates and deletes integrations, releases holds, renews signers' keys, and
+# carries out a move that the administrator has permitted. An operator cannot read passwords or tokens,
+# change the allowed hosts, or write directories and signers.
 # An operator who can also read a token, or reach a proxy, can act as any user whom a signer allows.
 #
-# To name a Vault password policy in a policy, no right on sys/policies/password/ is needed: the engine draws
-# from it by itself.
+# Naming a Vault password policy needs no right on sys/policies/password/.
 
 path "oracle-financials/integrations/*" {
   capabilities = ["create", "read", "update", "patch", "delete", "list"]
@@ -45,6 +43,22 @@ path "oracle-financials/reconcile/*" {
 
 path "oracle-financials/release" {
   capabilities = ["update"]
+}
+
+path "oracle-financials/retire/*" {
+  capabilities = ["update"]
+}
+
+path "oracle-financials/moves/*" {
+  capabilities = ["read", "list"]
+}
+
+path "oracle-financials/move/*" {
+  capabilities = ["update"]
+}
+
+path "oracle-financials/audit" {
+  capabilities = ["read"]
 }
 
 path "oracle-financials/sweep" {

@@ -52,8 +52,8 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: the account is disabled"
           description: >-
-            The directory reports that the account of {{ $labels.name }} is not active, so its applications cannot log in.
-            Activate it in Fusion. The engine then continues by itself.
+            The directory reports that the account of {{ $labels.name }} is not active, or an operator disabled it in Vault.
+            Its applications cannot log in until that is undone.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountDisabled.md
 
@@ -74,7 +74,7 @@ groups:
         expr: |-
           max without (state, instance, pod) (oracle_financials_credential_state{state="rejected"}) == 1
           unless
-          max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"password_logins_ended|token_refused|token_denied|not_signed"}) == 1
+          max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"password_logins_ended|token_refused|token_denied|not_signed|signer_disabled"}) == 1
         for: 0m
         labels:
           severity: critical
@@ -526,7 +526,7 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerCertificateExpiring.md
 
       - alert: OracleFinancialsTokenRefused
-        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed"}) == 1
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed|signer_disabled"}) == 1
         for: 0m
         labels:
           severity: critical
@@ -534,7 +534,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: there is no token that Oracle accepts"
           description: >-
             {{ $labels.name }} gets no token, or the pod rejects the token. Applications that read its tokens have no
-            access. The signer works for other users.
+            access. The signer works for other users, unless it was disabled.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
 
@@ -589,12 +589,12 @@ groups:
             Start with: journalctl -u oracle-financials-agent | grep "not forwarded"
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsProxyFailing.md
 
-      # The way off passwords. One for a mount: the day is the same for all of them. Read is what was read within a week.
+      # One alert for each mount, because the deadline is the same for all. 35 days cover monthly jobs.
       - alert: OracleFinancialsPasswordStillRead
         expr: |-
           count without (name) (
             max without (instance, pod) (
-              (time() - oracle_financials_credential_password_last_read_timestamp_seconds) < 7 * 86400
+              (time() - oracle_financials_credential_password_last_read_timestamp_seconds) < 35 * 86400
               and ignoring (name)
               (oracle_financials_password_end_timestamp_seconds - time()) < 60 * 86400
             )
@@ -603,10 +603,10 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.mount }}: {{ $value }} password(s) are still read, but Oracle ends password logins soon"
+          summary: "{{ $labels.mount }}: {{ $value }} password(s) are still read, but the deadline for tokens is near"
           description: >-
-            Oracle ends password logins in less than 60 days, or has already ended them, but applications still read {{ $value }}
-            password(s) of {{ $labels.mount }}. These applications lose access on that day. The agent's status page lists the
+            The reported deadline for tokens is less than 60 days away, or has passed, but applications still read {{ $value }}
+            password(s) of {{ $labels.mount }}. Oracle may refuse them after that day. The agent's status page lists the
             integrations and the clients that read their passwords.
             Start with: oracle-financials-agent status
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordStillRead.md

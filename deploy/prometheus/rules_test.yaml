@@ -160,7 +160,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
-              description: "The directory reports that the account of gl-prod is not active, so its applications cannot log in. Activate it in Fusion. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is not active, or an operator disabled it in Vault. Its applications cannot log in until that is undone. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountDisabled.md
       - eval_time: 15m
         alertname: OracleFinancialsAccountDisabled
@@ -172,7 +172,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: the account is disabled"
-              description: "The directory reports that the account of gl-prod is not active, so its applications cannot log in. Activate it in Fusion. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
+              description: "The directory reports that the account of gl-prod is not active, or an operator disabled it in Vault. Its applications cannot log in until that is undone. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountDisabled.md
       - eval_time: 16m
         alertname: OracleFinancialsAccountDisabled

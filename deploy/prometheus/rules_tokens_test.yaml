@@ -186,7 +186,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: there is no token that Oracle accepts"
-              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/ap-prod"
+              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users, unless it was disabled. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
           - exp_labels:
               job: agent
@@ -195,7 +195,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: there is no token that Oracle accepts"
-              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/gl-prod"
+              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users, unless it was disabled. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
       - eval_time: 30m
         alertname: OracleFinancialsTokenRefused
@@ -270,7 +270,7 @@ tests:
       - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="ap-prod",job="agent",instance="agent:9720"}'
         values: '60x100'
       - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="oracle-financials",name="old",job="agent",instance="agent:9720"}'
-        values: '-604800x100'
+        values: '-3024000x100'
       - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="far",name="gl",job="agent",instance="agent:9720"}'
         values: '0x100'
       - series: 'oracle_financials_credential_password_last_read_timestamp_seconds{mount="no-date",name="gl",job="agent",instance="agent:9720"}'
@@ -287,8 +287,8 @@ tests:
               mount: oracle-financials
               severity: warning
             exp_annotations:
-              summary: "oracle-financials: 2 password(s) are still read, but Oracle ends password logins soon"
-              description: "Oracle ends password logins in less than 60 days, or has already ended them, but applications still read 2 password(s) of oracle-financials. These applications lose access on that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
+              summary: "oracle-financials: 2 password(s) are still read, but the deadline for tokens is near"
+              description: "The reported deadline for tokens is less than 60 days away, or has passed, but applications still read 2 password(s) of oracle-financials. Oracle may refuse them after that day. The agent's status page lists the integrations and the clients that read their passwords. Start with: oracle-financials-agent status"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordStillRead.md
     promql_expr_test:
       - expr: 'count by (alertname, name, signer) (ALERTS{alertstate="firing",alertname!="OracleFinancialsWatchdog"})'

@@ -71,9 +71,9 @@ func TestNewPasswordsShowNowhere(t *testing.T) {
 	for what, contains := range map[string]bool{
 		"answers tell of rotations":     bytes.Contains(where["an answer"], []byte(`"rotation_phase":"sent"`)),
 		"an answer was an echo":         bytes.Contains(where["an answer"], []byte("the answer repeats a credential")),
-		"the log tells of rotations":    bytes.Contains(where["the log"], []byte("a password was promoted")),
+		"the log tells of rotations":    bytes.Contains(where["the log"], []byte("password rotated")),
 		"the audit file has the reads":  bytes.Contains(where["the audit file"], []byte(m.Path+"/creds/pair")),
-		"the log tells of a lost reply": bytes.Contains(where["the log"], []byte("a rotation came to nothing")),
+		"the log tells of a lost reply": bytes.Contains(where["the log"], []byte("rotation failed")),
 	} {
 		if !contains {
 			t.Errorf("not true, so that nothing is verified: %s", what)

@@ -48,6 +48,9 @@ func UnknownSigner(name string) error { return unknown("signer", "signers", name
 // UnknownPolicy returns the NotFound error for a policy.
 func UnknownPolicy(name string) error { return unknown("policy", "policies", name) }
 
+// UnknownMove returns the NotFound error for a move.
+func UnknownMove(name string) error { return unknown("move", "moves", name) }
+
 func unknown(what, listed, name string) error {
 	return New(NotFound, "there is no %s named %q: list %s/ to see the names", what, name, listed)
 }

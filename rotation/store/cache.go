@@ -76,9 +76,11 @@ type checkResults struct {
 	other  *account.Record // the standby's record, or nil
 	Token  *account.Record // the token record, or nil
 	// readers are the password's readers as last stored.
-	readers   []Reader
-	tokenRead time.Time       // when a token was last asked for, as it was last stored
-	Recent    account.History // the events that are not in the history yet
+	readers    []Reader
+	tokenRead  time.Time // when a token was last asked for, as it was last stored
+	ReadsSince time.Time
+	Roles      account.Roles
+	Recent     account.History // the events that are not in the history yet
 }
 
 // standby is the record of the other account of a pair.

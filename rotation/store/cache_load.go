@@ -271,6 +271,8 @@ func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 			return setSigner(name, nil), err
 		}
 		return setSigner(name, &entry), nil
+	case movePrefix:
+		return noEdit, nil
 	case ledgerPrefix:
 		entry, found, err := readLedger(ctx, c, key)
 		if !found {

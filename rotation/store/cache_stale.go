@@ -23,7 +23,7 @@ func (s *Store) Forget(key string) {
 		s.cache.markStale(directoryPrefix + name)
 	case directoryPrefix, policyPrefix, ledgerPrefix, signerPrefix, configKey + "/":
 		s.cache.markStale(key)
-	case historyPrefix: // never in memory
+	case historyPrefix, movePrefix, auditPrefix, auditSinceKey + "/": // never in memory
 	case fingerprintKey + "/":
 		s.fingerprints.drop()
 	default:

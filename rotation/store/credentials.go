@@ -21,6 +21,21 @@ type Step struct {
 	Verification *account.Verification // nil: no login
 	Failed       bool                  // the rotation failed
 	Done         bool                  // a password was promoted
+
+	result   account.AuditResult // set by SaveCredential, like the next two
+	username string
+	failure  account.Failure
+}
+
+// auditEvents returns the audit events of a step that replaces the entry old with next.
+func (step Step) auditEvents(old, next versioned) []account.AuditEvent {
+	switch {
+	case step.Kind == "":
+		return nil
+	case step.result == "": // an operator named a password
+		return changeEvents(old, next, true)
+	}
+	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Account: step.username, Reason: step.failure}}
 }
 
 // ErrOvertaken ends a rotation whose passwords somebody else changed meanwhile: another process, or a person.
@@ -134,7 +149,7 @@ func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedI
 	if step.Done || step.Failed && stored.Rotation.LastError != entry.Rotation.LastError {
 		after.Record.Reported = after.Record.Reported.Counted(before, step.At)
 	}
-	change := account.Change{At: step.At, Kind: step.Kind, Actor: step.Actor}
+	change := account.Change{At: step.At, Kind: step.Kind, Actor: step.Actor, Result: step.result, Account: step.username}
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err != nil {
 		return err
@@ -167,10 +182,10 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 	shown, _ := account.StateAt(snapshot, step.At)
 	switch {
 	case step.Done:
-		s.vault.Logger().Info("a password was promoted", "integration", name, "credential_version", snapshot.Integration.CredentialVersion)
+		s.vault.Logger().Info("password rotated", "integration", name, "credential_version", snapshot.Integration.CredentialVersion)
 		s.sendEvent(ctx, eventRotated, name, shown)
 	case step.Failed:
-		s.vault.Logger().Warn("a rotation came to nothing", "integration", name, "error", string(snapshot.Integration.Rotation.Error))
+		s.vault.Logger().Warn("rotation failed", "integration", name, "error", string(snapshot.Integration.Rotation.Error))
 		s.sendEvent(ctx, eventRotateFailed, name, shown)
 	}
 }
@@ -209,6 +224,10 @@ func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credentia
 		ref, save = DirectoryRef(seen.Owner.Name), s.saveDirectoryCredential
 	}
 	next.Revision = seen.Revision + 1
+	step.result, step.username = account.RotationResult(seen, next, step.Side, step.Failed)
+	if step.result == account.ResultFailed || step.result == account.ResultUnresolved {
+		step.failure = next.LastError
+	}
 	saved := seen
 	err := s.Update(ctx, func(tx *Tx) (err error) {
 		if saved, err = save(ctx, tx, seen, next, step); errors.Is(err, ErrOvertaken) {
@@ -230,7 +249,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, nex
 	}
 	entry := stored.withPasswords(next, step.At)
 	before, _ := s.cache.Cached(name)
-	if err := tx.write(ctx, ref, ref.key(), &entry); err != nil {
+	if err := tx.writeAudited(ctx, ref, &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
 		return seen, err
 	}
 	setEntry := editIntegration(name, func(k *CachedIntegration) { k.Entry = entry })
@@ -242,7 +261,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, nex
 	}
 	if err := s.recordStep(ctx, tx, name, before, stored, entry, seen.Ledger, step); err != nil {
 		// The passwords are safe. The outdated record is ignored, and the next check replaces it.
-		s.vault.Logger().Error("what a rotation came to was stored, but not its record", "integration", name, "error", err)
+		s.vault.Logger().Error("the result of a rotation was stored, but not its record", "integration", name, "error", err)
 		tx.publish(setEntry)
 	}
 	s.announceRotation(ctx, name, step)
@@ -260,18 +279,20 @@ func (s *Store) saveDirectoryCredential(ctx context.Context, tx *Tx, seen, next 
 		return seen, ErrOvertaken
 	}
 	entry := stored.Clone().withPasswords(next)
-	if err := tx.PutDirectory(ctx, name, entry); err != nil {
+	if err := tx.writeAudited(ctx, DirectoryRef(name), &stored, &entry, step.auditEvents(&stored, &entry)...); err != nil {
 		return seen, err
 	}
+	cached, _ := s.cache.Directory(name)
+	tx.publish(setDirectory(name, &CachedDirectory{entry, cached.Health}))
 	if v := step.Verification; v != nil {
 		if err := tx.PutHealth(ctx, name, oracle.LookUp{Login: v.Findings.Login, Answer: v.Findings.Cause}, step.At); err != nil {
 			s.vault.Logger().Error("the health of a directory could not be stored after its rotation", "directory", name, "error", err)
 		}
 	}
 	if step.Done {
-		s.vault.Logger().Info("the password of a directory was promoted", "directory", name)
+		s.vault.Logger().Info("password rotated", "directory", name)
 	} else if step.Failed {
-		s.vault.Logger().Warn("a rotation of a directory's password came to nothing", "directory", name, "error", string(next.LastError))
+		s.vault.Logger().Warn("rotation failed", "directory", name, "error", string(next.LastError))
 	}
 	return s.directoryCredentialOf(next.Owner, entry), nil
 }

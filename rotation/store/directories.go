@@ -17,7 +17,7 @@ const directoryRetries = 1
 
 // DirectoryEntry is the stored form of a directory.
 type DirectoryEntry struct {
-	version
+	header
 	ID                 string               `json:"id"`
 	LoginRevision      int64                `json:"basis"` // increases when a field that affects the login changes
 	Kind               oracle.DirectoryKind `json:"type"`

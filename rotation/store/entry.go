@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
 )
 
 // Kind is the type of a stored entry. Its value is the prefix of the storage key.
@@ -16,7 +18,26 @@ const (
 	KindSigner      Kind = signerPrefix
 	KindPolicy      Kind = policyPrefix
 	kindSettings    Kind = configKey
+	kindMove        Kind = movePrefix
 )
+
+// newEntry returns the value into which an entry of this kind is decoded.
+func (k Kind) newEntry() versioned {
+	switch k {
+	case KindIntegration:
+		return &IntegrationEntry{}
+	case KindDirectory:
+		return &DirectoryEntry{}
+	case KindSigner:
+		return &SignerEntry{}
+	case KindPolicy:
+		return &policyEntry{Policy: account.DefaultPolicy()}
+	case kindMove:
+		return &Move{}
+	default:
+		return new(DefaultSettings())
+	}
+}
 
 // Reference identifies a stored entry.
 type Reference struct {

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -25,6 +26,27 @@ func (s *Store) History(ctx context.Context, name string) (account.History, erro
 		return account.History{}, nil
 	}
 	return entry.History, err
+}
+
+// auditRoles records the changes of roles that snapshot shows, and returns the roles and history events to store. If the audit
+// record cannot be written, it returns the old roles, so that the next check finds the changes again.
+func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
+	roles, changes := cached.Roles.Observed(snapshot, now)
+	var events []account.Event
+	for i, change := range changes {
+		err := s.copyEvents(ctx, s.newEvent(ctx, IntegrationRef(snapshot.Integration.Name), &cached.Entry, account.AuditEvent{
+			Kind: account.AuditRoles, Actor: account.ActorEngine, Account: change.Account, RolesAdded: change.Added, RolesRemoved: change.Removed,
+		}))
+		if err != nil {
+			return cached.Roles, nil
+		}
+		reported := snapshot.Record.Reported
+		events = append(events, account.Event{
+			Seq: reported.Seq + int64(i) + 1, Time: now, Kind: account.EventRoles, From: reported.State, To: reported.State, Reason: reported.Reason,
+			CredentialVersion: snapshot.Integration.CredentialVersion, Actor: account.ActorEngine, Account: change.Account, Roles: &change,
+		})
+	}
+	return roles, events
 }
 
 // announce tells Vault's log and its event bus of a change of state, once.

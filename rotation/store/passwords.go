@@ -143,6 +143,17 @@ func progressOf(progress account.Progress) *progressEntry {
 	return &progressEntry{progress, password}
 }
 
+// Moved returns the state after a move to another address. A running rotation is overtaken, and retries are due at once.
+func (e rotationEntry) Moved() rotationEntry {
+	e.Revision++
+	e.Retry, e.KeptWait = account.Retry{}, account.Retry{}
+	if e.Progress != nil {
+		e.Progress = new(*e.Progress)
+		e.Progress.Wait = account.Retry{}
+	}
+	return e
+}
+
 // Phase is where the rotation stands.
 func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 

@@ -11,6 +11,9 @@ import (
 
 // CheckIntegration returns an error if next may not replace old under this name.
 func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
+	if next.Disabled && OnlyDisables(&old, &next) {
+		return nil
+	}
 	if err := CheckEntry(c, next); err != nil {
 		return err
 	}

@@ -123,7 +123,7 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 		_, found = c.directories[ref.Name]
 	case KindSigner:
 		_, found = c.signers[ref.Name]
-	case KindIntegration, kindSettings: // no entry refers to these
+	case KindIntegration, kindSettings, kindMove: // no entry refers to these
 	}
 	return found
 }

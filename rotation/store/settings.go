@@ -38,6 +38,12 @@ func (s Settings) PasswordsEnd() time.Time {
 	return at
 }
 
+// DefaultAuditRetention covers a financial year and the weeks until its audit.
+const DefaultAuditRetention = 400 * account.Day
+
+// Retention returns how long audit events are kept.
+func (s Settings) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
+
 // ResetSettings restores the default settings. It also replaces damaged ones, with which the mount does not open.
 func (s *Store) ResetSettings(ctx context.Context) error {
 	if _, err := s.disk.get(ctx, configKey, &Settings{}); errors.Is(err, ErrDamaged) {
@@ -46,7 +52,13 @@ func (s *Store) ResetSettings(ctx context.Context) error {
 			return err
 		}
 	}
-	return s.ChangeSettings(ctx, func(Settings) (Settings, error) { return DefaultSettings(), nil })
+	return s.ChangeSettings(ctx, func(old Settings) (Settings, error) {
+		settings := DefaultSettings()
+		if old.AuditRetention > DefaultAuditRetention { // a reset must not delete events
+			settings.AuditRetention = old.AuditRetention
+		}
+		return settings, nil
+	})
 }
 
 // DefaultPolicyName always exists.

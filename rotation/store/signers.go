@@ -15,7 +15,7 @@ import (
 
 // SignerEntry is the stored form of a signer and its keys.
 type SignerEntry struct {
-	version
+	header
 	Signer   account.Signer `json:"signer"`
 	Keys     []SigningKey   `json:"keys"`
 	CACert   string         `json:"ca_cert,omitempty"`

@@ -38,38 +38,44 @@ const (
 	directoryPrefix   = "directory/" // holds secrets: seal-wrapped
 	healthPrefix      = "health/"    // of directories
 	signerPrefix      = "signer/"    // holds keys: seal-wrapped
+	movePrefix        = "move/"
+	auditPrefix       = "audit/"
+	auditSinceKey     = "audit_since"
 	fingerprintKey    = "fingerprint_key"
 )
 
-// version is part of every stored struct.
-type version struct {
+// header is part of every stored struct.
+type header struct {
 	StorageVersion int `json:"storage_version"`
+	// Audit holds the events of an entry's last change: see audit.go.
+	Audit []account.AuditEvent `json:"audit,omitempty"`
 }
 
-func (v *version) stored() *int { return &v.StorageVersion }
+func (h *header) stored() *header { return h }
 
 // versioned is a stored struct.
-type versioned interface{ stored() *int }
+type versioned interface{ stored() *header }
 
 // Settings are the settings of the mount.
 type Settings struct {
-	version
-	AllowedHosts     []string  `json:"allowed_hosts"`
-	PasswordEndDate  string    `json:"password_end_date,omitempty"` // as 2027-03-31; "never"; empty: the default
-	MaxChecks        int       `json:"max_concurrent_checks"`
-	MaxChecksPerHost int       `json:"max_concurrent_checks_per_host"`
-	DisableSweep     bool      `json:"disable_automated_sweep"`
-	Modified         time.Time `json:"modified,omitzero"`
+	header
+	AllowedHosts     []string      `json:"allowed_hosts"`
+	PasswordEndDate  string        `json:"password_end_date,omitempty"` // as 2027-03-31; "never"; empty: the default
+	MaxChecks        int           `json:"max_concurrent_checks"`
+	MaxChecksPerHost int           `json:"max_concurrent_checks_per_host"`
+	AuditRetention   time.Duration `json:"audit_retention,omitempty"` // zero means DefaultAuditRetention
+	DisableSweep     bool          `json:"disable_automated_sweep"`
+	Modified         time.Time     `json:"modified,omitzero"`
 }
 
 type policyEntry struct {
-	version
+	header
 	Policy account.Policy `json:"policy"`
 }
 
 // IntegrationEntry is the stored form of an integration. All its passwords change in one write.
 type IntegrationEntry struct {
-	version
+	header
 	ID                string            `json:"id"`
 	ServerURL         string            `json:"server_url"`
 	PasswordsEntry                      // what applications read
@@ -97,6 +103,10 @@ type IntegrationEntry struct {
 	Disabled          bool              `json:"disabled,omitempty"`
 	NoAutoRotate      bool              `json:"no_auto_rotate,omitempty"`
 	Modified          time.Time         `json:"modified"`
+	// RetiredStandby is the user that was the standby when the passwords were removed. Invalidated reports whether the
+	// removed passwords were then replaced in Oracle.
+	RetiredStandby string `json:"retired_standby,omitempty"`
+	Invalidated    bool   `json:"password_invalidated,omitempty"`
 	// StrictAddress is set by every write that gives the entry a signer or an address for tokens. Entries of earlier releases
 	// lack it, and are served even if account.Signer.PermitsAddress objects.
 	StrictAddress bool `json:"strict_address,omitempty"`
@@ -105,12 +115,14 @@ type IntegrationEntry struct {
 }
 
 type recordEntry struct {
-	version
-	Record    account.Record  `json:"record"`
-	Standby   *account.Record `json:"standby,omitzero"` // of the other account of a pair
-	Token     *account.Record `json:"token,omitzero"`   // of access by tokens
-	Readers   []Reader        `json:"password_readers,omitempty"`
-	TokenRead time.Time       `json:"token_read,omitzero"`
+	header
+	Record     account.Record  `json:"record"`
+	Standby    *account.Record `json:"standby,omitzero"` // of the other account of a pair
+	Token      *account.Record `json:"token,omitzero"`   // of access by tokens
+	Readers    []Reader        `json:"password_readers,omitempty"`
+	TokenRead  time.Time       `json:"token_read,omitzero"`
+	ReadsSince time.Time       `json:"reads_since,omitzero"` // the time since which all readers are recorded
+	Roles      account.Roles   `json:"roles,omitzero"`
 	// Events are the latest events, stored in the same write as their sequence number. They
 	// are missing where an earlier version of the engine wrote the entry; it stored all of them in the history.
 	Events []account.Event `json:"events,omitempty"`
@@ -119,22 +131,25 @@ type recordEntry struct {
 // results is the entry as memory keeps it.
 func (e recordEntry) results() checkResults {
 	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
-	return checkResults{Record: e.Record, other: e.Standby, Token: e.Token, readers: e.Readers, tokenRead: e.TokenRead, Recent: recent}
+	return checkResults{
+		Record: e.Record, other: e.Standby, Token: e.Token, readers: e.Readers, tokenRead: e.TokenRead, Recent: recent,
+		ReadsSince: e.ReadsSince, Roles: e.Roles,
+	}
 }
 
 type historyEntry struct {
-	version
+	header
 	History account.History `json:"history"`
 }
 
 type healthEntry struct {
-	version
+	header
 	DirectoryID string         `json:"directory_id"`
 	Health      account.Health `json:"health"`
 }
 
 type ledgerEntry struct {
-	version
+	header
 	Account account.ID     `json:"account"`
 	Ledger  account.Ledger `json:"ledger"`
 }
@@ -146,7 +161,7 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 		standby := e.Standby.withoutSecrets()
 		e.Standby = &standby
 	}
-	e.Rotation, e.ProxyPassword = e.Rotation.withoutSecrets(), ""
+	e.Rotation, e.ProxyPassword, e.Audit = e.Rotation.withoutSecrets(), "", nil
 	return e
 }
 
@@ -278,17 +293,25 @@ func (d disk) get(ctx context.Context, key string, target versioned) (bool, erro
 		// The decoder's own error may quote what it read.
 		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
 	}
-	if found := *target.stored(); found > storageVersion {
+	if found := target.stored().StorageVersion; found > storageVersion {
 		return false, fmt.Errorf("read %s from storage: it was written by a later version of the engine (storage version %d, this one knows %d); upgrade the plugin",
 			kind(key), found, storageVersion)
 	}
 	return true, nil
 }
 
+// write stores value, or deletes the key if value is nil.
+func (d disk) write(ctx context.Context, key string, value versioned) error {
+	if value == nil {
+		return d.delete(ctx, key)
+	}
+	return d.put(ctx, key, value)
+}
+
 func (d disk) put(ctx context.Context, key string, value versioned) error {
-	*value.stored() = passwordVersion
+	value.stored().StorageVersion = passwordVersion
 	if later, is := value.(interface{ firstVersion() int }); is {
-		*value.stored() = later.firstVersion()
+		value.stored().StorageVersion = later.firstVersion()
 	}
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {

@@ -2,6 +2,8 @@ package store
 
 import (
 	"context"
+	"sync/atomic"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -27,6 +29,10 @@ type Store struct {
 	fingerprints fingerprinter
 	locks        keylock.Locks[Reference]
 	onChange     func(Reference)
+
+	started     time.Time
+	auditCount  atomic.Uint32 // orders audit events with equal times
+	auditCopied atomic.Bool   // every audit event is known to have its own key
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
@@ -34,7 +40,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 	creds := &credsCache{doubts: make(chan struct{}, 1)}
 	d := disk{storage, creds}
 	return &Store{
-		vault: vault, disk: d, creds: creds, onChange: onChange,
+		vault: vault, disk: d, creds: creds, onChange: onChange, started: time.Now().UTC(),
 		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
 		fingerprints: fingerprinter{disk: d, reading: make(chan struct{}, 1)},
 	}

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -16,8 +17,9 @@ const refreshTimeout = 2 * time.Second
 // rolled back. Write the entry first, and its record or health second.
 type Tx struct {
 	store       *Store
-	stale       []Reference // entries to read again before they are unlocked
-	changed     []Reference // entries to report to the scheduler
+	stale       []Reference          // entries to read again before they are unlocked
+	changed     []Reference          // entries to report to the scheduler
+	audit       []account.AuditEvent // events to copy to the audit record
 	afterUnlock func()
 }
 
@@ -50,6 +52,9 @@ func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference)
 	for _, ref := range slices.Compact(tx.stale) {
 		tx.refresh(ctx, ref)
 	}
+	if err := tx.store.copyEvents(ctx, tx.audit...); err != nil {
+		tx.store.vault.Logger().Warn("an event could not be copied to the audit record yet", "error", err)
+	}
 	return err
 }
 
@@ -57,21 +62,23 @@ func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference)
 func (tx *Tx) AfterUnlock(f func()) { tx.afterUnlock = f }
 
 // write stores value under one of ref's keys, or deletes the key if value is nil. Every write of a Tx goes through it.
-func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) (err error) {
-	if value == nil {
-		err = tx.store.disk.delete(ctx, key)
-	} else {
-		err = tx.store.disk.put(ctx, key, value)
-	}
+func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) error {
+	err := tx.store.disk.write(ctx, key, value)
 	if err != nil {
 		tx.stale = append(tx.stale, ref)
 	}
 	return err
 }
 
-// put stores an entry and then applies edit to the cache.
+// put stores an entry with the audit events for its changes, and then applies edit to the cache.
 func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cacheEdit) error {
-	if err := tx.write(ctx, ref, ref.key(), value); err != nil {
+	old := ref.Kind.newEntry()
+	found, err := tx.store.disk.get(ctx, ref.key(), old)
+	if StorageFailed(err) {
+		return err
+	}
+	existed := found || ref.Kind == kindSettings || ref == PolicyRef(DefaultPolicyName)
+	if err := tx.writeAudited(ctx, ref, old, value, changeEvents(old, value, existed)...); err != nil {
 		return err
 	}
 	tx.publish(edit)
@@ -123,12 +130,19 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 		edit = setPolicy(name, nil, false)
 	case kindSettings:
 		edit = setSettings(DefaultSettings())
+	case kindMove:
+		edit = noEdit
+	}
+	deleted, err := tx.store.auditDeletion(ctx, ref)
+	if err != nil {
+		return err
 	}
 	_, existed := tx.store.cache.EntryOf(name)
 	for _, key := range keys {
 		if err := tx.write(ctx, ref, key, nil); err != nil {
 			return err
 		}
+		tx.audit = deleted
 	}
 	tx.publish(edit)
 	if ref.Kind == KindIntegration {
@@ -169,7 +183,13 @@ func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, ch
 func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
 	s, name, id := tx.store, after.Integration.Name, after.Integration.ID
 	cached, _ := s.cache.Cached(name)
-	recent, older := cached.Recent.Recently(id, account.EventsOf(before, after, after.Record.Reported, change)...)
+	if cached.Recent.IntegrationID != id { // left behind by a deleted integration
+		cached.checkResults = checkResults{}
+	}
+	events := account.EventsOf(before, after, after.Record.Reported, change)
+	roles, roleEvents := s.auditRoles(ctx, cached, after, change.At)
+	after.Record.Reported.Seq += int64(len(roleEvents))
+	recent, older := cached.Recent.Recently(id, append(events, roleEvents...)...)
 	if len(older) > 0 {
 		history, err := s.History(ctx, name)
 		if err != nil {
@@ -180,7 +200,10 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 			return checkResults{}, err
 		}
 	}
-	entry := recordEntry{Record: after.Record, Readers: s.cache.PasswordReaders(name), TokenRead: after.Usage.Token, Events: recent.Events}
+	entry := recordEntry{
+		Record: after.Record, Readers: s.cache.PasswordReaders(name), TokenRead: after.Usage.Token, Events: recent.Events,
+		ReadsSince: cmp.Or(cached.ReadsSince, change.At), Roles: roles,
+	}
 	if after.Standby != nil {
 		entry.Standby = new(after.Standby.Record)
 	}

@@ -27,7 +27,7 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 		if err != nil {
 			return err
 		}
-		if err := checkSigner(m.cache, next); err != nil {
+		if err := checkSigner(m.cache, next); err != nil && !store.OnlyDisables(&old, &next) {
 			return err
 		}
 		if next.Signer.URL != old.Signer.URL {
@@ -103,6 +103,22 @@ func (m *Manager) PinPod(ctx context.Context, name string) error {
 // TryPinPod is PinPod after a record was stored. The next check or write repeats a failed attempt.
 func (m *Manager) TryPinPod(ctx context.Context, name string) {
 	if err := m.PinPod(ctx, name); err != nil {
+		m.vault.Logger().Error("the pod of a signer could not be stored", "signer", name, "error", err)
+	}
+}
+
+// MovePod stores a pod's new address in a signer, once none of the signer's integrations uses the old one. After a failure,
+// tokens still work, because allowed_server_hosts lists the new address exactly.
+func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
+	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
+	if signer, _ := m.cache.Signer(name); signer.Signer.Pod != move.From || len(m.cache.NamesWith(notMoved)) > 0 {
+		return
+	}
+	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+		s.Signer.Pod = move.To
+		return s, nil
+	})
+	if err != nil {
 		m.vault.Logger().Error("the pod of a signer could not be stored", "signer", name, "error", err)
 	}
 }

@@ -58,6 +58,9 @@ func replay(t *testing.T, file string) {
 	for line := range bytes.Lines(text) {
 		var want exchange
 		must(t, json.Unmarshal(line, &want))
+		if want.Path == "history/gl" { // the recorded writes change nothing, and only a change makes an event
+			send(exchange{Operation: logical.PatchOperation, Path: "integrations/gl", Data: json.RawMessage(`{"timeout":29}`)})
+		}
 		got := send(want)
 		must(t, json.NewEncoder(&recorded).Encode(got))
 		missing := slices.DeleteFunc(want.Fields, func(field string) bool { return slices.Contains(got.Fields, field) })

@@ -111,7 +111,7 @@ func TestAHistoryOfALaterVersionIsNotWrittenOver(t *testing.T) {
 	m.Write()
 	m.Happens(2*account.MaxRecent - 1)
 	history := m.Entry("history/gl")
-	history["storage_version"] = 3
+	history["storage_version"] = 4
 	m.Puts("history/gl", history)
 	before := m.Stored()["history/gl"]
 	if err := movers["a write"].do(m); err == nil {

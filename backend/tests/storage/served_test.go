@@ -224,11 +224,12 @@ func TestAfterAPauseStorageIsAsked(t *testing.T) {
 			"server_url": "https://pod.fa.oraclecloud.com", "username": mounttest.User, "password": mounttest.Password, "verify_connection": false,
 		}
 		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
+		storage.reads.Store(0)
 		for range 30 { // nobody pauses for long
 			m.Read("creds/gl")
 			time.Sleep(900 * time.Millisecond)
 		}
-		if n := storage.reads.Load(); n > 3 {
+		if n := storage.reads.Load(); n > 1 {
 			t.Errorf("reads that follow each other asked storage %d times", n)
 		}
 		m.Read("creds/gl")

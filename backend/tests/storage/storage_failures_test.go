@@ -2,6 +2,7 @@ package storage_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -64,7 +65,7 @@ func TestADeleteWhoseStorageFailsCanBeRepeated(t *testing.T) {
 	m.Read("creds/gl")
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 	for key := range m.Stored() {
-		if key != "config" && key != "fingerprint_key" {
+		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") {
 			t.Errorf("left in storage: %s", key)
 		}
 	}

@@ -55,7 +55,7 @@ func TestASignerBeforeItsApplication(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Trusts("fin")
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
-	says(m, "complete", "ok", "Gets tokens")
+	says(m, "complete", "ok", "The signer works")
 	mounttest.Shows(t, "its certificate", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": certificate["alias"]})
 }
 
@@ -73,7 +73,7 @@ func TestTheFirstUserOfAPattern(t *testing.T) {
 	fields := m.Fields(map[string]any{"signer": "fin"})
 	delete(fields, "password")
 	m.Ok(logical.UpdateOperation, "integrations/gl", fields)
-	says(m, "after the first integration", "ok", "Gets tokens")
+	says(m, "after the first integration", "ok", "The signer works")
 }
 
 // Whatever is wrong in Oracle's console, the message names the place, for a first key as for one that worked.
@@ -125,7 +125,7 @@ func TestAChangedSignerIsNotCalledWell(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	changed := m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"}).Data
-	if changed["state"] == "ok" || strings.Contains(changed["message"].(string), "Gets tokens") {
+	if changed["state"] == "ok" || strings.Contains(changed["message"].(string), "The signer works") {
 		t.Errorf("with another scope it is %v: %v", changed["state"], changed["message"])
 	}
 }
@@ -149,7 +149,7 @@ func TestRotateASigner(t *testing.T) {
 	m.Restart()
 	m.Read("token/gl") // by the current one
 	m.Trusts("fin")
-	says(m, "imported", "ok", "Gets tokens", "remove it in Oracle's console", first.(string))
+	says(m, "imported", "ok", "The signer works", "remove it in Oracle's console", first.(string))
 	m.Restart()
 	m.Read("token/gl")
 	if n := len(m.Read("signers/fin")["certificates"].([]any)); n != 2 {

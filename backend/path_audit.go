@@ -1,0 +1,95 @@
+package backend
+
+import (
+	"context"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+const maxAuditLimit = 1000
+
+func pathAudit(b *backend) *framework.Path {
+	const synopsis = "Read the audit record: rotations, key renewals, changes, deletions and changed roles."
+	return &framework.Path{
+		Pattern:      "audit$",
+		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Fields: map[string]*framework.FieldSchema{
+			"from":  {Type: framework.TypeTime, Query: true, Description: "Start of the period."},
+			"to":    {Type: framework.TypeTime, Query: true, Description: "End of the period, exclusive."},
+			"after": {Type: framework.TypeString, Query: true, Description: "The value of next on the previous page."},
+			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of events per page, 1 to 1000 (default 1000)."},
+		},
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.ReadOperation: &framework.PathOperation{
+				Callback: handle(b.auditRead), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
+				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "audit-record"},
+				Responses: answers("OK", map[string]*framework.FieldSchema{
+					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: result, reason, account, server_url, credential_version, alias, fields, roles_added, roles_removed, and before, which has the earlier policy and password age."},
+					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
+					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
+					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
+				}),
+			},
+		},
+		HelpSynopsis: synopsis,
+		HelpDescription: `
+Events are kept for audit_retention, also after their entry is deleted. They name the changed
+fields, and never contain a secret.
+
+    vault read -format=json oracle-financials/audit from=2026-01-01 to=2027-01-01
+`,
+	}
+}
+
+func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response, error) {
+	query := store.AuditQuery{
+		From: get(req.fields, "from", time.Time{}), To: get(req.fields, "to", time.Time{}),
+		After: get(req.fields, "after", ""), Limit: get(req.fields, "limit", maxAuditLimit),
+	}
+	switch {
+	case query.Limit < 1 || query.Limit > maxAuditLimit:
+		return nil, usererror.BadRequest("limit must be from 1 to %d", maxAuditLimit)
+	case !query.To.IsZero() && query.To.Before(query.From):
+		return nil, usererror.BadRequest("to must not be before from")
+	}
+	page, err := b.engine.Store().ReadAudit(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	events := make([]any, len(page.Events))
+	for i, event := range page.Events {
+		events[i] = auditRow(event)
+	}
+	answer := &logical.Response{Data: map[string]any{"events": events, "complete_since": clock.Stamp(page.CompleteSince)}}
+	addTexts(answer.Data, map[string]string{"next": page.Next})
+	if len(page.Damaged) > 0 {
+		answer.Data["damaged"] = len(page.Damaged)
+		answer.AddWarning("these events are damaged and left out: " + usererror.SomeOf(page.Damaged))
+	}
+	return answer, nil
+}
+
+func auditRow(e account.AuditEvent) map[string]any {
+	row := map[string]any{"time": clock.Stamp(e.Time), "kind": string(e.Kind), "entry_type": e.EntryType, "name": e.Name, "actor": e.Actor}
+	addTexts(row, map[string]string{
+		"result": string(e.Result), "reason": string(e.Reason), "account": e.Account, "server_url": e.ServerURL, "alias": e.Alias,
+	})
+	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
+	if e.CredentialVersion > 0 {
+		row["credential_version"] = e.CredentialVersion
+	}
+	if e.Before.Policy != "" {
+		before := map[string]any{"policy": e.Before.Policy, "password_max_age": e.Before.MaxAgeSeconds}
+		addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
+		addTexts(before, map[string]string{"password_set_source": e.Before.SetSource})
+		row["before"] = before
+	}
+	return row
+}

@@ -1,0 +1,195 @@
+package backend
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+const (
+	// moveLifetime keeps a forgotten permission from being used much later.
+	moveLifetime = 7 * account.Day
+	// moveBatchTime is how long one request starts new moves. The last one's logins must still fit into requestLimit.
+	moveBatchTime = 6 * time.Second
+)
+
+func moveFields() map[string]*framework.FieldSchema {
+	return map[string]*framework.FieldSchema{
+		"server_url":     {Type: framework.TypeString, Description: "Stored address of the pod. Required."},
+		"new_server_url": {Type: framework.TypeString, Description: "New address (default: the same)."},
+		"new_ca_cert":    {Type: framework.TypeString, Description: "New ca_cert, or empty for none. If omitted, each entry keeps its own."},
+	}
+}
+
+func pathMoves(b *backend) *framework.Path {
+	fields, content := moveFields(), moveFields()
+	fields["name"] = nameField("move")
+	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Changes with each write."}
+	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "End of the permission, 7 days after the write."}
+	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
+		return &framework.PathOperation{
+			Callback: handle(do), Summary: summary, Responses: responses, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
+			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "move"},
+		}
+	}
+	return &framework.Path{
+		Pattern:      nounMoves + "/" + namePattern + "$",
+		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Fields:       fields,
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.UpdateOperation: op("permit", "Permit a move. A write replaces all fields.", b.moveWrite, answers("The move.", content)),
+			logical.ReadOperation:   op("read", "Read a move.", b.moveRead, answers("The move.", content)),
+			logical.DeleteOperation: op("delete", "Withdraw the permission.", b.moveDelete, noAnswer()),
+		},
+		HelpSynopsis: "An administrator's permission to move a pod to a new address or certificate authority.",
+		HelpDescription: `
+Nothing is sent until an operator writes move/. Give nobody both paths, because together they
+send stored passwords to a new address.
+
+    vault write oracle-financials/moves/prod server_url=https://abcd.fa.us2.oraclecloud.com \
+        new_server_url=https://abcd.fa.ocs.oraclecloud.com
+`,
+	}
+}
+
+func pathMovesList(b *backend) *framework.Path {
+	return listPath(nounMoves, "List the moves.", func(ctx context.Context, _ request) (*logical.Response, error) {
+		names, err := b.engine.Store().MoveNames(ctx)
+		return logical.ListResponse(names), err
+	})
+}
+
+func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response, error) {
+	from, _, fromErr := mergeEndpoint(store.Endpoint{Field: "server_url", Timeout: defaultTimeout}, req.fields, "the pod's stored address")
+	to, _, toErr := mergeEndpoint(store.Endpoint{Field: "new_server_url", URL: from.URL, Timeout: defaultTimeout}, req.fields, "")
+	caCert, warnings, certErr := readCACert(fields{"ca_cert": req.fields["new_ca_cert"]}, "")
+	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
+		return nil, err
+	}
+	move := store.Move{ID: rand.Text(), From: from.URL, To: to.URL, Expires: time.Now().UTC().Add(moveLifetime)}
+	if req.fields.has("new_ca_cert") {
+		move.CACert = &caCert
+	}
+	switch {
+	case move.From == move.To && move.CACert == nil:
+		return nil, usererror.BadRequest("a move needs new_server_url or new_ca_cert")
+	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
+		return nil, usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of new_server_url: add it to config first")
+	}
+	if err := b.engine.Store().SetMove(ctx, req.name, &move); err != nil {
+		return nil, err
+	}
+	refs := toMove(b.cache, move)
+	if len(refs) == 0 {
+		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
+	}
+	for _, ref := range refs {
+		if err := b.engine.Writer().CheckMove(move, ref); err != nil {
+			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())
+			break // the others mostly have the same cause
+		}
+	}
+	return &logical.Response{Data: readableMove(move), Warnings: warnings}, nil
+}
+
+func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response, error) {
+	move, err := b.engine.Store().Move(ctx, req.name)
+	return &logical.Response{Data: readableMove(move)}, err
+}
+
+func readableMove(move store.Move) map[string]any {
+	data := map[string]any{"id": move.ID, "server_url": move.From, "new_server_url": move.To, "expiry_time": clock.Stamp(move.Expires)}
+	if move.CACert != nil {
+		data["new_ca_cert"] = *move.CACert
+	}
+	return data
+}
+
+func (b *backend) moveDelete(ctx context.Context, req request) (*logical.Response, error) {
+	return nil, b.engine.Store().SetMove(ctx, req.name, nil)
+}
+
+// toMove returns the entries that a move changes. Directories come first, because their integrations need them at the new address.
+func toMove(cache *store.Cache, move store.Move) []store.Reference {
+	return cache.Find(func(entry store.Entry) bool {
+		_, changed := move.Target(entry)
+		return changed
+	})
+}
+
+func pathMove(b *backend) *framework.Path {
+	const synopsis = "Carry out a permitted move for all integrations and fusion directories of the pod."
+	return &framework.Path{
+		Pattern:      "move/" + namePattern + "$",
+		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Fields: map[string]*framework.FieldSchema{
+			"name":    nameField("move"),
+			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name."},
+			"after":   {Type: framework.TypeString, Description: "The value of next in the previous answer."},
+			"dry_run": dryRunField(),
+		},
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.UpdateOperation: &framework.PathOperation{
+				Callback: handle(b.movePod), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
+				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "move", OperationSuffix: "pod"},
+				Responses: answers("OK", map[string]*framework.FieldSchema{
+					"results": {Type: framework.TypeSlice, Required: true, Description: "For each entry: entry_type, name, result (moved, would_move or failed) and error."},
+					"next":    {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
+				}),
+			},
+		},
+		HelpSynopsis: synopsis,
+		HelpDescription: `
+An entry is changed only if its login works at the new address. An unfinished rotation moves
+at once and verifies its password there. Passwords keep their age. One request works for a few
+seconds, and the agent's move command repeats it.
+
+    vault write -f oracle-financials/move/prod
+`,
+	}
+}
+
+func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
+	move, err := b.engine.Store().Move(ctx, req.name)
+	switch {
+	case err != nil:
+		return nil, err
+	case !time.Now().Before(move.Expires):
+		return nil, usererror.New(usererror.NotPermitted, "the permission has expired: ask an administrator to write moves/%s again", req.name)
+	case get(req.fields, "id", move.ID) != move.ID:
+		return nil, usererror.New(usererror.CASMismatch, "an administrator has changed the move: read moves/%s again", req.name)
+	}
+	data, results, after, start := map[string]any{}, []any{}, get(req.fields, "after", ""), time.Now()
+	for _, ref := range toMove(b.cache, move) {
+		position := string(ref.Kind) + ref.Name
+		if position <= after {
+			continue
+		}
+		if len(results) > 0 && time.Since(start) > moveBatchTime {
+			data["next"] = after
+			break
+		}
+		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
+		if get(req.fields, "dry_run", false) {
+			row["result"], err = "would_move", b.engine.Writer().CheckMove(move, ref)
+		} else {
+			row["result"], err = "moved", b.engine.Writer().Move(ctx, move, ref, req.actor)
+		}
+		if err != nil {
+			row["result"], row["error"] = "failed", err.Error()
+		}
+		results, after = append(results, row), position
+	}
+	data["results"] = results
+	return &logical.Response{Data: data}, nil
+}

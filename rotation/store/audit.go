@@ -1,0 +1,268 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// The audit record has one storage key for each event, in a folder for each day. It is never cached.
+//
+// Vault's storage has no transactions. An event is therefore first stored inside its entry, in the same write as the change,
+// and then copied to its own key. If a crash prevents the copy, the entry's next change or the next ReadAudit makes it.
+
+// auditIDLayout formats the time at the start of an event's ID.
+const auditIDLayout = time.DateOnly + "/150405.000000000"
+
+// auditWorkers is the number of concurrent storage reads in ReadAudit.
+const auditWorkers = 16
+
+type auditEntry struct {
+	header
+	Event account.AuditEvent `json:"event"`
+}
+
+type auditSinceEntry struct {
+	header
+	Since time.Time `json:"since"`
+}
+
+type actorKey struct{}
+
+// WithActor returns a context whose changes are recorded under the actor's name.
+func WithActor(ctx context.Context, actor string) context.Context {
+	return context.WithValue(ctx, actorKey{}, actor)
+}
+
+// newEvent fills in the fields that all audit events of an entry have. The cache must not show the change yet.
+func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
+	actor, _ := ctx.Value(actorKey{}).(string)
+	event.Time, event.EntryType, event.Name = clock.Now().UTC(), ref.Noun(), ref.Name
+	event.Actor = cmp.Or(event.Actor, actor, account.ActorEngine)
+	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditCount.Add(1), rand.Text()[:6])
+	if entry, ok := value.(Entry); ok {
+		if event.ServerURL = entry.Endpoint().URL; len(entry.Logins()) > 0 {
+			event.Account = cmp.Or(event.Account, entry.Logins()[0].Username)
+		}
+	}
+	if entry, ok := value.(*IntegrationEntry); ok {
+		event.CredentialVersion, event.Before = entry.CredentialVersion, passwordFacts(s.cache, ref.Name)
+	}
+	return event
+}
+
+// writeAudited replaces the entry old with next, and records the events. It fails only if the entry cannot be stored.
+func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
+	s, pending := tx.store, old.stored().Audit
+	if len(events) > 0 {
+		pending = s.uncopied(ctx, pending)
+	}
+	for _, event := range events {
+		pending = append(pending, s.newEvent(ctx, ref, next, event))
+	}
+	next.stored().Audit = pending
+	if err := tx.write(ctx, ref, ref.key(), next); err != nil {
+		s.auditCopied.Store(false) // the write may have been applied
+		return err
+	}
+	if len(events) > 0 {
+		tx.audit = append(tx.audit, pending...)
+	}
+	return nil
+}
+
+// uncopied returns the events that are not known to have their own key.
+func (s *Store) uncopied(ctx context.Context, events []account.AuditEvent) []account.AuditEvent {
+	return slices.DeleteFunc(slices.Clone(events), func(event account.AuditEvent) bool {
+		found, _ := s.disk.get(ctx, auditPrefix+event.ID, &auditEntry{})
+		return found
+	})
+}
+
+// copyEvents stores each event under its own key.
+func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) error {
+	for _, event := range events {
+		if err := s.disk.write(ctx, auditPrefix+event.ID, &auditEntry{Event: event}); err != nil {
+			s.auditCopied.Store(false)
+			return err
+		}
+	}
+	return nil
+}
+
+// auditDeletion records that an entry is about to be deleted, together with the events that only the entry still holds.
+// It returns the event that replaces this one once the entry is gone, or nothing if there is no entry.
+func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
+	old := ref.Kind.newEntry()
+	found, err := s.disk.get(ctx, ref.key(), old)
+	if StorageFailed(err) || err == nil && !found {
+		return nil, err
+	}
+	event := s.newEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
+	err = s.copyEvents(ctx, append(s.uncopied(ctx, old.stored().Audit), event)...)
+	event.Result = account.ResultDeleted
+	return []account.AuditEvent{event}, err
+}
+
+// recoverAudit copies the events that a crash or a failed write has left in their entries.
+func (s *Store) recoverAudit(ctx context.Context) (err error) {
+	unlock, err := s.locks.Lock(ctx, Reference{Kind: auditPrefix})
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if s.auditCopied.Swap(true) {
+		return nil
+	}
+	defer func() { s.auditCopied.CompareAndSwap(true, err == nil) }()
+	keys := []string{configKey}
+	for _, prefix := range []string{integrationPrefix, directoryPrefix, signerPrefix, policyPrefix, movePrefix} {
+		names, err := s.disk.list(ctx, prefix)
+		if err != nil {
+			return err
+		}
+		for _, name := range names {
+			keys = append(keys, prefix+name)
+		}
+	}
+	missing := make([][]account.AuditEvent, len(keys))
+	err = inParallel(len(keys), func(i int) error {
+		var entry header
+		if _, err := s.disk.get(ctx, keys[i], &entry); StorageFailed(err) {
+			return err
+		}
+		missing[i] = s.uncopied(ctx, entry.Audit)
+		return nil
+	})
+	return cmp.Or(err, s.copyEvents(ctx, slices.Concat(missing...)...))
+}
+
+func inParallel(n int, do func(i int) error) error {
+	var group errgroup.Group
+	group.SetLimit(auditWorkers)
+	for i := range n {
+		group.Go(func() error { return do(i) })
+	}
+	return group.Wait()
+}
+
+// An AuditQuery selects a page of the audit record.
+type AuditQuery struct {
+	From, To time.Time // To is exclusive; a zero time sets no bound
+	After    string    // Next of the previous page
+	Limit    int
+}
+
+// An AuditPage is a part of the audit record, oldest event first.
+type AuditPage struct {
+	Events        []account.AuditEvent
+	Next          string   // empty on the last page
+	Damaged       []string // the IDs of events that cannot be decoded
+	CompleteSince time.Time
+}
+
+// ReadAudit returns a page of the audit record. Only the active node may call it.
+func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, err error) {
+	if err := s.recoverAudit(ctx); err != nil {
+		return page, err
+	}
+	if page.CompleteSince, err = s.advanceAuditSince(ctx); err != nil {
+		return page, err
+	}
+	q.From = clock.Later(q.From, s.auditCutoff())
+	ids, err := s.auditIDs(ctx, q)
+	if err != nil {
+		return page, err
+	}
+	if len(ids) > q.Limit {
+		ids, page.Next = ids[:q.Limit], ids[q.Limit-1]
+	}
+	entries, errs := make([]auditEntry, len(ids)), make([]error, len(ids))
+	err = inParallel(len(ids), func(i int) error {
+		if _, errs[i] = s.disk.get(ctx, auditPrefix+ids[i], &entries[i]); errors.Is(errs[i], ErrDamaged) {
+			return nil
+		}
+		return errs[i]
+	})
+	for i, entry := range entries {
+		if errs[i] != nil {
+			page.Damaged = append(page.Damaged, ids[i])
+		} else if entry.Event.ID != "" { // otherwise it has just been pruned
+			page.Events = append(page.Events, entry.Event)
+		}
+	}
+	return page, err
+}
+
+// auditIDs returns the sorted IDs that match q. It stops after the day on which it has more than q.Limit.
+func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err error) {
+	after, before := max(q.After, q.From.UTC().Format(auditIDLayout)), "~" // ~ sorts after every ID
+	if !q.To.IsZero() {
+		before = q.To.UTC().Format(auditIDLayout)
+	}
+	days, err := s.disk.list(ctx, auditPrefix)
+	slices.Sort(days)
+	for _, day := range days {
+		if day+"~" < after || day >= before || len(ids) > q.Limit {
+			continue
+		}
+		names, err := s.disk.list(ctx, auditPrefix+day)
+		if err != nil {
+			return nil, err
+		}
+		slices.Sort(names)
+		for _, name := range names {
+			if id := day + name; id > after && id < before {
+				ids = append(ids, id)
+			}
+		}
+	}
+	return ids, err
+}
+
+// auditCutoff returns the start of the oldest day whose events are kept.
+func (s *Store) auditCutoff() time.Time {
+	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
+}
+
+// advanceAuditSince stores and returns the time from which the record is complete: the mount's first start with an audit
+// record, or the latest cutoff. A longer retention therefore makes no claim about events that were already pruned.
+func (s *Store) advanceAuditSince(ctx context.Context) (time.Time, error) {
+	var entry auditSinceEntry
+	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {
+		return time.Time{}, err
+	}
+	since := clock.Later(cmp.Or(entry.Since, s.started), s.auditCutoff())
+	if since.Equal(entry.Since) {
+		return since, nil
+	}
+	return since, s.disk.write(ctx, auditSinceKey, &auditSinceEntry{Since: since})
+}
+
+// PruneAudit deletes the events that are older than the retention.
+func (s *Store) PruneAudit(ctx context.Context) error {
+	const batch = 100_000 // the next call deletes the rest
+	if err := s.cache.Load(ctx); err != nil {
+		return err
+	}
+	cutoff := s.auditCutoff()
+	if _, err := s.advanceAuditSince(ctx); err != nil {
+		return err
+	}
+	ids, err := s.auditIDs(ctx, AuditQuery{To: cutoff, Limit: batch})
+	for _, id := range ids {
+		if err := s.disk.write(ctx, auditPrefix+id, nil); err != nil {
+			return err
+		}
+	}
+	return err
+}

@@ -1,0 +1,112 @@
+package store
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// changeEvents returns the audit events for replacing the entry old with next. existed is false for a new entry.
+func changeEvents(old, next versioned, existed bool) (events []account.AuditEvent) {
+	if fields := changedFields(old, next); !existed {
+		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields}}
+	} else if len(fields) > 0 {
+		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields})
+	}
+	before, _ := old.(*SignerEntry)
+	if after, ok := next.(*SignerEntry); ok {
+		for _, key := range after.Keys {
+			i := slices.IndexFunc(before.Keys, func(k SigningKey) bool { return k.Alias == key.Alias })
+			if i < 0 {
+				events = append(events, account.AuditEvent{Kind: account.AuditKeyRenewal, Result: account.ResultCreated, Alias: key.Alias})
+			} else if key.Phase == account.KeyCurrent && before.Keys[i].Phase != key.Phase {
+				events = append(events, account.AuditEvent{Kind: account.AuditKeyRenewal, Result: account.ResultActivated, Alias: key.Alias})
+			}
+		}
+	}
+	return events
+}
+
+// Unchanged reports whether two versions of an integration have the same settings and passwords.
+func Unchanged(old, next IntegrationEntry) bool { return len(changedFields(&old, &next)) == 0 }
+
+// OnlyDisables reports whether a write disables an integration or signer and changes nothing else. In an incident, such a write
+// must succeed even if the entry breaks a rule.
+func OnlyDisables(old, next versioned) bool {
+	isOther := func(field string) bool { return field != "disabled" }
+	return string(fieldValues(next)["disabled"]) == "true" && !slices.ContainsFunc(changedFields(old, next), isOther)
+}
+
+// changedFields returns the sorted names of the fields that differ, as the API spells them.
+func changedFields(old, next versioned) []string {
+	before, after := fieldValues(old), fieldValues(next)
+	all := maps.Clone(before)
+	maps.Copy(all, after)
+	return slices.DeleteFunc(sortedKeys(all), func(name string) bool { return bytes.Equal(before[name], after[name]) })
+}
+
+// internalFields are the stored fields that only the engine sets. Every other field is audited, so a new one cannot be forgotten.
+var internalFields = []string{
+	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
+	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
+	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
+}
+
+// fieldValues returns the audited fields of an entry that are not empty. The values include secrets: only compare them.
+func fieldValues(entry versioned) map[string]json.RawMessage {
+	values := map[string]json.RawMessage{}
+	add := func(object []byte, _ error) { _ = json.Unmarshal(object, &values) } // stored structs always encode
+	rename := func(from, to string) {
+		values[to] = values[from]
+		delete(values, from)
+	}
+	add(json.Marshal(entry))
+	switch e := entry.(type) {
+	case *IntegrationEntry:
+		rename("no_auto_rotate", "auto_rotate")
+		rename("connector_password", "proxy_password")
+		if e.Standby != nil {
+			add(json.Marshal(map[string]string{"standby_username": e.Standby.Username, "standby_password": e.Standby.Password}))
+		}
+	case *DirectoryEntry:
+		user, secret := SecretOf(e.Kind)
+		rename("user", user)
+		rename("secret", secret)
+	case *SignerEntry:
+		add(json.Marshal(e.Signer))
+		delete(values, "signer")
+	case *policyEntry:
+		add(json.Marshal(e.Policy))
+		delete(values, "policy")
+	case *Settings:
+		add(json.Marshal(map[string]string{"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd)}))
+	}
+	maps.DeleteFunc(values, func(name string, value json.RawMessage) bool {
+		return slices.Contains(internalFields, name) || slices.Contains([]string{``, `null`, `""`, `[]`}, string(value))
+	})
+	return values
+}
+
+// passwordFacts returns the policy and the password age of a cached integration.
+func passwordFacts(c *Cache, name string) account.PasswordFacts {
+	cached, found := c.Cached(name)
+	if !found {
+		return account.PasswordFacts{}
+	}
+	user := new(c.SnapshotOfCached(name, cached))
+	facts := account.PasswordFacts{Policy: cached.Entry.Policy, MaxAgeSeconds: int64(user.Rules().MaxAge / time.Second)}
+	for _, login := range cached.Entry.Logins() {
+		if set, byDirectory := user.PasswordSet(); !cached.Entry.NoPassword && (facts.SetTime.IsZero() || set.Before(facts.SetTime)) {
+			if facts.SetTime, facts.SetSource = set, login.PasswordSetSource; byDirectory {
+				facts.SetSource = SetByDirectory
+			}
+		}
+		user = user.Standby
+	}
+	return facts
+}

@@ -1,0 +1,40 @@
+package store
+
+import (
+	"sync"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// maxDailyReaders limits the memory of DailyReaders. Beyond it, the cache starts again.
+const maxDailyReaders = 50_000
+
+type readerKey struct{ integration, entity, displayName string }
+
+// DailyReaders caches the names of today's readers, so that only a reader's first read of the day costs calls to Vault.
+// The zero value is ready to use.
+type DailyReaders struct {
+	mu    sync.Mutex
+	day   time.Time
+	names map[readerKey]string
+}
+
+// Name returns a reader's name, and reports whether this is its first read of the integration today. Only then it calls lookUp.
+func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
+	key, today := readerKey{integration, entity, displayName}, time.Now().Truncate(account.Day)
+	d.mu.Lock()
+	if !d.day.Equal(today) || len(d.names) >= maxDailyReaders {
+		d.day, d.names = today, map[readerKey]string{}
+	}
+	name, found := d.names[key]
+	d.mu.Unlock()
+	if found {
+		return name, false
+	}
+	name = lookUp()
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.names[key] = name
+	return name, true
+}
