@@ -208,7 +208,7 @@ func sharedAbout(members []Member) receiver.About {
 // problemName returns the words for a problem in titles. That is the state, unless the state alone would mislead.
 func problemName(state, reason string) string {
 	switch {
-	case reason == "disabled_in_vault":
+	case reason == string(account.ReasonDisabled):
 		return "disabled in Vault"
 	case state == string(account.StateOK) && reason != "":
 		return withSpaces(reason)

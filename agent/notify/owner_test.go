@@ -58,7 +58,7 @@ func TestDisabledInVaultIsNotBlamedOnOracle(t *testing.T) {
 	t.Parallel()
 	for _, n := range []int{1, 20} {
 		expect := restarting(t, everything())
-		statuses := many(n, account.StateDisabled, 1, func(s *estate.Status) { s.Reason, s.Severity = "disabled_in_vault", account.SeverityCritical })
+		statuses := many(n, account.StateDisabled, 1, func(s *estate.Status) { s.Reason, s.Severity = account.ReasonDisabled, account.SeverityCritical })
 		for _, m := range slices.Concat(expect(1, 0, statuses...), expect(1, day, statuses...), expect(1, 2*day, many(n, account.StateOK, 2)...)) {
 			if !strings.HasSuffix(m.Title, "disabled in Vault") {
 				t.Errorf("%s: %q", m.Kind, m.Title)

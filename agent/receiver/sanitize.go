@@ -14,6 +14,8 @@ const (
 	maxText  = 2900
 	maxName  = 300
 	maxLink  = 2000
+
+	maxDescription = 1000 // the engine's limit
 )
 
 // oneLine returns untrusted text as one line of at most limit characters. Control and format characters, such as right-to-left
@@ -82,7 +84,7 @@ func (m Message) sanitized() Message {
 }
 
 func (a About) sanitized() About {
-	return About{Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxName)}
+	return About{Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxDescription)}
 }
 
 // webLink returns link if it is a valid HTTP URL. Otherwise it returns "", so that the receiver still accepts the message.
