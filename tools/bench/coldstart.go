@@ -3,8 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"regexp"
-	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,9 +13,8 @@ import (
 
 // tokenLimit is an identity domain's rate limit: 40 tokens in any second, and 1,000 in any minute.
 type tokenLimit struct {
-	mu        sync.Mutex
-	issued    []time.Time
-	throttled atomic.Int64
+	mu     sync.Mutex
+	issued []time.Time
 }
 
 // allow counts a request and reports whether it is within the limit.
@@ -25,69 +25,68 @@ func (l *tokenLimit) allow() bool {
 		return len(l.issued) >= limit && time.Since(l.issued[len(l.issued)-limit]) < period
 	}
 	if full(40, time.Second) || full(1000, time.Minute) {
-		l.throttled.Add(1)
 		return false
 	}
 	l.issued = append(l.issued, time.Now())
 	return true
 }
 
-// measureColdStart lets many applications read at once while no token is cached.
-func (b *bench) measureColdStart(ctx context.Context) error {
-	for _, readers := range []int{100, tokenNames} {
-		if err := b.withSigner(ctx, readers, func(s *stage, domain *pods) error { return b.coldStart(ctx, s, domain, readers) }); err != nil {
-			return err
-		}
+// serveToken answers as an identity domain that trusts every assertion.
+func (p *pods) serveToken(w http.ResponseWriter) {
+	p.tokens.Add(1)
+	if !p.limit.allow() {
+		w.WriteHeader(http.StatusTooManyRequests)
+		return
 	}
-	b.found.explain("The identity domain allows 40 token requests a second and 1,000 a minute. A reader that gets an error waits as long as the error says.")
-	return nil
+	w.Header().Set("Content-Type", "application/json")
+	fmt.Fprintf(w, `{"access_token":%q,"token_type":"Bearer","expires_in":3600}`, strings.Repeat("t", 1200))
 }
 
-func (b *bench) coldStart(ctx context.Context, s *stage, domain *pods, readers int) error {
-	before, began := domain.tokens.Load(), time.Now()
-	repeated, err := s.reader().readAtOnce(ctx, over(tokens, engineName+"/token/i-%06d", readers))
+// measureColdStart lets many applications read at once while no token is cached.
+func (b *bench) measureColdStart(ctx context.Context) error {
+	failed, _, err := b.coldStart(ctx, 100)
 	if err != nil {
 		return err
 	}
-	requests := domain.tokens.Load() - before
-	if readers == tokenNames {
-		b.found.add(judged("Token requests for 1,000 readers at once", "–", atMost(1050, ""), once(float64(requests)), ""))
-	} else {
-		b.found.add(judged(fmt.Sprintf("Failed reads of %d readers at once", readers), "–", atMost(0, ""), once(float64(repeated)), ""))
+	b.target("Cold start, 100 readers: failed reads", atMost, 0, failed)
+	failed, requests, err := b.coldStart(ctx, 1000)
+	if err != nil {
+		return err
 	}
-	b.found.tabulate([]string{"Readers", "Repeated reads", "Token requests", "Answered with 429", "Seconds until all have a token"},
-		strconv.Itoa(readers), strconv.FormatInt(repeated, 10), strconv.FormatInt(requests, 10),
-		strconv.FormatInt(domain.limit.throttled.Load(), 10), written(time.Since(began).Seconds()))
+	b.target("Cold start, 1,000 readers: token requests", atMost, 1050, requests)
+	b.set("coldRepeats", failed)
 	return nil
 }
 
-// readAtOnce reads all paths concurrently, and repeats a throttled read when its error says to. It returns the number of repeats.
-func (r *reader) readAtOnce(ctx context.Context, what readable) (int64, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	advice := regexp.MustCompile(`rate limit: try again in (\w+)`)
+var retryAdvice = regexp.MustCompile(`rate limit: try again in (\w+)`)
+
+// coldStart records the time until all readers have a token. It returns the numbers of failed reads and of token requests.
+func (b *bench) coldStart(ctx context.Context, readers int) (failed, requests float64, err error) {
+	s, err := b.newStage(ctx)
+	if err != nil {
+		return 0, 0, err
+	}
+	defer s.close()
+	if err := s.fillTokens(ctx, engineName, b.scale(readers)); err != nil {
+		return 0, 0, err
+	}
 	var repeated atomic.Int64
-	var readers sync.WaitGroup
-	for n := range what.names {
-		readers.Go(func() {
-			for err := r.once(ctx, what, n); err != nil; err = r.once(ctx, what, n) {
-				match := advice.FindStringSubmatch(err.Error())
-				if match == nil {
-					cancel(err)
-					return
-				}
-				wait, _ := time.ParseDuration(match[1]) // the engine formatted it
-				repeated.Add(1)
-				select {
-				case <-time.After(wait):
-				case <-ctx.Done():
-				}
+	before, began := s.pods.tokens.Load(), time.Now()
+	err = forEach(ctx, b.scale(readers), readers, func(ctx context.Context, n int) error {
+		for {
+			_, err := s.reader().get(ctx, engineName+"/token/"+integrationName(n))
+			match := retryAdvice.FindStringSubmatch(fmt.Sprint(err))
+			if match == nil {
+				return err
 			}
-		})
-	}
-	readers.Wait()
-	if err := context.Cause(ctx); err != nil {
-		return 0, fmt.Errorf("read %s: %w", what.name, err)
-	}
-	return repeated.Load(), nil
+			wait, _ := time.ParseDuration(match[1]) // the engine formatted it
+			repeated.Add(1)
+			select {
+			case <-time.After(wait):
+			case <-ctx.Done():
+			}
+		}
+	})
+	b.set(fmt.Sprint("coldSeconds", readers), time.Since(began).Seconds())
+	return float64(repeated.Load()), float64(s.pods.tokens.Load() - before), err
 }

@@ -9,23 +9,23 @@ import (
 	"strings"
 )
 
-// machine says what was measured on, in one sentence.
+// machine describes the hardware and the software versions.
 func machine(ctx context.Context) string {
 	return fmt.Sprintf("%d cores of %s, %s of memory, Linux %s, %s, %s", runtime.NumCPU(),
 		fieldOf("/proc/cpuinfo", "model name"), inGibibytes(fieldOf("/proc/meminfo", "MemTotal")), firstLine("/proc/sys/kernel/osrelease"),
 		runtime.Version(), vaultVersion(ctx))
 }
 
-// inGibibytes is a size as /proc has it, in kB, in a unit that people read.
+// inGibibytes converts a size in kB from /proc to GiB.
 func inGibibytes(size string) string {
 	var kilobytes float64
 	if _, err := fmt.Sscanf(size, "%f kB", &kilobytes); err != nil {
 		return size
 	}
-	return written(kilobytes/(1<<20)) + " GiB"
+	return format(kilobytes/(1<<20)) + " GiB"
 }
 
-// fieldOf reads a line such as "name : value" of a file; a machine that has none is unknown.
+// fieldOf returns the value of a "name: value" line in a file.
 func fieldOf(path, name string) string {
 	raw, _ := os.ReadFile(path)
 	for line := range strings.Lines(string(raw)) {

@@ -4,122 +4,132 @@ import (
 	"context"
 	"flag"
 	"fmt"
+	"math"
 	"os"
+	"os/exec"
 	"os/signal"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// part is something that is measured, and can be asked for alone.
+// A part is a group of measurements that can run alone.
 type part struct {
 	name    string
-	title   string
 	measure func(*bench, context.Context) error
 }
 
 func parts() []part {
 	return []part{
-		{"creds", "Reading a credential", (*bench).measureCreds},
-		{"tokens", "Reading an access token", (*bench).measureTokens},
-		{"coldstart", "Reading tokens after a restart", (*bench).measureColdStart},
-		{"proxy", "Requests through the proxy", (*bench).measureProxy},
-		{"ceiling", "Round trip to a plugin", (*bench).measureCeiling},
-		{"sweep", "Running due checks", (*bench).measureSweep},
-		{"calm", "Reading a credential during checks", (*bench).measureCalm},
-		{"memory", "Memory", (*bench).measureMemory},
-		{"minute", "Requests of the agent", (*bench).measureMinute},
-		{"idle", "Work inside the engine", (*bench).measureIdle},
-		{"rotation", "Rotation", (*bench).measureRotation},
-		{"unseal", "Start", (*bench).measureUnseal},
-		{"growth", "Growth", (*bench).measureGrowth},
+		{"reads", (*bench).measureReads},
+		{"proxy", (*bench).measureProxy},
+		{"import", (*bench).measureImport},
+		{"audit", (*bench).measureAudit},
+		{"fill", (*bench).fillFleets}, // before coldstart, so that the sweep's checks become due meanwhile
+		{"coldstart", (*bench).measureColdStart},
+		{"sweep", (*bench).measureSweep},
 	}
 }
 
+// A bench holds the state of one run.
+type bench struct {
+	*page
+	quick                bool
+	dir                  string // temporary directory
+	engine, empty, agent string // paths of the built programs
+	fleets               []fleet
+}
+
 func main() {
+	only := flag.String("only", "", "measure only these comma-separated `PARTS`, and write no page")
+	quick := flag.Bool("quick", false, "test the benchmark at a small size, and print the page instead of writing it")
+	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
-	if err := command(ctx, os.Args[1:]); err != nil {
+	if err := run(ctx, *only, *quick); err != nil {
 		fmt.Fprintln(os.Stderr, "bench:", err)
 		os.Exit(1)
 	}
 }
 
-func command(ctx context.Context, args []string) error {
-	flags := flag.NewFlagSet("bench", flag.ContinueOnError)
-	only := flags.String("only", "", "measure these `PARTS` only, separated by commas, and write no document")
-	quick := flags.Bool("quick", false, "measure for too short a time, to see that all of it works; write no document")
-	docs := flags.String("docs", "docs", "`DIRECTORY` of performance.md and images/performance")
-	if err := flags.Parse(args); err != nil {
-		return fmt.Errorf("read the flags: %w", err)
-	}
-	chosen, err := choose(*only)
+func run(ctx context.Context, only string, quick bool) error {
+	chosen, err := choose(only)
 	if err != nil {
 		return err
 	}
-	whole := *only == "" && !*quick
-	return measure(ctx, chosen, *quick, whole, *docs)
+	began := time.Now()
+	b := &bench{page: newPage(os.Stdout), quick: quick}
+	if b.dir, err = os.MkdirTemp("", "bench-"); err != nil {
+		return err
+	}
+	defer b.close()
+	if err := b.build(ctx); err != nil {
+		return err
+	}
+	for _, p := range chosen {
+		fmt.Fprintf(os.Stderr, "%s: %s\n", time.Since(began).Round(time.Second), p.name)
+		if err := p.measure(b, ctx); err != nil {
+			return fmt.Errorf("measure %s: %w", p.name, err)
+		}
+	}
+	if only != "" {
+		return nil
+	}
+	b.Date, b.Machine = began.Format(time.DateOnly), machine(ctx)
+	b.set("minutes", math.Round(time.Since(began).Minutes()))
+	text, err := b.render()
+	if err != nil || quick {
+		fmt.Fprintf(os.Stdout, "%s", text)
+		return err
+	}
+	return os.WriteFile("docs/performance.md", text, 0o644) //nolint:gosec // G306: documentation
 }
 
-// choose gives the named parts; all of them for an empty text.
+// choose returns the named parts, or all of them if names is empty.
 func choose(names string) ([]part, error) {
 	if names == "" {
 		return parts(), nil
 	}
-	var chosen, known []string
+	var known []string
 	for _, p := range parts() {
 		known = append(known, p.name)
 	}
-	for name := range strings.SplitSeq(names, ",") {
+	chosen := strings.Split(names, ",")
+	for _, name := range chosen {
 		if !slices.Contains(known, name) {
 			return nil, fmt.Errorf("there is no part %q: choose from %s", name, strings.Join(known, ", "))
 		}
-		chosen = append(chosen, name)
 	}
 	return slices.DeleteFunc(parts(), func(p part) bool { return !slices.Contains(chosen, p.name) }), nil
 }
 
-// measure measures the parts, one after the other, and tells what they found.
-func measure(ctx context.Context, chosen []part, quick, whole bool, docs string) error {
-	binaries, err := os.MkdirTemp("", "bench-")
-	if err != nil {
-		return fmt.Errorf("make a directory for programs: %w", err)
-	}
-	defer os.RemoveAll(binaries) //nolint:errcheck // the system cleans up after us
-	b := &bench{binaries: binaries, quick: quick}
-	b.found.plots = binaries
-	if whole {
-		b.found.plots = filepath.Join(docs, "images", "performance")
-	}
-	defer b.close()
-	began := time.Now()
-	for _, p := range chosen {
-		started := time.Now()
-		fmt.Fprintf(os.Stderr, "%s ...\n", p.title)
-		b.found.begin(p.title)
-		if err := p.measure(b, ctx); err != nil {
-			return fmt.Errorf("measure %s: %w", p.name, err)
-		}
-		fmt.Fprintf(os.Stderr, "%s: %s\n", p.title, time.Since(started).Round(time.Second))
-		if err := writeTable(os.Stdout, b.found.current().rows); err != nil {
-			return err
-		}
-		for _, g := range b.found.current().grids {
-			fmt.Fprintln(os.Stdout)
-			if err := writeGrid(os.Stdout, *g); err != nil {
-				return err
-			}
+func (b *bench) build(ctx context.Context) (err error) {
+	b.empty, b.agent = filepath.Join(b.dir, "empty"), filepath.Join(b.dir, "agent")
+	for binary, source := range map[string]string{b.empty: "tools/bench/empty", b.agent: "cmd/oracle-financials-agent"} {
+		cmd := exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", binary)
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+		if output, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("build %s: %w: %s", source, err, output)
 		}
 	}
-	if !whole {
-		return nil
+	b.engine, err = vaultdev.BuildPlugin(ctx, b.dir, "v0.0.1")
+	return err
+}
+
+// scale returns a size or a number of rounds, reduced in a quick run.
+func (b *bench) scale(n int) int {
+	if b.quick {
+		return max(2, n/50)
 	}
-	return writeDocument(filepath.Join(docs, "performance.md"), b.found, machine(ctx), time.Since(began))
+	return n
 }
 
 func (b *bench) close() {
-	if b.estate != nil {
-		b.estate.close()
+	for _, f := range b.fleets {
+		f.close()
 	}
+	_ = os.RemoveAll(b.dir)
 }

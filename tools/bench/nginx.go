@@ -50,26 +50,27 @@ http {
 `
 
 // nginxProxy returns nginx as a proxy for server, with its files in dir.
-func nginxProxy(ctx context.Context, dir string, server *upstream) (proxyProgram, error) {
+func nginxProxy(ctx context.Context, dir string, server *upstream) (program, error) {
 	find := exec.CommandContext(ctx, "scripts/tool.sh", "nginx")
 	find.Stderr = os.Stderr
 	output, err := find.Output()
 	if err != nil {
-		return proxyProgram{}, fmt.Errorf("find nginx: %w", err)
+		return program{}, fmt.Errorf("find nginx: %w", err)
 	}
 	binary := strings.TrimSpace(string(output))
 	command := func(ctx context.Context, args ...string) *exec.Cmd {
 		cmd := exec.CommandContext(ctx, binary, args...)
 		if root, ok := strings.CutSuffix(binary, "usr/sbin/nginx"); ok {
-			cmd.Env = []string{"LD_LIBRARY_PATH=" + libraries(root)}
+			libraries, _ := filepath.Glob(root + "usr/lib/*-linux-gnu") // the pattern is well-formed
+			cmd.Env = []string{"LD_LIBRARY_PATH=" + strings.Join(append(libraries, root+"usr/lib"), ":")}
 		}
 		return cmd
 	}
 	if output, err = command(ctx, "-v").CombinedOutput(); err != nil {
-		return proxyProgram{}, fmt.Errorf("run nginx: %w: %s", err, output)
+		return program{}, fmt.Errorf("run nginx: %w: %s", err, output)
 	}
 	_, version, _ := strings.Cut(strings.TrimSpace(string(output)), "/")
-	return proxyProgram{"nginx " + version, func(ctx context.Context, address string) (*exec.Cmd, error) {
+	return program{"nginx " + version, func(ctx context.Context, address string) (*exec.Cmd, error) {
 		login := base64.StdEncoding.EncodeToString([]byte("API_GL:" + passwordOf(1)))
 		path := filepath.Join(dir, "nginx.conf")
 		if err := os.WriteFile(path, fmt.Appendf(nil, nginxConfig, server.Listener.Addr(), address, login, server.caFile), 0o600); err != nil {

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
@@ -22,143 +21,68 @@ import (
 )
 
 const (
-	// podCount pods serve the estate.
 	podCount = 50
-	// podAnswers is after how long each of them answers.
-	podAnswers = 100 * time.Millisecond
+	podDelay = 100 * time.Millisecond
 )
 
-// pods are Oracle pods that do as little as pods can, so that what is measured is the engine and not them: each verifies a
-// login and answers the collection that the engine's probe wants, after podAnswers. What a real pod would make of these
-// requests is the simulator's concern, in the tests.
+// pods are minimal Oracle pods that also act as an identity domain. The simulator would take processor time from the engine.
 type pods struct {
-	all   []*pod
-	roots string // the file with the authority that signed their certificates
-
-	tokens atomic.Int64 // requested of it as an identity domain
+	server http.Server
+	urls   []string
+	caFile string
+	logins atomic.Int64 // accepted passwords
+	tokens atomic.Int64 // token requests
 	limit  tokenLimit
 }
 
-// pod is one of them.
-type pod struct {
-	listener net.Listener
-	server   *http.Server
-	answered atomic.Int64 // requests
-	last     atomic.Int64 // when the last answer left, in nanoseconds since 1970
-	hangs    atomic.Bool
-}
-
-// startPods serves pods whose certificates one authority signed, as with real ones.
+// startPods starts the pods and writes the certificate of their authority into dir.
 func startPods(dir string) (*pods, error) {
-	certificate, roots, err := podCertificate()
+	certificate, authority, err := podCertificate()
 	if err != nil {
 		return nil, err
 	}
-	p := &pods{roots: filepath.Join(dir, "pods-ca.pem")}
-	if err := os.WriteFile(p.roots, roots, 0o600); err != nil {
-		return nil, fmt.Errorf("write the pods' authority: %w", err)
+	p := &pods{caFile: filepath.Join(dir, rand.Text()+".pem")}
+	p.server = http.Server{Handler: p, ReadHeaderTimeout: time.Minute, ErrorLog: log.New(io.Discard, "", 0)}
+	if err := os.WriteFile(p.caFile, authority, 0o600); err != nil {
+		return nil, err
 	}
-	// One for all, because all are at one address: what a client remembers of one it tells to the next.
-	served := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{certificate}}
+	// The pods share their session keys, because a client caches one session for each host and they differ only in the port.
+	config := &tls.Config{MinVersion: tls.VersionTLS12, Certificates: []tls.Certificate{certificate}}
 	for range podCount {
-		listener, err := tls.Listen("tcp", "127.0.0.1:0", served)
+		listener, err := tls.Listen("tcp", "127.0.0.1:0", config)
 		if err != nil {
 			p.close()
-			return nil, fmt.Errorf("open a pod: %w", err)
+			return nil, fmt.Errorf("start a pod: %w", err)
 		}
-		one := &pod{listener: listener}
-		one.server = &http.Server{
-			Handler:           http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { p.serve(one, w, r) }),
-			ReadHeaderTimeout: time.Minute, ErrorLog: log.New(io.Discard, "", 0), // broken connections are part of a sweep
-		}
-		go one.server.Serve(listener) //nolint:errcheck // it ends when it is closed
-		p.all = append(p.all, one)
+		go p.server.Serve(listener) //nolint:errcheck // it returns when the server is closed
+		p.urls = append(p.urls, "https://"+listener.Addr().String())
 	}
 	return p, nil
 }
 
-// env makes a process trust the pods.
-func (p *pods) env() string { return "SSL_CERT_FILE=" + p.roots }
+func (p *pods) close() { _ = p.server.Close() }
 
-func (p *pods) close() {
-	for _, one := range p.all {
-		_ = one.server.Close()
-	}
-}
+// url returns the address of the nth integration's pod.
+func (p *pods) url(n int) string { return p.urls[n%podCount] }
 
-// url is the address of the pod that an integration belongs to.
-func (p *pods) url(n int) string {
-	return "https://" + p.all[n%podCount].listener.Addr().String()
-}
-
-func (p *pods) serve(one *pod, w http.ResponseWriter, r *http.Request) {
-	if one.hangs.Load() {
-		<-r.Context().Done()
-		return
-	}
-	select {
-	case <-time.After(podAnswers):
-	case <-r.Context().Done():
-		return
-	}
-	if r.URL.Path == tokenPath {
-		p.giveToken(w)
+func (p *pods) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	<-time.After(podDelay)
+	if r.URL.Path == "/oauth2/v1/token" {
+		p.serveToken(w)
 		return
 	}
 	user, password, _ := r.BasicAuth()
 	var n int
-	_, _ = fmt.Sscanf(user, "API_USER_%d", &n) // of another user the password is not this one
-	w.Header().Set("Content-Type", "application/vnd.oracle.adf.resourcecollection+json")
-	if user != userName(n) || password != passwordOf(n) {
+	if _, err := fmt.Sscanf(user, "API_USER_%d", &n); err != nil || password != passwordOf(n) {
 		w.WriteHeader(http.StatusUnauthorized)
 		return
 	}
-	_, _ = io.WriteString(w, `{"items":[{"LedgerId":300000000000001,"Name":"Ledger 1"}],"count":1,"hasMore":true,"limit":1,"offset":0,"links":[]}`)
-	one.answered.Add(1)
-	one.last.Store(time.Now().UnixNano())
+	w.Header().Set("Content-Type", "application/vnd.oracle.adf.resourcecollection+json")
+	fmt.Fprint(w, `{"items":[{"LedgerId":300000000000001,"Name":"Ledger 1"}],"count":1,"hasMore":true,"limit":1,"offset":0,"links":[]}`)
+	p.logins.Add(1)
 }
 
-// count is how many logins all pods have accepted.
-func (p *pods) count() (accepted int64) {
-	for _, one := range p.all {
-		accepted += one.answered.Load()
-	}
-	return accepted
-}
-
-// lastOf is when the last of the first so many pods answered last.
-func (p *pods) lastOf(first int) time.Time {
-	var last int64
-	for _, one := range p.all[:first] {
-		last = max(last, one.last.Load())
-	}
-	return time.Unix(0, last)
-}
-
-// await waits until the first so many pods have answered so often since.
-func (p *pods) await(ctx context.Context, first int, answers, since int64) error {
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		if p.countOf(first)-since >= answers {
-			return nil
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return fmt.Errorf("the pods accepted %d logins, want %d: %w", p.countOf(first)-since, answers, ctx.Err())
-		}
-	}
-}
-
-func (p *pods) countOf(first int) (accepted int64) {
-	for _, one := range p.all[:first] {
-		accepted += one.answered.Load()
-	}
-	return accepted
-}
-
-// podCertificate is one for all pods, with the authority that signed it.
+// podCertificate returns a certificate for 127.0.0.1, and its authority in PEM.
 func podCertificate() (certificate tls.Certificate, roots []byte, err error) {
 	authority := &x509.Certificate{
 		SerialNumber: big.NewInt(1), Subject: pkix.Name{CommonName: "bench CA"}, NotBefore: time.Now().Add(-time.Hour),

@@ -7,8 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
-	"os"
-	"strings"
 	"sync"
 	"time"
 )
@@ -24,63 +22,39 @@ const (
 // A proxyLoad sends requests to the proxy at url, and returns an error unless all of them succeed.
 type proxyLoad func(ctx context.Context, url string) error
 
-// measureProxyMemory measures the peak memory of each proxy under each load.
-func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent, nginx proxyProgram) error {
-	size := int64(1e9)
-	if b.quick {
-		size /= 100
-	}
+// measureProxyMemory measures the peak memory of the proxy under each load.
+func (b *bench) measureProxyMemory(ctx context.Context, server *upstream, agent program) error {
+	size := int64(b.scale(1e9))
 	for _, load := range []struct {
 		name string
 		send proxyLoad
 	}{
 		{fmt.Sprintf("%d waiting requests of %d KB", waitingRequests, waitingSize/1000), server.uploadWhileHeld},
-		{fmt.Sprintf("a SOAP upload of %g GB", float64(size)/1e9), func(ctx context.Context, url string) error { return upload(ctx, url, size) }},
-		{fmt.Sprintf("a JSON download of %g GB", float64(size)/1e9), func(ctx context.Context, url string) error { return download(ctx, url, size) }},
+		{fmt.Sprintf("SOAP upload of %g GB", float64(size)/1e9), func(ctx context.Context, url string) error { return upload(ctx, url, size) }},
+		{fmt.Sprintf("JSON download of %g GB", float64(size)/1e9), func(ctx context.Context, url string) error { return download(ctx, url, size) }},
 	} {
-		for _, program := range []proxyProgram{nginx, agent} {
-			peak, elapsed, err := program.measure(ctx, load.send)
-			if err != nil {
-				return fmt.Errorf("send %s through %s: %w", load.name, program.name, err)
-			}
-			b.found.tabulate([]string{"Load", "Route", "Peak memory (MiB)", "Time (s)"}, load.name, program.name, written(peak), written(elapsed.Seconds()))
-			if program.name == agent.name {
-				b.found.add(judged("peak memory of the proxy, "+load.name, "–", below(64, " MiB"), once(peak), " MiB"))
-			}
+		peak, err := agent.peakUnder(ctx, load.send)
+		if err != nil {
+			return fmt.Errorf("%s: %w", load.name, err)
 		}
+		b.target("Proxy, "+load.name+": MiB", under, 64, peak)
 	}
 	return nil
 }
 
-// measure sends load to a new process, and returns the peak memory of the process in MiB and the duration of the load.
-func (p proxyProgram) measure(ctx context.Context, load proxyLoad) (peak float64, elapsed time.Duration, err error) {
+// peakUnder sends load to a new process and returns its peak memory in MiB.
+func (p program) peakUnder(ctx context.Context, load proxyLoad) (float64, error) {
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
-	process, err := p.start(ctx)
+	running, err := p.start(ctx)
 	if err != nil {
-		return 0, 0, err
+		return 0, err
 	}
-	defer process.stop()
-	start := time.Now()
-	if err := load(ctx, process.url); err != nil {
-		return 0, 0, err
+	defer running.stop()
+	if err := load(ctx, running.url); err != nil {
+		return 0, err
 	}
-	peak, err = peakResident(process.cmd.Process.Pid)
-	return peak, time.Since(start), err
-}
-
-// peakResident returns the largest resident size that a process has had, in MiB.
-func peakResident(pid int) (float64, error) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
-	if err != nil {
-		return 0, fmt.Errorf("read the peak memory: %w", err)
-	}
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	var kibibytes float64
-	if _, err := fmt.Sscan(rest, &kibibytes); err != nil {
-		return 0, fmt.Errorf("parse the peak memory: %w", err)
-	}
-	return kibibytes / 1024, nil
+	return peakResident(running.cmd.Process.Pid)
 }
 
 // uploadWhileHeld sends waitingRequests uploads to url. The server answers none until all have waited for waitingTime.

@@ -1,149 +1,162 @@
 package main
 
 import (
+	"cmp"
 	"context"
-	"errors"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
+	"time"
 
 	"github.com/hashicorp/vault/api"
+	"golang.org/x/sync/errgroup"
 
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// The plugins' names in Vault's catalog and, where one mount is enough, its path.
-const (
-	engineName = "oracle-financials"
-	emptyName  = "empty"
-)
+// engineName is the engine's name in Vault's catalog and the path of its first mount.
+const engineName = "oracle-financials"
 
-const benchModule = "vault-plugin-secrets-oracle-financials/tools/bench"
-
-// stage is a Vault of one part's own.
+// A stage is a Vault in dev mode with the engine mounted, and the pods that the engine trusts.
 type stage struct {
 	*vaultdev.Server
-	binaries string // where built programs are kept, for all parts
+	pods *pods
 }
 
-// bench is one run: what is built once for all of its parts, and what they found.
-type bench struct {
-	binaries string
-	quick    bool // too short for figures: to see that all of it works
-	found    findings
-	estate   *estate // built by the first part that needs it
-}
-
-// open starts a Vault with the engine in it.
-func (b *bench) open(ctx context.Context, start func(context.Context, vaultdev.Options) (*vaultdev.Server, error)) (*stage, error) {
-	server, err := start(ctx, vaultdev.Options{LogLevel: "warn"})
+func (b *bench) newStage(ctx context.Context) (*stage, error) {
+	pods, err := startPods(b.dir)
 	if err != nil {
 		return nil, err
 	}
-	s := &stage{Server: server, binaries: b.binaries}
-	build := func(ctx context.Context, dir string) (string, error) {
-		return vaultdev.BuildPlugin(ctx, dir, "v0.0.1")
+	server, err := vaultdev.StartDev(ctx, vaultdev.Options{LogLevel: "warn", Env: []string{"SSL_CERT_FILE=" + pods.caFile}})
+	if err != nil {
+		pods.close()
+		return nil, err
 	}
-	if err := s.register(ctx, engineName, build); err != nil {
-		return nil, errors.Join(err, server.Close())
+	s := &stage{server, pods}
+	if err := cmp.Or(s.register(ctx, engineName, b.engine), s.mountEngine(ctx, engineName, engineName)); err != nil {
+		s.close()
+		return nil, err
 	}
 	return s, nil
 }
 
-// register builds a plugin, or takes it from an earlier part, and tells Vault of it.
-func (s *stage) register(ctx context.Context, name string, build func(ctx context.Context, dir string) (string, error)) error {
-	return s.registerAs(ctx, vaultdev.Plugin{Name: name}, build)
+func (s *stage) close() {
+	_ = s.Close()
+	s.pods.close()
 }
 
-// registerAs is register under a version.
-func (s *stage) registerAs(ctx context.Context, plugin vaultdev.Plugin, build func(ctx context.Context, dir string) (string, error)) error {
-	name := plugin.Name
-	kept := filepath.Join(s.binaries, name)
-	if _, err := os.Stat(kept); err != nil {
-		built, err := build(ctx, s.binaries)
-		if err != nil {
-			return fmt.Errorf("build %s: %w", name, err)
-		}
-		if err := os.Rename(built, kept); err != nil {
-			return fmt.Errorf("build %s: %w", name, err)
-		}
+// register adds a plugin to Vault's catalog. It uses a hard link, because Vault refuses symbolic ones.
+func (s *stage) register(ctx context.Context, name, binary string) error {
+	link := filepath.Join(s.PluginDir(), name)
+	if err := os.Link(binary, link); err != nil {
+		return err
 	}
-	// Vault refuses a plugin behind a symbolic link; a hard link is a file like any other.
-	placed := filepath.Join(s.PluginDir(), name)
-	if err := os.Link(kept, placed); err != nil {
-		return fmt.Errorf("put %s into vault's directory: %w", name, err)
-	}
-	plugin.Binary = placed
-	return vaultdev.RegisterPlugin(ctx, s.Client(), plugin)
+	return vaultdev.RegisterPlugin(ctx, s.Client(), vaultdev.Plugin{Name: name, Binary: link})
 }
 
-// mount enables a registered plugin.
 func (s *stage) mount(ctx context.Context, path, plugin string) error {
-	return s.mountAs(ctx, path, &api.MountInput{Type: plugin})
+	return s.Client().Sys().MountWithContext(ctx, path, &api.MountInput{Type: plugin})
 }
 
-// mountAs enables a plugin of a version, or with options.
-func (s *stage) mountAs(ctx context.Context, path string, input *api.MountInput) error {
-	plugin := input.Type
-	if err := s.Client().Sys().MountWithContext(ctx, path, input); err != nil {
-		return fmt.Errorf("mount %s: %w", plugin, err)
-	}
-	return nil
+// mountEngine mounts an engine that runs checks only on request.
+func (s *stage) mountEngine(ctx context.Context, path, plugin string) error {
+	return cmp.Or(
+		s.mount(ctx, path, plugin),
+		s.write(ctx, path+"/config", map[string]any{"allowed_hosts": "127.0.0.1", "disable_automated_sweep": true}),
+	)
 }
 
-// write makes a request that must succeed.
 func (s *stage) write(ctx context.Context, path string, data map[string]any) error {
-	if _, err := s.Client().Logical().WriteWithContext(ctx, path, data); err != nil {
-		return fmt.Errorf("write %s: %w", path, err)
-	}
-	return nil
+	_, err := s.Client().Logical().WriteWithContext(ctx, path, data)
+	return err
 }
 
-// read makes a request that must be answered.
-func (s *stage) read(ctx context.Context, path string, query map[string][]string) (map[string]any, error) {
-	answer, err := s.Client().Logical().ReadWithDataWithContext(ctx, path, query)
+// read decodes the data at path into the struct that out points to.
+func (s *stage) read(ctx context.Context, path string, out any) error {
+	body, err := s.reader().get(ctx, path)
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", path, err)
+		return err
 	}
-	if answer == nil {
-		return nil, fmt.Errorf("read %s: nothing is there", path)
-	}
-	return answer.Data, nil
+	return json.Unmarshal(body, &struct{ Data any }{out})
 }
 
-// reader gives the client that measures.
+var vaultClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, DisableCompression: true}}
+
 func (s *stage) reader() *reader {
-	return &reader{
-		client:  &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, MaxIdleConns: 64, DisableCompression: true}},
-		address: s.Address() + "/v1/", token: s.RootToken(),
-	}
+	return &reader{client: vaultClient, address: s.Address() + "/v1/", token: s.RootToken()}
 }
 
-// buildEmpty builds the empty plugin.
-func buildEmpty(ctx context.Context, dir string) (string, error) {
-	binary := filepath.Join(dir, emptyName+".built")
-	cmd := exec.CommandContext(ctx, "go", "build", "-C", "tools/bench", "-trimpath", "-buildvcs=false", "-o", binary, benchModule+"/empty")
-	return binary, run(cmd, "CGO_ENABLED=0")
+// agentCommand returns a command that runs the agent against s.
+func (b *bench) agentCommand(ctx context.Context, s *stage, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, b.agent, args...)
+	cmd.Env = []string{"HOME=" + b.dir, "VAULT_ADDR=" + s.Address(), "VAULT_TOKEN=" + s.RootToken()}
+	return cmd
 }
 
-// buildAgent builds the agent of this source tree.
-func buildAgent(ctx context.Context, dir string) (string, error) {
-	binary := filepath.Join(dir, "agent")
-	if _, err := os.Stat(binary); err == nil {
-		return binary, nil
-	}
-	cmd := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-o", binary, "./cmd/oracle-financials-agent")
-	return binary, run(cmd, "CGO_ENABLED=0")
+// Names have a fixed length, so that all responses have the same size.
+func integrationName(n int) string { return fmt.Sprintf("i-%06d", n) }
+func userName(n int) string        { return fmt.Sprintf("API_USER_%06d", n) }
+func passwordOf(n int) string      { return fmt.Sprintf("Bench-Horse-9-%06d", n) }
+
+// integration returns the fields that store the nth integration without a login.
+func (s *stage) integration(n int) map[string]any {
+	return map[string]any{"server_url": s.pods.url(n), "username": userName(n), "password": passwordOf(n), "verify_connection": false}
 }
 
-// run runs a command; what it said is in the error.
-func run(cmd *exec.Cmd, env ...string) error {
-	cmd.Env = append(os.Environ(), env...)
-	if said, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("run %s: %w: %s", strings.Join(cmd.Args, " "), err, said)
+// fillPasswords writes integrations with passwords, spread over all pods.
+func (s *stage) fillPasswords(ctx context.Context, mount string, size int) error {
+	return forEach(ctx, size, writers, func(ctx context.Context, n int) error {
+		return s.write(ctx, mount+"/integrations/"+integrationName(n), s.integration(n))
+	})
+}
+
+// fillTokens writes a signer, and integrations that have tokens but no passwords.
+func (s *stage) fillTokens(ctx context.Context, mount string, size int) error {
+	return cmp.Or(
+		s.write(ctx, mount+"/signers/fin", map[string]any{
+			"url": s.pods.url(0), "client_id": "app", "scope": "scope", "token_ttl": "1h",
+			"allowed_usernames": userName(0) + ",API_*", "allowed_server_hosts": "127.0.0.1",
+		}),
+		s.write(ctx, mount+"/signers/fin/check", nil),
+		forEach(ctx, size, writers, func(ctx context.Context, n int) error {
+			return s.write(ctx, mount+"/integrations/"+integrationName(n), map[string]any{
+				"server_url": s.pods.url(0), "username": userName(n), "signer": "fin", "verify_connection": false,
+			})
+		}),
+	)
+}
+
+// writers is the number of concurrent requests that fill a mount.
+const writers = 16
+
+// forEach calls f for 0 to count-1, at most limit at a time, and stops at the first error.
+func forEach(ctx context.Context, count, limit int, f func(context.Context, int) error) error {
+	group, running := errgroup.WithContext(ctx)
+	group.SetLimit(limit)
+	for n := 0; n < count && running.Err() == nil; n++ {
+		group.Go(func() error { return f(running, n) })
 	}
-	return nil
+	return cmp.Or(group.Wait(), ctx.Err())
+}
+
+// poll calls try until it succeeds, and returns its last error after five minutes.
+func poll(ctx context.Context, interval time.Duration, try func() error) error {
+	timeout := time.After(5 * time.Minute)
+	for {
+		err := try()
+		if err == nil {
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-timeout:
+			return err
+		case <-time.After(interval):
+		}
+	}
 }

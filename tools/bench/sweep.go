@@ -1,78 +1,90 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"os"
 	"time"
 )
 
-// swept is one sweep of the estate.
-type swept struct {
-	calls int64
-	all   time.Duration // from asking for it to the last answer of a pod that answers
+// A fleet is a Vault with one full mount, and the max_concurrent_checks with which it is swept.
+type fleet struct {
+	*stage
+	size, workers int
 }
 
-// ideal is how long the pods themselves would take, with every worker waiting for one of them all the time.
-func (s swept) ideal() time.Duration { return time.Duration(s.calls) * podAnswers / workers }
-
-// over is how many times the ideal it took.
-func (s swept) over() float64 { return float64(s.all) / float64(s.ideal()) }
-
-// measureSweep sweeps the whole estate, twice with all pods answering and once with one of them hanging.
-func (b *bench) measureSweep(ctx context.Context) error {
-	e, err := b.build(ctx)
-	if err != nil {
-		return err
+// fillFleets creates the fleets unless they exist. All their checks are due a minute later.
+func (b *bench) fillFleets(ctx context.Context) (err error) {
+	if b.fleets != nil {
+		return nil
 	}
-	var whole []swept
-	for range b.count(3) {
-		one, err := e.sweep(ctx, podCount)
-		if err != nil {
+	for _, f := range []fleet{{size: 10_000, workers: 64}, {size: 1000, workers: 16}} {
+		if f.stage, err = b.newStage(ctx); err != nil {
 			return err
 		}
-		whole = append(whole, one)
+		b.fleets = append(b.fleets, f)
+		if err := cmp.Or(
+			f.write(ctx, engineName+"/config", map[string]any{"max_concurrent_checks": f.workers}),
+			f.write(ctx, engineName+"/policies/default", map[string]any{"check_period": "1m"}),
+			f.fillPasswords(ctx, engineName, b.scale(f.size)),
+		); err != nil {
+			return err
+		}
 	}
-	hung := e.pods.all[podCount-1]
-	hung.hangs.Store(true)
-	defer hung.hangs.Store(false)
-	one, err := e.sweep(ctx, podCount-1)
-	if err != nil {
-		return err
-	}
-	var over, took []float64
-	for _, w := range whole {
-		over, took = append(over, w.over()), append(took, w.all.Seconds())
-	}
-	plain := figureOf(took)
-	b.found.add(
-		judged(fmt.Sprintf("sweep of %d due integrations on %d pods that answer in %s, %d workers", e.size, podCount, podAnswers, workers),
-			fmt.Sprintf("the ideal time, %s s", written(whole[0].ideal().Seconds())), atMost(1.15, " times"), figureOf(over), " times"),
-		judged(fmt.Sprintf("the same while one of the %d pods does not answer: checks of the other pods", podCount), "all pods answer",
-			atMost(1.10, " times"), once(one.all.Seconds()/plain.median), " times"),
-	)
-	b.found.explain("Each check opens a TLS connection of its own, so that no login is ever sent twice. The pods and Vault run on the same cores as",
-		"the engine, so the handshakes of both ends take part of the time.")
-	head := []string{"Sweep", "Time until the last check (s)", middle}
-	b.found.tabulate(head, "all pods answer", written(plain.median), written(plain.low)+" to "+written(plain.high))
-	b.found.tabulate(head, "one pod does not answer (checks of the other pods)", written(one.all.Seconds()), "")
 	return nil
 }
 
-// sweep waits until everything is due and sweeps it, until the first so many pods have answered for all of theirs.
-func (e *estate) sweep(ctx context.Context, answering int) (swept, error) {
-	if err := e.awaitDue(ctx, engineName, e.size); err != nil {
-		return swept{}, err
+// measureSweep checks all integrations of each fleet once, and then measures memory.
+func (b *bench) measureSweep(ctx context.Context) error {
+	if err := b.fillFleets(ctx); err != nil {
+		return err
 	}
-	calls := int64(e.size / podCount * answering)
-	before := e.pods.countOf(answering)
-	ctx, cancel := context.WithTimeout(ctx, sweepPatience)
-	defer cancel()
-	began := time.Now()
-	if err := e.write(ctx, engineName+"/sweep", nil); err != nil {
-		return swept{}, err
+	for _, f := range b.fleets {
+		plugins, err := f.PluginPIDs(ctx)
+		if err != nil || len(plugins) != 1 {
+			return cmp.Or(err, fmt.Errorf("found %d plugin processes, want 1", len(plugins)))
+		}
+		if err := b.sweep(ctx, f, plugins[0]); err != nil {
+			return err
+		}
+		if err := b.measureMemory(ctx, f, plugins[0]); err != nil {
+			return err
+		}
 	}
-	if err := e.pods.await(ctx, answering, calls, before); err != nil {
-		return swept{}, err
+	return nil
+}
+
+func (b *bench) sweep(ctx context.Context, f fleet, plugin int) error {
+	size := b.scale(f.size)
+	if err := poll(ctx, time.Second, func() error {
+		var report struct{ Sweep struct{ Due int } }
+		err := f.read(ctx, engineName+"/report?limit=1", &report)
+		return cmp.Or(err, wantCount("due checks", report.Sweep.Due, size))
+	}); err != nil {
+		return err
 	}
-	return swept{calls: calls, all: e.pods.lastOf(answering).Sub(began)}, nil
+	stopPlugin, stopAll, began := startCPUTimer(plugin), startCPUTimer(plugin, f.PID(), os.Getpid()), time.Now()
+	if err := f.write(ctx, engineName+"/sweep", map[string]any{"wait": 0}); err != nil {
+		return err
+	}
+	if err := poll(ctx, 10*time.Millisecond, func() error { return wantCount("logins", int(f.pods.logins.Load()), size) }); err != nil {
+		return err
+	}
+	checks, seconds, cpu := float64(size), time.Since(began).Seconds(), stopAll()
+	ideal := checks * podDelay.Seconds() / float64(f.workers)
+	b.target(fmt.Sprintf("Sweep of %s, %d at once: time / ideal", format(checks), f.workers), atMost, 1.15, seconds/ideal)
+	b.set(fmt.Sprint("sweepSeconds", f.workers), seconds)
+	b.set(fmt.Sprint("checkCPU", f.workers), cpu/checks*1000)
+	b.set(fmt.Sprint("checkPluginCPU", f.workers), stopPlugin()/checks*1000)
+	b.set(fmt.Sprint("idealCores", f.workers), cpu/ideal)
+	return nil
+}
+
+// wantCount returns an error if got is less than want.
+func wantCount(noun string, got, want int) error {
+	if got < want {
+		return fmt.Errorf("got %d %s, want %d", got, noun, want)
+	}
+	return nil
 }

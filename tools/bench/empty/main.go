@@ -1,11 +1,11 @@
-// Command empty is a secrets engine that answers constants, made with Vault's SDK as usual. It shows what Vault and the way to a
-// plugin cost, whatever the plugin does.
+// Command empty is a secrets engine that returns constants. It measures the cost of Vault, gRPC and the SDK.
 package main
 
 import (
 	"context"
 	"fmt"
 	"os"
+	"runtime/debug"
 	"strings"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -14,28 +14,38 @@ import (
 )
 
 func main() {
+	debug.SetGCPercent(400) // the engine uses this value while its heap is small
 	if err := plugin.ServeMultiplex(&plugin.ServeOpts{BackendFactoryFunc: factory}); err != nil {
 		fmt.Fprintln(os.Stderr, "empty:", err)
 		os.Exit(1)
 	}
 }
 
-// factory makes the engine of one mount.
+// backend takes the same shortcut as the engine: it handles requests in a framework.Backend that has no connection to Vault, so
+// that the SDK does not ask Vault for the replication state before each read.
+type backend struct {
+	*framework.Backend
+	local *framework.Backend
+}
+
+func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*logical.Response, error) {
+	return b.local.HandleRequest(ctx, req)
+}
+
 func factory(ctx context.Context, config *logical.BackendConfig) (logical.Backend, error) {
 	b := &framework.Backend{
 		BackendType:    logical.TypeLogical,
 		RunningVersion: "v0.0.1",
 		Help:           "A secrets engine that answers constants.",
 		Paths: []*framework.Path{
-			path("creds/"+framework.GenericNameRegex("name"), answer),
+			path("creds/"+framework.GenericNameRegex("name"), creds),
 			path("token/"+framework.GenericNameRegex("name"), token),
-			path("nothing/"+framework.GenericNameRegex("name"), nothing),
 		},
 	}
 	if err := b.Setup(ctx, config); err != nil {
 		return nil, fmt.Errorf("set up an empty plugin: %w", err)
 	}
-	return b, nil
+	return &backend{b, &framework.Backend{Paths: b.Paths}}, nil
 }
 
 func path(pattern string, read framework.OperationFunc) *framework.Path {
@@ -48,8 +58,8 @@ func path(pattern string, read framework.OperationFunc) *framework.Path {
 	}
 }
 
-// answer has the fields of the engine's own creds, of the same sizes, so that Vault has the same to carry.
-func answer(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
+// creds returns a response with the fields and size of the engine's creds/.
+func creds(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
 		"server_url": "https://pod-00.fa.us2.oraclecloud.com", "rest_api_url": "https://pod-00.fa.us2.oraclecloud.com/fscmRestApi/resources/latest/",
 		"username": "API_USER_000000", "password": "Constant-Horse-9-Staple", "timeout": 30, "retry_attempts": 3,
@@ -60,16 +70,11 @@ func answer(context.Context, *logical.Request, *framework.FieldData) (*logical.R
 // tokenText is as long as a short token of an identity domain.
 var tokenText = strings.Repeat("t", 1200)
 
-// token is answer for the engine's own token.
+// token returns a response with the fields and size of the engine's token/.
 func token(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
 	return &logical.Response{Data: map[string]any{
 		"token": tokenText, "token_type": "Bearer", "expires_time": "2026-01-02T03:04:05Z", "ttl": 2000, "rotation_period": 3600,
 		"username": "API_USER_000000", "server_url": "https://127.0.0.1:40000", "rest_api_url": "https://127.0.0.1:40000/fscmRestApi/resources/latest/",
 		"timeout": 30, "retry_attempts": 3, "modules": []string{"GL"},
 	}}, nil
-}
-
-// nothing is an empty answer: the cost of asking a plugin at all.
-func nothing(context.Context, *logical.Request, *framework.FieldData) (*logical.Response, error) {
-	return &logical.Response{Data: map[string]any{}}, nil
 }
