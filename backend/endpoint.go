@@ -17,7 +17,7 @@ func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, w
 	}
 	if text, sent := f[e.Field].(string); sent {
 		if e.URL, err = oracle.ParseServerURL(text); err != nil {
-			return e, nil, usererror.BadRequest("%s%s", e.Field, strings.TrimPrefix(err.Error(), "server_url"))
+			return e, nil, usererror.BadRequest("%s %v", e.Field, err)
 		}
 	}
 	if e.URL == "" {

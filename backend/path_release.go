@@ -44,7 +44,7 @@ the pod. Each login counts against operator_login_budget. Paused integrations ar
 func (b *backend) releasePod(ctx context.Context, req request) (*logical.Response, error) {
 	serverURL, err := oracle.ParseServerURL(get(req.fields, "server_url", ""))
 	if err != nil {
-		return nil, usererror.BadRequest("%v", err)
+		return nil, usererror.BadRequest("server_url %v", err)
 	}
 	released, held, err := b.engine.ReleasePod(ctx, serverURL, rotation.ReleaseOptions{
 		Actor: req.actor, CountReset: get(req.fields, "count_reset", false),

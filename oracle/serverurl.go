@@ -10,11 +10,12 @@ import (
 	"strings"
 )
 
-// These errors never quote the input, which could be a password pasted into the wrong field.
+// These errors never quote the input, which could be a password pasted into the wrong field. Callers put the
+// name of their field before an error from ParseServerURL.
 var (
-	ErrServerURL       = errors.New("server_url must be https:// with a host and an optional port, such as https://abcd.fa.us2.oraclecloud.com")
-	ErrServerURLScheme = errors.New("server_url must begin with https://: the password is sent with every request")
-	ErrServerURLPath   = errors.New("server_url must contain only the host: remove the path, the query, and any user name")
+	ErrServerURL       = errors.New("must be https:// with a host and an optional port, such as https://abcd.fa.us2.oraclecloud.com")
+	ErrServerURLScheme = errors.New("must begin with https://: the password is sent with every request")
+	ErrServerURLPath   = errors.New("must contain only the host: remove the path, the query, and any user name")
 	ErrHostPattern     = errors.New("an allowed host is a host name in which * matches any characters, such as *.oraclecloud.com, without scheme or port")
 )
 
