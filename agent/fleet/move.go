@@ -13,6 +13,7 @@ import (
 type Move struct {
 	Mount string `json:"-"`
 	Name  string `json:"-"`
+	ID    string `json:"id"` // changes with each write, so that only the move that the operator confirmed is carried out
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
 }
@@ -38,7 +39,7 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 		report.Results = append(report.Results, result)
 		progress(name)
 	}
-	fields := engine.Fields{"dry_run": dryRun}
+	fields := engine.Fields{"id": m.ID, "dry_run": dryRun}
 	for {
 		var page struct {
 			Results []movedEntry `json:"results"`

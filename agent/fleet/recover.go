@@ -136,7 +136,7 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	case dryRun:
 		return Resultf(Planned, "would test a token")
 	}
-	s, warnings, err := writeForStatus(ctx, r.Engine, s, "reconcile", engine.Fields{"action": "release"})
+	s, warnings, err := writeForStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
 	switch {
 	case err != nil:
 		return Failure(err)

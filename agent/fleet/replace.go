@@ -35,7 +35,7 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 				strings.Join(settings.usernames(), " and ") + " in Fusion")
 		}
 		if !settings.HasPassword {
-			result = result.withWarnings("Oracle may still accept a password that Vault does not hold: if one leaked, reset it in Fusion")
+			result = result.withWarnings("Oracle may still accept a password that Vault does not hold: if one leaked, use retire --invalidate, or reset it in Fusion")
 		}
 		if s.Token != nil {
 			result = result.withWarnings("tokens cannot be revoked, and work until they expire (token_ttl, at most an hour); " +

@@ -1,9 +1,7 @@
 package fleet
 
 import (
-	"cmp"
 	"context"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
@@ -33,28 +31,17 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 			result = Resultf(Planned, "would remove the password from Vault, and invalidate it in Oracle")
 		case response.Result == "would_retire":
 			result = Resultf(Planned, "would remove the password from Vault, but not from Oracle")
-		case response.Invalidated:
+		case response.Result == "retired" && response.Invalidated:
 			result = Resultf(Done, "removed the password from Vault, and invalidated it in Oracle")
-		case response.Result == "retired" && o.Invalidate:
-			result = Resultf(Failed, "removed the password from Vault, but Oracle may still accept it: reset it in Fusion")
 		case response.Result == "retired":
-			result = Resultf(Done, "removed the password from Vault; Oracle still accepts it")
+			result = Resultf(Done, "removed the password from Vault, but not from Oracle")
 		case response.Result == "already_retired":
 			result = Resultf(Unchanged, "has no password")
 		case response.Result == "recently_read":
-			result = Resultf(Skipped, "read in the last 35 days by %s: move the readers to tokens and wait, or use --force", readers(s))
+			result = Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")
 		}
 		return result.withWarnings(warnings...)
 	}
-}
-
-// readers returns the names of the recent readers of the password.
-func readers(s estate.Status) string {
-	var names []string
-	for _, reader := range s.Usage.StillReads(time.Now()) {
-		names = append(names, reader.Name)
-	}
-	return cmp.Or(Abbreviate(names), "an application")
 }
 
 func unknownResult(code string) Result {
