@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,14 +18,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
-// childVariable makes the test binary be the demo itself, so that a signal can be sent to it.
+// childVariable makes the test binary run a story: "demo" or "wrong". Each child has its own TMPDIR, and can receive signals.
 const childVariable = "DEMO_TEST_CHILD"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(childVariable) != "" {
+	switch os.Getenv(childVariable) {
+	case "demo":
 		main()
+	case "wrong":
+		os.Exit(run(context.Background(), newTeller(os.Stdout, false), wrongStory))
 	}
 	os.Exit(m.Run())
+}
+
+func wrongStory(f facts) []chapter {
+	return []chapter{{title: "A pod that is not there", scenes: []scene{
+		{run: f.oracle("user show NOBODY"), want: []string{"name NOBODY"}},
+	}}}
+}
+
+// newChild returns the command that runs a story and writes its output to out.
+func newChild(t *testing.T, story string, out io.Writer) *exec.Cmd {
+	t.Helper()
+	child := exec.CommandContext(t.Context(), os.Args[0])
+	child.Env = append(os.Environ(), childVariable+"="+story, "TMPDIR="+demoDir(t))
+	child.Stdout, child.Stderr = out, out
+	return child
 }
 
 // demoDir is a temporary directory for all that the demo does; the test fails if anything is left of it. The name is
@@ -67,10 +86,10 @@ func processesIn(t *testing.T, dir string) []string {
 }
 
 func TestStory(t *testing.T) {
-	t.Setenv("TMPDIR", demoDir(t))
+	t.Parallel()
 	var out bytes.Buffer
-	if code := run(t.Context(), newTeller(&out, false), story); code != 0 {
-		t.Fatalf("exit code %d:\n%s", code, &out)
+	if err := newChild(t, "demo", &out).Run(); err != nil {
+		t.Fatalf("%v:\n%s", err, &out)
 	}
 	text := out.String()
 	headings := regexp.MustCompile(`(?m)^(\d+)\. .+\n-+$`).FindAllStringSubmatch(text, -1)
@@ -99,15 +118,11 @@ func TestStory(t *testing.T) {
 }
 
 func TestStoryGoesWrong(t *testing.T) {
-	t.Setenv("TMPDIR", demoDir(t))
-	wrong := func(f facts) []chapter {
-		return []chapter{{title: "A pod that is not there", scenes: []scene{
-			{run: f.oracle("user show NOBODY"), want: []string{"name NOBODY"}},
-		}}}
-	}
+	t.Parallel()
 	var out bytes.Buffer
-	if code := run(t.Context(), newTeller(&out, false), wrong); code != 1 {
-		t.Errorf("exit code %d, want 1", code)
+	child := newChild(t, "wrong", &out)
+	if err := child.Run(); child.ProcessState.ExitCode() != 1 {
+		t.Errorf("got %v, want exit code 1", err)
 	}
 	for _, want := range []string{
 		"the pod has no such user", "(exit code 1)", "chapter 1: ", "expected exit code 0, got 1", "The end of Vault's log:\n20",
@@ -127,38 +142,29 @@ func TestNoVault(t *testing.T) {
 	}
 }
 
+// The tests of scripts/dev send SIGINT to the same handler.
 func TestInterrupted(t *testing.T) {
 	t.Parallel()
-	for name, signal := range map[string]syscall.Signal{"Ctrl-C": syscall.SIGINT, "kill": syscall.SIGTERM} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			dir := demoDir(t)
-			ctx, cancel := context.WithCancel(t.Context())
-			defer cancel()
-			child := exec.CommandContext(ctx, os.Args[0])
-			child.Env = append(os.Environ(), childVariable+"=1", "TMPDIR="+dir)
-			out := &watched{until: "2. ", reached: make(chan struct{})}
-			child.Stdout, child.Stderr = out, out
-			if err := child.Start(); err != nil {
-				t.Fatal(err)
-			}
-			ended := make(chan error, 1)
-			go func() { ended <- child.Wait() }()
-			select {
-			case <-out.reached:
-			case err := <-ended:
-				t.Fatalf("it ended before it was interrupted: %v\n%s", err, &out.text)
-			}
-			if err := child.Process.Signal(signal); err != nil {
-				t.Fatal(err)
-			}
-			if err := <-ended; err == nil {
-				t.Error("it ended well")
-			}
-			if code := child.ProcessState.ExitCode(); code != 1 || !strings.Contains(out.text.String(), "Interrupted. ") {
-				t.Errorf("exit code %d, output:\n%s", code, &out.text)
-			}
-		})
+	out := &watched{until: "2. ", reached: make(chan struct{})}
+	child := newChild(t, "demo", out)
+	if err := child.Start(); err != nil {
+		t.Fatal(err)
+	}
+	ended := make(chan error, 1)
+	go func() { ended <- child.Wait() }()
+	select {
+	case <-out.reached:
+	case err := <-ended:
+		t.Fatalf("it ended before it was interrupted: %v\n%s", err, &out.text)
+	}
+	if err := child.Process.Signal(syscall.SIGTERM); err != nil {
+		t.Fatal(err)
+	}
+	if err := <-ended; err == nil {
+		t.Error("it ended well")
+	}
+	if code := child.ProcessState.ExitCode(); code != 1 || !strings.Contains(out.text.String(), "Interrupted. ") {
+		t.Errorf("exit code %d, output:\n%s", code, &out.text)
 	}
 }
 
