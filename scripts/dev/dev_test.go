@@ -122,6 +122,15 @@ func TestEveryCommandWorks(t *testing.T) {
 	if commands < 16 {
 		t.Fatalf("only %d commands in:\n%s", commands, d.text)
 	}
+	// The page promises that its variables are among those printed. With set -u, a missing one is an error.
+	page, err := os.ReadFile("../../docs/move-off-passwords.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	exports := strings.Join(regexp.MustCompile(`(?m)^export .*`).FindAllString(string(page), -1), " ")
+	for _, name := range regexp.MustCompile(` ([A-Z_]+)=`).FindAllStringSubmatch(exports, -1) {
+		script.WriteString(": $" + name[1] + "\n")
+	}
 	out, err := exec.CommandContext(t.Context(), "/bin/sh", "-c", script.String()).CombinedOutput()
 	if err != nil {
 		t.Errorf("%v\n%s", err, out)

@@ -59,7 +59,7 @@ func commands(s *stage.Stage) []group {
 			{"vault patch oracle-financials/integrations/gl-prod signer=", "back to the password only"},
 			{"vault write oracle-financials/reconcile/gl-prod action=release", "log in with it again"},
 		}},
-		{"Create the client that may import certificates (the same page, under Automatically)", []line{
+		{"Create the client that may import certificates (docs/key-renewal.md)", []line{
 			{s.Oracle("client add 1b2c3d --rights read_users,manage_certificates \\\n      --secret-file " + stage.ClientSecretFile), ""},
 		}},
 		{"Cause problems in Oracle, then check again", []line{
@@ -109,7 +109,7 @@ In another terminal:
   export PATH=%s:"$PATH"
   cd %s
   export DOMAIN=%s POD=localhost CA=%s CLIENT_ID=%s
-  export SCOPE=%s
+  export HOSTS=localhost SCOPE=%s
 `, s.VaultAddress(), s.RootToken(), s.OracleURL(), stage.EngineName,
 		s.VaultAddress(), s.RootToken(), s.BinDir(), s.WorkDir(), s.DomainURL(), stage.CAFile, stage.Application, s.Scope())
 	for _, g := range commands(s) {
@@ -127,8 +127,8 @@ In another terminal:
 Steps 1 to 4 of docs/setup.md also work here, with allowed_hosts=localhost and
 server_url=%s ca_cert=@%s. The first password of API_USER
 is in %s.
-The commands of docs/move-off-passwords.md work too. Leave out its export lines. If you moved
-the clock, move it back first.
+The commands of docs/move-off-passwords.md work too. Leave out its export lines. In place of
+Oracle's console, enter the three lines above with ALIAS. If you moved the clock, move it back.
 `, s.OracleURL(), stage.CAFile, stage.PasswordFile)
 	fmt.Fprintln(out, "\nCtrl-C stops all servers and deletes their files.")
 }

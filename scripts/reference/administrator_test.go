@@ -68,7 +68,7 @@ func TestSourcesOfTheGuide(t *testing.T) {
 	t.Parallel()
 	text := readFile(t, guide)
 	defined := map[string]bool{}
-	for _, definition := range regexp.MustCompile(`(?m)^\[(\w+)\]: https://\S+ ".+"$`).FindAllStringSubmatch(text, -1) {
+	for _, definition := range regexp.MustCompile(`(?m)^\[(\w+)\]: https://\S+`).FindAllStringSubmatch(text, -1) {
 		defined[definition[1]] = true
 	}
 	used := map[string]bool{}

@@ -1,0 +1,214 @@
+package guides_test
+
+import (
+	"io/fs"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
+
+const tokensPage = "docs/move-off-passwords.md"
+
+// TestGuidesInOrder runs every command of the guides, each page on what the earlier ones left. With -v it prints the session.
+func TestGuidesInOrder(t *testing.T) {
+	t.Parallel()
+	r := newReader(t)
+	_, readme := cut(t, readSteps(t, "README.md", installer), "Install it")
+	r.wantIn(r.follow(readme), r.password)
+
+	policies, setup := cut(t, r.steps("docs/setup.md"), "1.")
+	setup, uninstall := cut(t, setup, "Uninstall")
+	r.follow(asInstaller(policies))
+	r.wantIn(r.follow(setup), r.password)
+	r.follow(r.steps("docs/oracle-administrator.md"))
+	r.follow(r.steps("docs/directories.md"))
+	r.rotate()
+	r.follow(r.steps("docs/lockout-guard.md"))
+	r.moveOffPasswords()
+	r.useProxy()
+	r.renewKey()
+	r.run("agent", "oracle-financials-agent status") // Exits with 0 only if everything is ok.
+	for _, user := range r.oracle.Pod().States() {
+		if n := e2etest.Refusals(r.oracle, user.Name); n > 0 {
+			t.Errorf("the guides caused %d failed logins of %s", n, user.Name)
+		}
+	}
+
+	r.endPasswordLogins()
+	r.checkRunbookPermissions()
+	r.checkRolesStayApart()
+	r.follow(asInstaller(uninstall))
+}
+
+// steps returns the steps of a guide. Those that name no role run without a Vault token.
+func (r *reader) steps(page string) []step {
+	steps := readSteps(r.t, page, anonymous)
+	if len(steps) == 0 {
+		r.t.Fatalf("%s has no commands", page)
+	}
+	return steps
+}
+
+// rotate follows the rotation page, and then rotates in each of the three ways that the guides have set up.
+func (r *reader) rotate() {
+	r.follow(r.steps("docs/rotation.md"))
+	for _, name := range []string{"gl-prod", "ap-prod", "ar-prod"} {
+		r.as("operator").Write("rotate/"+name, nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "rotation_phase": "idle"})
+	}
+}
+
+func (r *reader) moveOffPasswords() {
+	password := r.as("application").Read("creds/gl-prod").Text("password")
+	if !r.oracle.Pod().HasPassword("API_USER_B", password) {
+		r.t.Error("the application does not read the password of the pair's second account")
+	}
+	// The page must also work for a reader who has not allowed the identity domain for a directory.
+	r.run("administrator", "vault write oracle-financials/config allowed_hosts=localhost")
+	signer, rest := cut(r.t, r.steps(tokensPage), "2.")
+	r.follow(signer)
+	r.importCertificate()
+	output := r.follow(rest)
+	r.wantIn(output, `"items"`)
+	r.wantIn(output, "recently_read")
+	for name, access := range map[string]string{"gl-prod": "token", "ap-prod": "both", "ar-prod": "both"} {
+		r.as("operator").Read("status/" + name).Has(e2etest.Fields{"access": access, "severity": "ok"})
+	}
+	if r.oracle.Pod().HasPassword("API_USER_B", password) {
+		r.t.Error("the retired password still works")
+	}
+	r.makeMistakes()
+}
+
+// makeMistakes causes the mistakes in the table "What goes wrong", and compares the signer's message with the table.
+func (r *reader) makeMistakes() {
+	page := string(e2etest.ReadAll(r.t, filepath.Join(root, tokensPage)))
+	pod, admin := r.oracle.Pod(), r.as("administrator")
+	must := func(err error) { e2etest.MustDo(r.t, err) }
+	patch := func(field, value string) {
+		admin.Patch("signers/fin", e2etest.Fields{field: value}).Want(http.StatusOK)
+	}
+	want := func(message string, repair func()) {
+		r.t.Helper()
+		r.wantIn(admin.Write("signers/fin/check", nil).Text("message"), message)
+		r.wantIn(page, message+"` |")
+		repair()
+		admin.Write("signers/fin/check", nil).Has(e2etest.Fields{"state": "ok"})
+	}
+	forAllUsers := func(change func(string) error) {
+		for _, user := range pod.States() {
+			must(change(user.Name))
+		}
+	}
+
+	must(pod.Domain.UnassignCertificate(application, r.alias()))
+	want("refuses the application", func() {
+		must(pod.Domain.AssignCertificate(application, r.alias(), e2etest.ReadAll(r.t, filepath.Join(r.dir, "fin.pem"))))
+	})
+	must(pod.Domain.SetApplicationActive(application, false))
+	want("refuses the application", func() { must(pod.Domain.SetApplicationActive(application, true)) })
+	patch("client_id", "another")
+	want("refuses the application", func() { patch("client_id", application) })
+	pod.AdvanceClock(time.Hour)
+	want("refuses the application", func() { pod.AdvanceClock(-time.Hour) })
+	forAllUsers(pod.Disable)
+	patch("client_id", "another") // A change makes the signer unproven, as a new one is.
+	patch("client_id", application)
+	want("does not trust the assertion", func() { forAllUsers(pod.Enable) })
+	patch("scope", "urn:opc:resource:consumer::all")
+	want("does not know the scope", func() { patch("scope", pod.Domain.FusionScope()) })
+	must(pod.SetSwitches(oraclesim.Switches{DomainErrorForm: "bare"}))
+	patch("client_id", "another")
+	want("gives no reason", func() { patch("client_id", application) })
+	must(pod.SetSwitches(oraclesim.Switches{}))
+	patch("ca_cert", "")
+	want("has not answered", func() { patch("ca_cert", string(pod.CACertPEM())) })
+}
+
+func (r *reader) useProxy() {
+	r.wantIn(r.follow(r.steps("docs/proxy.md")), `"items"`)
+	r.follow(r.steps("docs/proxy-https.md"))
+	// The flag --connect-to stands in for the hosts file and for port 443.
+	login := r.as("application").Read("connector/gl-prod")
+	resources := "https://" + podHost + "/fscmRestApi/resources/"
+	r.wantIn(r.run(anonymous, "curl -sSf --cacert proxy.crt --connect-to ::"+r.proxy+" "+resources+"latest/ledgersLOV --user '"+
+		login.Text("oracle-financials-username")+":"+login.Text("oracle-financials-password")+"'"), `"`+resources)
+}
+
+func (r *reader) renewKey() {
+	byHand, automatically := cut(r.t, r.steps("docs/key-renewal.md"), "Automatically")
+	operator := r.as("operator")
+	renewed := func(old string) bool {
+		return r.alias() != old && operator.Read("signers/fin/certificate").Text("phase") == "current"
+	}
+	old := r.alias()
+	r.follow(byHand[:1])
+	r.importCertificate()
+	r.wantIn(r.follow(byHand[1:]), old)
+	if !renewed(old) {
+		r.t.Fatal("the signer does not use the imported key")
+	}
+	old = r.alias()
+	r.follow(automatically)
+	operator.Write("signers/fin/rotate", nil).Want(http.StatusOK)
+	operator.Write("sweep", nil).Want(http.StatusOK)
+	e2etest.Await(r.t, 2*time.Minute, "the directory to import the next key", func() bool { return renewed(old) })
+}
+
+// endPasswordLogins checks the table "If Oracle ends password logins", and the command below it.
+func (r *reader) endPasswordLogins() {
+	command := regexp.MustCompile("`(vault write oracle-financials/config .+)`").FindSubmatch(e2etest.ReadAll(r.t, filepath.Join(root, tokensPage)))
+	r.run("administrator", string(command[1]))
+	e2etest.MustDo(r.t, r.oracle.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+	r.as("operator").Write("check/gl-prod", nil).Has(e2etest.Fields{"reason": "logged_in"})
+	r.as("operator").Write("check/ar-prod", nil).Has(e2etest.Fields{"reason": "password_logins_ended"})
+}
+
+// checkRunbookPermissions asks Vault whether each vault command of the alerts' pages is permitted to the role that the page names.
+func (r *reader) checkRunbookPermissions() {
+	pages, err := fs.Glob(os.DirFS(root), "docs/runbook/OracleFinancials*.md")
+	if err != nil || len(pages) == 0 {
+		r.t.Fatalf("found no pages: %v", err)
+	}
+	command := regexp.MustCompile(`vault (\w+)(?: -\S+)* (oracle-financials/\S+)`)
+	for _, page := range pages {
+		for _, s := range readSteps(r.t, page, "operator") {
+			for _, found := range command.FindAllStringSubmatch(s.commands, -1) {
+				needed, path := found[1], found[2]
+				switch needed {
+				case "write":
+					needed = "update"
+				case "list":
+					path += "/"
+				}
+				granted, err := r.vault.Client().Sys().CapabilitiesWithContext(r.t.Context(), r.token(s.role), path)
+				if err != nil || !slices.Contains(granted, needed) {
+					r.t.Errorf("%s: %s: the %s has only %v (%v)", page, found[0], s.role, granted, err)
+				}
+			}
+		}
+	}
+}
+
+// checkRolesStayApart checks the limits that the setup page gives for the Vault policies.
+func (r *reader) checkRolesStayApart() {
+	for _, role := range []string{"administrator", "operator", "auditor", "agent"} {
+		for _, path := range []string{"creds/gl-prod", "connector/gl-prod", "token/gl-prod"} {
+			r.as(role).Read(path).Want(http.StatusForbidden)
+		}
+	}
+	r.as("operator").Write("moves/prod", nil).Want(http.StatusForbidden)
+	r.as("administrator").Write("move/prod", nil).Want(http.StatusForbidden)
+	r.as("auditor").Read("audit").Want(http.StatusOK)
+	for _, path := range []string{"config", "integrations/gl-prod", "policies/default", "directories/pod", "signers/fin", "moves/prod", "rotate/ap-prod"} {
+		r.as("auditor").Write(path, nil).Want(http.StatusForbidden)
+	}
+}
