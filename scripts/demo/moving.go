@@ -9,13 +9,13 @@ const (
 )
 
 func moving(f facts) chapter {
-	return chapter{title: "31 March 2027: Oracle ends password logins", scenes: []scene{
+	return chapter{title: "Tokens, which Oracle is reported to require by 31 March 2027", scenes: []scene{
 		{
 			say: "This chapter uses a third user, for Cash Management.",
 			run: f.oracle("user add CM_USER --access CM=granted --password-file " + stage.PasswordFile), show: []string{"name", "access"},
 		},
 		{
-			say: "From that day on, the pod accepts only access tokens. Its identity domain issues them to clients with a trusted key. The engine " +
+			say: "After that day, a pod may accept only access tokens. Its identity domain issues them to clients with a trusted key. The engine " +
 				"creates such a key, which nobody can read. Its certificate must be imported into Oracle once a year. An administrator can do " +
 				"that, or the engine with a client that has the right to do it, as in this demo.",
 			run: f.oracle("client add KEYS --rights read_users,manage_certificates --secret-file " + stage.ClientSecretFile),
@@ -44,7 +44,7 @@ func moving(f facts) chapter {
 				" ca_cert=@" + stage.CAFile + " modules=CM signer=fin",
 			show: []string{"state", "credential_version"}, want: []string{"state ok"},
 		},
-		{say: "Oracle ends password logins.", run: f.oracle("switch set password_logins_ended=true"), show: []string{"password_logins_ended=true"}, want: []string{"password_logins_ended=true"}},
+		{say: "Suppose that Oracle ends password logins.", run: f.oracle("switch set password_logins_ended=true"), show: []string{"password_logins_ended=true"}, want: []string{"password_logins_ended=true"}},
 		{
 			say: "Oracle rejects the password, but the token of the same user works. No application reads this password, so it is only a warning.",
 			run: "vault write -f " + stage.EngineName + "/check/cm-prod", show: []string{"access", "severity", "reason", "message"},

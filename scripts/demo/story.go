@@ -16,7 +16,7 @@ const closing = "Vault, the plugin and the simulator are stopped, and their file
 
 const nextSteps = `make dev     keeps the same Vault and simulator running, and lists commands to try
 README.md    what the engine is for, and how to install it
-docs/move-off-passwords.md    what to do before 31 March 2027
+docs/move-off-passwords.md    how to replace passwords by tokens
 `
 
 // The paths that the story uses most.

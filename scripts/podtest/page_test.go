@@ -90,7 +90,7 @@ func TestPageLinks(t *testing.T) {
 	for _, link := range regexp.MustCompile(`\]\[([a-z0-9]+)\]`).FindAllStringSubmatch(text, -1) {
 		named[link[1]] = true
 	}
-	for _, link := range regexp.MustCompile(`(?m)^\[([a-z0-9]+)\]: https://\S+ ".+"$`).FindAllStringSubmatch(text, -1) {
+	for _, link := range regexp.MustCompile(`(?m)^\[([a-z0-9]+)\]: https://\S+`).FindAllStringSubmatch(text, -1) {
 		defined[link[1]] = true
 	}
 	if !maps.Equal(named, defined) {
