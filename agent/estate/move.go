@@ -1,6 +1,7 @@
 package estate
 
 import (
+	"cmp"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -20,9 +21,10 @@ type Token struct {
 
 // Usage describes the reads of an integration's password.
 type Usage struct {
-	Since    *time.Time `json:"since"` // the time at which the plugin process started counting
-	LastRead *time.Time `json:"password_last_read_time"`
-	Readers  []Reader   `json:"password_readers"` // the latest first, at most 20
+	Since      *time.Time `json:"since"`                // the time at which the plugin process started counting
+	ReadsSince *time.Time `json:"password_reads_since"` // like Since, but survives restarts; nil with older engines
+	LastRead   *time.Time `json:"password_last_read_time"`
+	Readers    []Reader   `json:"password_readers"` // the latest first, at most 20
 }
 
 // Reader is a Vault client that has read a password.
@@ -66,6 +68,7 @@ func Steps() []Step {
 
 // NextStep returns the next step in the integration's migration to tokens.
 func (s Status) NextStep(now time.Time) Step {
+	since := cmp.Or(s.Usage.ReadsSince, s.Usage.Since)
 	switch {
 	case s.Access == "":
 		return StepUnknown
@@ -73,8 +76,7 @@ func (s Status) NextStep(now time.Time) Step {
 		return StepEnable
 	case s.Token == nil:
 		return StepSigner
-	case s.Token.Reason == account.ReasonSigner, s.Token.State == account.StateDisabled,
-		s.Token.Severity == account.SeverityCritical && s.Token.State != account.StateUnreachable:
+	case s.Token.Reason == account.ReasonSigner, s.Token.Severity == account.SeverityCritical && s.Token.State != account.StateUnreachable:
 		return StepToken
 	case s.Token.LastSuccess == nil, s.Token.State == account.StateUnreachable:
 		return StepVerify
@@ -82,7 +84,7 @@ func (s Status) NextStep(now time.Time) Step {
 		return StepDone
 	case len(s.Usage.StillReads(now)) > 0:
 		return StepReaders
-	case s.Usage.LastRead == nil && (s.Usage.Since == nil || now.Sub(*s.Usage.Since) < account.UsageWindow):
+	case s.Usage.LastRead == nil && (since == nil || now.Sub(*since) < account.UsageWindow):
 		return StepWait
 	}
 	return StepRemove

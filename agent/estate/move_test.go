@@ -33,6 +33,7 @@ func TestTheNextStepOffAPassword(t *testing.T) {
 		"not read for 35 days":          {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(account.UsageWindow)}, estate.StepRemove},
 		"never read, counted for long":  {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.UsageWindow)}}, estate.StepRemove},
 		"never read, counted for a day": {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: ago(account.Day)}}, estate.StepWait},
+		"never read, restarted today":   {estate.Status{Access: account.AccessBoth, Token: works, Usage: estate.Usage{Since: &now, ReadsSince: ago(account.UsageWindow)}}, estate.StepRemove},
 		"nobody counts":                 {estate.Status{Access: account.AccessBoth, Token: works}, estate.StepWait},
 		"read by a monthly job":         {estate.Status{Access: account.AccessBoth, Token: works, Usage: read(31 * account.Day)}, estate.StepReaders},
 		"disabled":                      {estate.Status{Access: account.AccessToken, Token: works, Disabled: true}, estate.StepEnable},

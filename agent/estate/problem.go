@@ -57,5 +57,14 @@ func (p Problem) SameMessage() bool {
 	return !slices.ContainsFunc(p, func(s Status) bool { return s.Message != p[0].Message })
 }
 
+// Hint returns advice for repairing all affected integrations with one command, or "" if there is none.
+func (p Problem) Hint() string {
+	refused := []account.Reason{account.ReasonRefused, account.ReasonWrongPassword, account.ReasonSetElsewhere}
+	if len(p) == 1 || !slices.Contains(refused, p[0].Reason) || !slices.ContainsFunc(p, func(s Status) bool { return s.Directory != "" }) {
+		return ""
+	}
+	return "If the environment was refreshed, one command replaces all passwords of the pod: see oracle-financials-agent recover --help."
+}
+
 // Pod returns the host and port of ServerURL, which the engine has normalized.
 func (s Status) Pod() string { return strings.TrimPrefix(s.ServerURL, "https://") }

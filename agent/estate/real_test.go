@@ -46,10 +46,18 @@ func TestTheEngineIsUnderstoodOnTheWayOffAPassword(t *testing.T) {
 		t.Errorf("with a reader of the password: %s, %+v", step, known.Statuses[0].Usage)
 	}
 	if _, step = report(account.UsageWindow + time.Hour); step != estate.StepRemove {
-		t.Errorf("a week later: %s", step)
+		t.Errorf("35 days later: %s", step)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 	if known, step = report(0); step != estate.StepDone || known.Access[account.AccessToken] != 1 || known.Statuses[0].Expiry != nil {
 		t.Errorf("without a password: %s, %+v", step, known)
+	}
+	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"disabled": true})
+	if known, step = report(0); step != estate.StepToken || known.Statuses[0].SignersFault() != "fin" || !known.Signers[0].Disabled {
+		t.Errorf("with a disabled signer: %s, %+v", step, known)
+	}
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})
+	if known, step = report(0); step != estate.StepEnable || known.Statuses[0].Owner != "Treasury" || known.Statuses[0].Usage.ReadsSince == nil {
+		t.Errorf("disabled: %s, %+v", step, known)
 	}
 }

@@ -144,7 +144,7 @@ func (s Status) SignersFault() string {
 		return ""
 	}
 	switch s.Token.Reason {
-	case account.ReasonSigner, "signer_disabled", account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
+	case account.ReasonSigner, account.ReasonSignerDisabled, account.ReasonCertificateExpiring, account.ReasonCertificateExpired:
 		return s.Token.Signer
 	default:
 		return ""

@@ -58,6 +58,8 @@ type Status struct {
 	Token  *Token         `json:"token"`  // nil if the integration has no signer
 	Usage  Usage          `json:"usage"`
 
+	Invalidated bool `json:"password_invalidated"` // the removed password no longer works in Oracle
+
 	// Said is the engine's raw JSON. The agent's JSON outputs use it, so they include fields added by a newer engine.
 	Said json.RawMessage `json:"-"`
 }

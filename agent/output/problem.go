@@ -47,6 +47,9 @@ func (e Estate) explain(p estate.Problem) []string {
 	} else {
 		lines = append(lines, "For "+e.names(p[:1])+" (status NAME shows the others): "+p[0].Message)
 	}
+	if hint := p.Hint(); hint != "" {
+		lines = append(lines, hint)
+	}
 	if owners := p.Owners(); len(owners) > 0 {
 		lines = append(lines, "Owned by: "+shortList(owners, maxListed))
 	}

@@ -15,7 +15,7 @@ func TestEqualProblemsOfAPodAreExplainedOnce(t *testing.T) {
 	t.Parallel()
 	var e output.Estate
 	add := func(name, url, reason string) {
-		fields := fmt.Sprintf(`"server_url":%q,"reason":%q,"owner":"Treasury"`, url, reason)
+		fields := fmt.Sprintf(`"server_url":%q,"reason":%q,"owner":"Treasury","directory":"d"`, url, reason)
 		e.Statuses = append(e.Statuses, status(t, "m", name, account.SeverityCritical, account.StateRejected, fields))
 	}
 	for i := range 60 {
@@ -28,7 +28,7 @@ func TestEqualProblemsOfAPodAreExplainedOnce(t *testing.T) {
 		if n := strings.Count(text, "What to do"); n != 3 || len(text) > limit {
 			t.Errorf("%s has %d messages in %d bytes:\n%s", format, n, len(text), text)
 		}
-		for _, want := range []string{"60 integrations on test.example", "52 more", "about other-pod", "about other-reason", "Treasury"} {
+		for _, want := range []string{"60 integrations on test.example", "52 more", "recover", "about other-pod", "about other-reason", "Treasury"} {
 			if !strings.Contains(text, want) {
 				t.Errorf("%s lacks %q:\n%s", format, want, text)
 			}

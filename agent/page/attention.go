@@ -15,6 +15,7 @@ const maxItems = 12
 type item struct {
 	line
 	Message    string
+	Hint       string
 	Example    bool // the other integrations have different messages
 	Since      moment
 	Owners     []string
@@ -51,7 +52,7 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 	mount := &s.Mounts[slices.IndexFunc(s.Mounts, func(m estate.Mount) bool { return m.Path == p[0].Mount })]
 	first, owners := row{&p[0], mount}, p.Owners()
 	it := item{
-		line: lineOf(first, now), Message: first.Message, Example: !p.SameMessage(),
+		line: lineOf(first, now), Message: first.Message, Example: !p.SameMessage(), Hint: p.Hint(),
 		Since:  momentOf(slices.MinFunc(p, func(a, z estate.Status) int { return estate.CompareTimes(a.Since, z.Since) }).Since, now),
 		Owners: owners[:min(len(owners), maxNamed)], MoreOwners: max(0, len(owners)-maxNamed), OthersMore: max(0, len(p)-1-maxNamed),
 		OthersLink: query{

@@ -68,7 +68,7 @@ func TestDoneNeedsAWorkingToken(t *testing.T) {
 	for reason, want := range map[account.Reason]estate.Step{
 		account.ReasonLoggedIn: estate.StepDone, account.ReasonCertificateExpiring: estate.StepDone,
 		account.ReasonSigner: estate.StepToken, account.ReasonTokenDenied: estate.StepToken, account.ReasonTokenRefused: estate.StepToken,
-		account.ReasonNotSigned: estate.StepToken, account.ReasonCertificateExpired: estate.StepToken,
+		account.ReasonSignerDisabled: estate.StepToken, account.ReasonNotSigned: estate.StepToken, account.ReasonCertificateExpired: estate.StepToken,
 		account.ReasonTimeout: estate.StepVerify, account.ReasonHostNotAllowed: estate.StepVerify,
 	} {
 		state, severity := reason.ShownAs()
@@ -120,5 +120,15 @@ func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
 	wantText(t, classed(page, "timeline")[0], "failed", "account GL_B", "added A, B; removed C")
 	if got := attr(classed(page, "knot")[0], "class"); got != "knot warning" {
 		t.Errorf("the icon of a failed rotation has the class %q", got)
+	}
+}
+
+func TestRemovedPasswordIsInvalidatedOnce(t *testing.T) {
+	for _, invalidated := range []bool{false, true} {
+		gl := well("gl").with(signed("token")).with(says{"directory": "d", "password_invalidated": invalidated})
+		page := fixed{snapshot: snapshotOf(mounted(t, "m", nil, gl))}.page(t, "/integrations/m/gl")
+		if advised := strings.Contains(text(page), "vault write m/retire/gl invalidate=true"); advised == invalidated {
+			t.Errorf("invalidated is %t, and advised is %t", invalidated, advised)
+		}
 	}
 }

@@ -136,7 +136,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 		}
 		if e.Result != "" {
 			o.Result = &mark{Word: e.Result, Tone: toneOK}
-			if e.Result != "rotated" {
+			if e.Result != string(account.ResultRotated) {
 				o.Result.Tone = toneWarning
 			}
 			if toneRank(o.Result.Tone) < toneRank(o.Tone) { // a failed rotation can leave the state ok

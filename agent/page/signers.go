@@ -46,9 +46,6 @@ func signersOf(mounts []mountLine, now time.Time) (lines []signerLine, inTrouble
 			if standing == estate.SignerCertificateExpiring || standing == estate.SignerCertificateExpired {
 				view.EndsTone = view.Mark.Tone
 			}
-			if s.Disabled {
-				view.Message = "The signer is disabled in Vault and gets no tokens. To enable it, patch signers/" + s.Name + " with disabled=false."
-			}
 			if view.Trouble() {
 				inTrouble++
 			}

@@ -65,7 +65,15 @@ func adviceOf(r row, now time.Time, readers int) advice {
 		n.Text = "The token works, and the password has not been read for 35 days. Unless a quarterly or yearly job needs it, " + retire
 		n.Command = command
 	case estate.StepDone:
-		n.Text = "The token works, and Vault stores no password. Oracle accepts an earlier password until it is invalidated or reset, or expires."
+		n.Text = "The token works, and Vault stores no password. "
+		switch {
+		case r.Invalidated:
+			n.Text += "The old password no longer works in Oracle."
+		case r.Directory != "":
+			n.Text, n.Command = n.Text+"An old password may still work in Oracle. To replace it with one that nobody knows:", command
+		default:
+			n.Text += "An old password works in Oracle until it expires or you reset it in Fusion."
+		}
 	case estate.StepUnknown:
 		n.Text = "The engine of this mount is too old to support tokens."
 	}

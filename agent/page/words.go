@@ -117,9 +117,9 @@ func verdictWords(r row) string {
 // reasonWords returns a sentence for a reason that its state describes poorly, and otherwise "".
 func reasonWords(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
-	case "disabled_in_vault":
+	case account.ReasonDisabled:
 		return "The integration is disabled in Vault."
-	case "signer_disabled":
+	case account.ReasonSignerDisabled:
 		return "Its signer is disabled in Vault."
 	case account.ReasonUnsettled:
 		return "A password change got no answer, and it is not known yet which password is current."
@@ -150,9 +150,9 @@ func effectWords(r row) string {
 	switch r.Reason { //nolint:exhaustive // the state describes the others
 	case account.ReasonPasswordsEnded:
 		return "Applications that read its password cannot log in. Applications that read its token can."
-	case "disabled_in_vault":
+	case account.ReasonDisabled:
 		return "Vault gives applications no password and no token. Oracle still accepts those that were read before."
-	case account.ReasonSigner, "signer_disabled":
+	case account.ReasonSigner, account.ReasonSignerDisabled:
 		return "Applications that use it lose access when their current token expires."
 	case account.ReasonAllModulesForbidden:
 		return "Applications that use it get no data."
@@ -225,7 +225,7 @@ func kindWords(k account.EventKind) string {
 		return "Hold released"
 	case account.EventReconcile:
 		return "Reconciled"
-	case "roles":
+	case account.EventRoles:
 		return "Roles changed"
 	case account.EventPause:
 		return "Pause"

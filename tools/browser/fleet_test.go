@@ -58,7 +58,7 @@ func fleet(t testing.TB) scene {
 	events := []estate.Event{
 		{Time: now.Add(-54 * day), Kind: account.EventRotation, Result: "failed"},
 		{Time: now.Add(-53 * day), Kind: account.EventRotation, Result: "rotated"},
-		{Time: now.Add(-2 * day), Kind: "roles", RolesAdded: roles},
+		{Time: now.Add(-2 * day), Kind: account.EventRoles, RolesAdded: roles},
 	}
 	for i := range events {
 		e := &events[i]
