@@ -1,6 +1,6 @@
-# What watches the credentials: it sees every state, may start checks and sweeps, and can neither
-# read nor choose a password, nor read a token. force is denied: it would spend logins that people may need. Vault's default
-# policy, which every login has unless it was told otherwise, lets it look at its own token and renew it.
+# The agent reads all states, and starts checks and sweeps. It cannot read or set a password, or read a token.
+# force is denied, because it spends logins that an operator may need. The agent also needs Vault's
+# default policy, to look up and renew its own token.
 
 path "oracle-financials/report" {
   capabilities = ["read"]

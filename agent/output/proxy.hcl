@@ -1,4 +1,4 @@
-# The proxy of an integration passes on its access, and lets programs in by what connector/ shows. It reads nothing else.
+# The proxy reads the credential of one integration, and the login that connector/ shows to programs.
 # Replace gl-prod by the integration's name.
 
 path "oracle-financials/token/gl-prod" {
