@@ -72,6 +72,7 @@ func (s Status) RotationOff() bool {
 // RolesChange is a change of a user's roles in Oracle.
 type RolesChange struct {
 	Time    time.Time `json:"time"`
+	Account string    `json:"account"` // the Oracle user name
 	Added   []string  `json:"added"`
 	Removed []string  `json:"removed"`
 }

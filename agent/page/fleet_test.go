@@ -55,13 +55,13 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 func TestImportedUserCanBeFound(t *testing.T) {
 	f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("other"), well("gl").with(says{
 		"owner": "Zoë <R&D>", "description": "Nightly journals", "auto_rotate": false, "next_rotation_time": nil,
-		"roles_change": says{"time": in(-time.Hour), "added": []string{"Auditor"}},
+		"roles_change": says{"time": in(-time.Hour), "account": "GL_B", "added": []string{"Auditor"}},
 	})))}
 	for _, search := range []string{"ZO%C3%8B", "journals+nightly", keywordRotationOff, keywordRoles} {
 		wantText(t, classed(f.page(t, "/?q="+search), "list")[0], "of 1 that match", "Zoë <R&D>", "Nightly journals", "not rotating yet")
 	}
 	wantText(t, f.follow(t, classed(f.page(t, "/"), "aside")[0]), "of 1 that match")
-	wantText(t, f.page(t, "/integrations/m/gl"), "Zoë <R&D>", "Nightly journals", "auto_rotate=true", "added Auditor")
+	wantText(t, f.page(t, "/integrations/m/gl"), "Zoë <R&D>", "Nightly journals", "auto_rotate=true", "roles of GL_B", "added Auditor")
 }
 
 func TestDoneNeedsAWorkingToken(t *testing.T) {

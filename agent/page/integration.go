@@ -71,7 +71,7 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 		v.Step = &step
 	}
 	if c := r.RolesChange; c != nil {
-		v.Roles = fact{Text: c.String(), At: momentAt(c.Time, now)}
+		v.Roles = fact{Term: c.Account, Text: c.String(), At: momentAt(c.Time, now)}
 	}
 	if p.fault != nil {
 		v.HistoryFault = p.fault.Error()
