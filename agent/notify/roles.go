@@ -31,10 +31,10 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 		text += "\nRemoved: " + strings.Join(change.Removed, ", ")
 	}
 	// The hash distinguishes two changes within one second.
-	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), sha256.Sum256(fmt.Append(nil, change.Added, change.Removed)))
+	event := fmt.Sprintf("%d-%.4x", change.Time.Unix(), sha256.Sum256(fmt.Append(nil, change.Account, change.Added, change.Removed)))
 	f.RoleChanges = append(f.RoleChanges, Incident{
 		Key: keyOf("roles", status.Mount, status.Name, event), State: StateRolesChanged, Severity: account.SeverityWarning,
-		Title: titleOf(status.Name, StateRolesChanged), Text: text, Since: change.Time,
+		Title: fmt.Sprintf("%s: roles of %s changed", status.Name, change.Account), Text: text, Since: change.Time,
 		Mount: status.Mount, Name: status.Name, URL: status.ServerURL, About: aboutOf(status),
 	})
 }

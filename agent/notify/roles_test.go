@@ -31,7 +31,7 @@ func restarting(t *testing.T, to config.Receiver) func(n int, after time.Duratio
 }
 
 func gains(s *estate.Status) {
-	s.RolesChange = &estate.RolesChange{Time: start, Added: []string{"ADMIN"}}
+	s.RolesChange = &estate.RolesChange{Time: start, Account: "GL_B", Added: []string{"ADMIN"}}
 }
 
 func loses(s *estate.Status) {
@@ -42,7 +42,7 @@ func TestRoleChangeIsSentOnce(t *testing.T) {
 	t.Parallel()
 	expect := restarting(t, everything())
 	status := one("gl", account.StateOK, 2, gains)
-	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" || !strings.Contains(m.Text, "Added: ADMIN") {
+	if m := expect(1, 0, status)[0]; m.Kind != receiver.Roles || m.Name != "gl" || !strings.Contains(m.Title, "GL_B") || !strings.Contains(m.Text, "Added: ADMIN") {
 		t.Errorf("got %+v", m)
 	}
 	expect(0, time.Minute) // the row is missing for a moment
