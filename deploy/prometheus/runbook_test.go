@@ -22,7 +22,7 @@ const (
 // pages are the pages of the runbook, by the alert that each is for.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
-	files, err := filepath.Glob(filepath.Join(runbook, "*.md"))
+	files, err := filepath.Glob(filepath.Join(runbook, "[A-Z]*.md")) // pages in lower case are for incidents without an alert
 	if err != nil {
 		t.Fatal(err)
 	}
