@@ -168,7 +168,8 @@ func (s *sheet) isDecoration(cells []string) bool {
 			return false
 		}
 	}
-	return !hasText(s.value(cells, fieldUsername) + s.value(cells, fieldPassword) + s.value(cells, fieldURL))
+	username := s.value(cells, fieldUsername)
+	return (!hasText(username) || fold(username) == "total") && !hasText(s.value(cells, fieldPassword)+s.value(cells, fieldURL))
 }
 
 // checkShape returns an error if the cells of a row do not line up with the header.

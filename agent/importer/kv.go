@@ -51,7 +51,7 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	}
 	// root may itself be a secret, and then needs no permission to list.
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
-		if len(secrets) == 0 && r.entries == 0 {
+		if r.entries == 0 {
 			r.source.Users = nil
 		}
 		r.add(folder, path.Base(folder), data)

@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode"
 
+	"golang.org/x/text/unicode/norm"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
@@ -110,9 +112,16 @@ func (o Options) expandName(name, username, pod string) string {
 	return strings.NewReplacer("{name}", name, "{username}", username, "{pod}", pod).Replace(cmp.Or(o.Name, "{name}"))
 }
 
-var notInName = regexp.MustCompile(`[^\w.-]+`)
+var (
+	notInName = regexp.MustCompile(`[^\w.-]+`)
+	accents   = regexp.MustCompile(`\p{Mn}`)
+)
 
-func slug(text string) string { return strings.Trim(notInName.ReplaceAllString(text, "-"), "-.") }
+// slug converts text to a name.
+func slug(text string) string {
+	text = accents.ReplaceAllString(norm.NFD.String(text), "")
+	return strings.Trim(notInName.ReplaceAllString(text, "-"), "-.")
+}
 
 // minPassword is the length that Oracle's weakest password policy requires.
 const minPassword = 8

@@ -47,7 +47,7 @@ func parseUsername(text string) (string, error) {
 	if strings.Contains(text, ":") || strings.ContainsFunc(text, isInvisible) {
 		return "", errors.New("must not contain a colon or an invisible character")
 	}
-	return text, nil
+	return norm.NFC.String(text), nil
 }
 
 // checkPassword returns text unchanged. It reports the slips that the engine would refuse, so that a dry run shows them too.
