@@ -87,7 +87,7 @@ func TestEveryWayOfSavingGivesTheSameUsers(t *testing.T) {
 func TestBadRowHasItsPositionAndLeavesTheOthers(t *testing.T) {
 	for row, column := range map[string]string{
 		"B,,": "B", ",b,": "A", "B, b,": "B", "B,b ,": "B", "B,b\u200b,": "B", `B,"b,`: "B", `B,"b"c,`: "B", `B,b,"open`: "C",
-		"B,b,c,": "D", "B,b,c,d": "D", "a,a,": "A", "B," + canary + ",it is " + canary: "C", "B;b;c": "B",
+		"B,b,c,": "D", "B,b,c,d": "D", "a,a,": "A", "B," + canary + ",it is " + canary: "C", "B;b;c": "B", canary + ",B,": "A",
 	} {
 		t.Run(row, func(t *testing.T) {
 			source := read(t, "user,password,description\nA,a,\n\n"+row+"\nC,c,5\"\n", options())
@@ -146,6 +146,13 @@ func TestDates(t *testing.T) {
 				t.Errorf("%q in order %q: got %s, want %s", text, c.order, got, c.want)
 			}
 		}
+	}
+}
+
+func TestPasswordInPlaceOfTheUserIsHidden(t *testing.T) {
+	u := read(t, "user,password\n"+canary+",Other-12345\n", options()).Users[0]
+	if text := u.label() + u.redact("integrations/"+u.name()+" has no user "+canary); u.Err != nil || showsCanary(text) {
+		t.Error(text, u.Err)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"net/http"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -200,13 +201,16 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	r.source.Users = append(r.source.Users, user)
 }
 
-// kvText returns a JSON value as text. A number keeps the digits with which it was stored.
+// exactNumber matches the numbers whose digits are certain. KV 2 returns numbers as float64, which rounds long ones and turns 1.50 into 1.5.
+var exactNumber = regexp.MustCompile(`^\d{1,15}$`)
+
+// kvText returns a JSON value as text, and reports whether that is possible without a change.
 func kvText(field string, value any) (text string, ok bool) {
 	switch value := value.(type) {
 	case string:
 		return value, true
 	case json.Number:
-		return value.String(), true
+		return value.String(), exactNumber.MatchString(value.String())
 	case []any:
 		for _, item := range value {
 			text += fmt.Sprint(item) + ","

@@ -17,6 +17,7 @@ import (
 // Engine is the part of *engine.Engine that an import uses.
 type Engine interface {
 	Read(ctx context.Context, mount, path string, query url.Values, out any) error
+	List(ctx context.Context, mount, path string) ([]string, error)
 	Write(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 }
 
@@ -27,6 +28,7 @@ type target struct {
 	names    map[string]bool
 	accounts map[account.ID]string // the integration of each account
 	entries  map[string]entry      // by path
+	lists    map[string][]string   // the names in a folder, or nil if it cannot be listed
 }
 
 // An entry holds the restrictions of the mount's config, a directory or a signer. Policies have none.
@@ -58,14 +60,17 @@ func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, ru
 	report := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}
 	for i, u := range source.Users {
 		result := &report.Results[i]
-		result.Message = u.Where + ": " + result.Message
-		switch {
-		case result.Outcome == fleet.Done:
+		switch result.Outcome {
+		case fleet.Done:
 			result.Name = u.name()
-		case result.Outcome == fleet.Unchanged:
+		case fleet.Unchanged:
 			result.Name = t.accounts[u.id()]
-		case result.Outcome == fleet.Planned:
+		case fleet.Planned:
 			result.Name = cmp.Or(u.label(), u.Where)
+		default: // the position stands in for the name
+		}
+		if result.Name != u.Where {
+			result.Message = u.Where + ": " + result.Message
 		}
 	}
 	if slices.ContainsFunc(report.Results, func(r fleet.Result) bool { return r.Outcome == fleet.Done || r.Outcome == fleet.Planned }) {
@@ -76,7 +81,10 @@ func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, ru
 }
 
 func newTarget(e Engine, mount estate.Mount) *target {
-	t := &target{engine: e, mount: mount.Path, names: map[string]bool{}, accounts: map[account.ID]string{}, entries: map[string]entry{}}
+	t := &target{
+		engine: e, mount: mount.Path, names: map[string]bool{}, accounts: map[account.ID]string{},
+		entries: map[string]entry{}, lists: map[string][]string{},
+	}
 	for _, status := range mount.Statuses {
 		t.names[status.Name] = true
 		t.accounts[account.IDOf(status.Username, status.ServerURL)] = status.Name
@@ -115,9 +123,12 @@ func (t *target) checkPermitted(ctx context.Context, u User) error {
 		if u.get(ref.field) == "" {
 			continue
 		}
+		if t.lacks(ctx, ref.folder, u.get(ref.field)) {
+			return u.errorf(ref.field, `does not exist: "vault list %s/%s" shows the names`, t.mount, ref.folder)
+		}
 		e := t.entry(ctx, ref.folder+"/"+u.get(ref.field))
 		if engine.IsKind(e.err, engine.NotFound) {
-			return u.errorf(ref.field, `does not exist: "vault list %s/%s" shows the names`, t.mount, ref.folder)
+			return u.errorf(ref.field, "does not exist: correct it")
 		}
 		if e.err != nil || ref.field == "policy" {
 			continue
@@ -139,6 +150,18 @@ func (e entry) serves(name, username, serverURL string) error {
 	return account.Directory{
 		Kind: e.Kind, URL: e.URL, User: e.User, AllowedUsernames: e.Usernames, AllowedServerHosts: e.ServerHosts, AllowedIntegrations: e.Integrations,
 	}.Serves(name, username, serverURL)
+}
+
+// lacks reports whether a folder is known not to have an entry. Reading the entry instead would put name into Vault's audit log.
+func (t *target) lacks(ctx context.Context, folder, name string) bool {
+	names, found := t.lists[folder]
+	if !found {
+		if listed, err := t.engine.List(ctx, t.mount, folder); err == nil {
+			names = append([]string{}, listed...)
+		}
+		t.lists[folder] = names
+	}
+	return names != nil && !slices.Contains(names, name)
 }
 
 // entry reads a path of the mount once.

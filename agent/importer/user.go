@@ -42,10 +42,9 @@ type User struct {
 	Where string // "row 7", or the secret's path
 	Err   error  // why the user cannot be imported
 
-	values map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
-	places map[string]string       // the column or key of each field that the source has
-	// namedByUser is set if the integration's name contains the user name.
-	namedByUser bool
+	values  map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
+	places  map[string]string       // the column or key of each field that the source has
+	namedBy string                  // the field from which the name was made, or empty for a secret's path
 }
 
 // A cell is a value with the name of its column or key.
@@ -100,7 +99,15 @@ func (o Options) newUser(where, defaultName string, cells map[string]cell) User 
 	u.Err = cmp.Or(u.Err, u.checkFields())
 	name, username := cmp.Or(u.name(), slug(defaultName)), strings.ToLower(slug(u.get(fieldUsername)))
 	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
-	u.namedByUser = name == "" || strings.Contains(o.Name, "{username}")
+	if name == "" || strings.Contains(o.Name, "{username}") {
+		u.namedBy = fieldUsername
+	} else if u.name() != "" {
+		u.namedBy = fieldName
+	}
+	// The name becomes part of a path, which Vault's audit log shows even if the login fails.
+	if password := u.get(fieldPassword); u.Err == nil && password != "" && resemblesPassword(u.get(u.namedBy)) && !resemblesPassword(password) {
+		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: if they are not swapped, give a name in lower case")
+	}
 	u.values[fieldName] = secret.New(o.expandName(cmp.Or(name, username), username, slug(pod)))
 	if u.Err == nil && !engine.ValidName(u.name()) {
 		u.Err = u.errorf(fieldName, "is missing and cannot be made from the user name: add it")
@@ -125,6 +132,14 @@ func slug(text string) string {
 
 // minPassword is the length that Oracle's weakest password policy requires.
 const minPassword = 8
+
+func resemblesWeakPassword(text string) bool {
+	return len(text) >= minPassword && strings.ContainsFunc(text, unicode.IsDigit) && strings.ContainsFunc(text, unicode.IsLower)
+}
+
+func resemblesPassword(text string) bool {
+	return resemblesWeakPassword(text) && strings.ContainsFunc(text, unicode.IsUpper)
+}
 
 // checkFields returns an error if a required field is empty, or a field that status shows contains a password.
 func (u User) checkFields() error {
@@ -200,12 +215,8 @@ func (u User) request() engine.Fields {
 
 // label returns the name to show before Oracle has accepted the user, or "" if the name might be a password in the wrong column.
 func (u User) label() string {
-	origin := u.name()
-	if u.namedByUser {
-		origin = u.get(fieldUsername)
-	}
-	has := func(class func(rune) bool) bool { return strings.ContainsFunc(origin, class) }
-	if has(unicode.IsDigit) && has(unicode.IsLower) && (u.namedByUser || has(unicode.IsUpper)) {
+	origin := u.get(u.namedBy)
+	if resemblesPassword(origin) || u.namedBy == fieldUsername && resemblesWeakPassword(origin) {
 		return ""
 	}
 	return u.name()
