@@ -61,30 +61,24 @@ type Period struct{ From, To time.Time }
 
 func (p Period) contains(at time.Time) bool { return !at.Before(p.From) && at.Before(p.To) }
 
-// PasswordState describes an integration's password and the rules for it at one time.
-type PasswordState struct {
-	Policy string    `json:"policy"`
-	MaxAge int64     `json:"password_max_age"`           // in seconds, or zero for no limit
-	Set    time.Time `json:"password_set_time,omitzero"` // the earlier time for a pair, or zero without a password
-	Source string    `json:"password_set_source,omitempty"`
+func assumed(s *account.PasswordFacts) bool {
+	return s.SetSource == "assumed"
 }
 
-func (s *PasswordState) assumed() bool { return s != nil && !s.Set.IsZero() && s.Source == "assumed" }
-
 // judgeAge judges a password that was in use until end. limitChanged is when the policy's password_max_age last changed.
-func judgeAge(s *PasswordState, start, end, limitChanged time.Time) Reason {
+func judgeAge(s *account.PasswordFacts, start, end, limitChanged time.Time) Reason {
 	switch {
 	case s == nil:
 		return RecordIncomplete
-	case s.Set.IsZero():
+	case s.SetTime.IsZero():
 		return NoPassword
-	case s.MaxAge > 0 && end.Sub(s.Set) > time.Duration(s.MaxAge)*time.Second && end.After(limitChanged):
+	case s.MaxAgeSeconds > 0 && end.Sub(s.SetTime) > time.Duration(s.MaxAgeSeconds)*time.Second && end.After(limitChanged):
 		return PasswordTooOld // also with an assumed age, because the true one is greater
 	case limitChanged.After(start):
 		return PolicyChanged
-	case s.MaxAge == 0:
+	case s.MaxAgeSeconds == 0:
 		return NoLimit
-	case s.assumed():
+	case assumed(s):
 		return AgeAssumed
 	}
 	return WithinPolicy

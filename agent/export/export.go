@@ -16,6 +16,7 @@ import (
 	"strconv"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -32,21 +33,22 @@ type Engine interface {
 
 // Event is an entry of the audit record. New fields go last, because they are columns.
 type Event struct {
-	Time         time.Time      `json:"time"`
-	Mount        string         `json:"mount"`
-	Kind         string         `json:"kind"`
-	EntryType    string         `json:"entry_type"`
-	Name         string         `json:"name"`
-	Actor        string         `json:"actor"`
-	Result       string         `json:"result,omitempty"`
-	Reason       string         `json:"reason,omitempty"`
-	Account      string         `json:"account,omitempty"`
-	ServerURL    string         `json:"server_url,omitempty"`
-	Version      json.Number    `json:"credential_version,omitempty"`
-	Fields       []string       `json:"fields,omitempty"`
-	RolesAdded   []string       `json:"roles_added,omitempty"`
-	RolesRemoved []string       `json:"roles_removed,omitempty"`
-	Before       *PasswordState `json:"before,omitempty"`
+	Time         time.Time              `json:"time"`
+	Mount        string                 `json:"mount"`
+	Kind         account.AuditKind      `json:"kind"`
+	EntryType    string                 `json:"entry_type"`
+	Name         string                 `json:"name"`
+	Actor        string                 `json:"actor"`
+	Result       account.AuditResult    `json:"result,omitempty"`
+	Reason       string                 `json:"reason,omitempty"`
+	Account      string                 `json:"account,omitempty"`
+	ServerURL    string                 `json:"server_url,omitempty"`
+	Version      json.Number            `json:"credential_version,omitempty"`
+	Fields       []string               `json:"fields,omitempty"`
+	RolesAdded   []string               `json:"roles_added,omitempty"`
+	RolesRemoved []string               `json:"roles_removed,omitempty"`
+	Alias        string                 `json:"alias,omitempty"`
+	Before       *account.PasswordFacts `json:"before,omitempty"`
 }
 
 func (e Event) changes(fields ...string) bool {
@@ -134,6 +136,9 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		if len(page.Events) > 0 {
 			x.Progress(day(page.Events[0].Time), day(now), "days of "+mount.Path)
 		}
+		if page.Damaged > 0 {
+			s.Complete, inventory.damaged = false, true
+		}
 		if page.Next == "" {
 			break
 		}
@@ -174,6 +179,7 @@ const (
 
 type page struct {
 	Events        []Event   `json:"events"`
+	Damaged       int       `json:"damaged"`
 	Next          string    `json:"next"`
 	CompleteSince time.Time `json:"complete_since"`
 }

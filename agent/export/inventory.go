@@ -44,6 +44,7 @@ type User struct {
 	Directory    string         `json:"directory,omitempty"`
 	Signer       string         `json:"signer,omitempty"`
 	Roles        []string       `json:"roles,omitempty"`
+	Invalidated  bool           `json:"password_invalidated"`
 }
 
 // An inventory judges the integrations of one mount from their events. It does no I/O, and keeps no event.
@@ -53,8 +54,9 @@ type inventory struct {
 	schedules     map[string]schedule // of the existing policies
 
 	limitChanged, scheduleChanged map[string]time.Time // by policy
-	existing                      map[string]*timeline
-	deleted                       []*timeline
+	latest                        map[string]*timeline // by name, which a new integration can reuse
+	timelines                     []*timeline
+	damaged                       bool // an event could not be read, and may have concerned any integration
 }
 
 // A timeline follows one integration from its creation to its deletion.
@@ -63,33 +65,41 @@ type timeline struct {
 	judged  time.Time // the time up to which Reason is known
 	current time.Time // when the served password became current, or zero if that is not in the record
 	uses    map[string]policyUse
+
+	// An operator or a directory may supply the age of a password long after it was stored.
+	set      time.Time // when the password was really set, or zero if that is not known yet
+	earliest time.Time // the earliest set that complies with the limits so far, or zero if no verdict waits for set
 }
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]schedule) *inventory {
 	return &inventory{
 		period: period, completeSince: completeSince, schedules: schedules,
-		limitChanged: map[string]time.Time{}, scheduleChanged: map[string]time.Time{}, existing: map[string]*timeline{},
+		limitChanged: map[string]time.Time{}, scheduleChanged: map[string]time.Time{}, latest: map[string]*timeline{},
 	}
 }
 
 func (v *inventory) timeline(name string) *timeline {
-	if v.existing[name] == nil {
-		v.existing[name] = &timeline{User: User{Name: name}, uses: map[string]policyUse{}}
+	if v.latest[name] == nil {
+		v.latest[name] = &timeline{User: User{Name: name}, uses: map[string]policyUse{}}
+		v.timelines = append(v.timelines, v.latest[name])
 	}
-	return v.existing[name]
+	return v.latest[name]
 }
 
 // add takes the next event. It needs those outside the period too, because they describe passwords that were in use during it.
 func (v *inventory) add(e Event) {
 	switch e.EntryType {
 	case "policy":
-		if e.Kind == "delete" || e.changes("password_max_age") {
+		if e.Kind == account.AuditDelete || e.changes("password_max_age") {
 			v.limitChanged[e.Name] = e.Time
 		}
-		if e.Kind == "delete" || e.changes("rotation_period", "rotation_schedule", "rotation_window") {
+		if e.Kind == account.AuditDelete || e.changes("rotation_period", "rotation_schedule", "rotation_window") {
 			v.scheduleChanged[e.Name] = e.Time
 		}
 	case "integration":
+		if e.Kind == account.AuditCreate {
+			delete(v.latest, e.Name)
+		}
 		v.addTo(v.timeline(e.Name), e)
 	}
 }
@@ -97,53 +107,77 @@ func (v *inventory) add(e Event) {
 func (v *inventory) addTo(t *timeline, e Event) {
 	t.Username, t.ServerURL = cmp.Or(e.Account, t.Username), cmp.Or(e.ServerURL, t.ServerURL)
 	switch e.Kind {
-	case "create":
+	case account.AuditCreate:
 		t.Created, t.judged, t.current = e.Time, e.Time, e.Time
-	case "change":
-		// An assumed age is judged as late as possible, because an operator or a directory may yet supply the true one.
-		if !e.Before.assumed() || e.changes("password", "standby_password", "username", "standby_username", "server_url", "policy") {
-			v.advance(t, e.Before, e.Time)
-		}
-	case "rotation":
+	case account.AuditChange, account.AuditRotation:
 		v.advance(t, e.Before, e.Time)
-	case "delete":
+	case account.AuditDelete:
 		v.advance(t, e.Before, e.Time)
 		t.Deleted = e.Time
-		v.deleted = append(v.deleted, t)
-		delete(v.existing, t.Name)
+	case account.AuditRoles, account.AuditKeyRenewal:
 	}
-	if e.Result == "rotated" || e.changes("password") {
+	if e.Result == account.ResultRotated || e.changes("password") {
 		t.current = e.Time
+	}
+	if e.Result == account.ResultRotated || e.changes("password", "standby_password", "username") {
+		t.endPassword()
 	}
 	switch {
 	case !v.period.contains(e.Time):
-	case e.Result == "rotated":
+	case e.Result == account.ResultRotated:
 		t.Rotations++
-	case e.Result == "failed":
+	case e.Result == account.ResultFailed:
 		t.FailedRotations++
-	case e.Kind == "roles":
+	case e.Kind == account.AuditRoles:
 		t.RoleChanges++
 	}
 }
 
+// learnAge settles the verdict that waited for the password's true age, and returns s with that age if it is known.
+func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
+	if !assumed(&s) {
+		t.set = s.SetTime
+	}
+	if !t.set.IsZero() {
+		if t.set.Before(t.earliest) {
+			t.Reason = PasswordTooOld
+		}
+		s.SetTime, s.SetSource, t.earliest = t.set, "", time.Time{}
+	}
+	return &s
+}
+
+// endPassword gives up waiting for the age of a password.
+func (t *timeline) endPassword() {
+	if !t.earliest.IsZero() {
+		t.Reason = graver(t.Reason, AgeAssumed)
+	}
+	t.set, t.earliest = time.Time{}, time.Time{}
+}
+
 // advance judges the time from t.judged to until, during which the integration was in state s.
-func (v *inventory) advance(t *timeline, s *PasswordState, until time.Time) {
+func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Time) {
 	start, end := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince)), clock.Earlier(until, v.period.To)
 	t.judged = until
 	if s != nil {
+		s = t.learnAge(*s)
 		t.Policy = s.Policy
 	}
 	if end.Before(start) || !start.Before(v.period.To) {
 		return
 	}
-	t.Reason = graver(t.Reason, judgeAge(s, start, end, v.limitChanged[t.Policy]))
-	if s == nil || s.Set.IsZero() {
+	reason := judgeAge(s, start, end, v.limitChanged[t.Policy])
+	if reason == AgeAssumed { // learnAge or endPassword decides
+		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
+	}
+	t.Reason = graver(t.Reason, reason)
+	if s == nil || s.SetTime.IsZero() {
 		return
 	}
-	t.OldestDays = max(t.OldestDays, int(end.Sub(s.Set)/account.Day))
+	t.OldestDays = max(t.OldestDays, int(end.Sub(s.SetTime)/account.Day))
 	use, schedule := t.uses[s.Policy], v.schedules[s.Policy]
 	use.start = cmp.Or(use.start, start)
-	if since := clock.Later(s.Set, t.current); schedule.overdue(clock.Later(since, v.completeSince), end) {
+	if since := clock.Later(s.SetTime, t.current); schedule.overdue(clock.Later(since, v.completeSince), end) {
 		use.overdue = end
 	} else if schedule.overdue(since, end) {
 		use.unsure = true
@@ -153,7 +187,6 @@ func (v *inventory) advance(t *timeline, s *PasswordState, until time.Time) {
 
 // finish returns the rows, ordered by name, after the last event.
 func (v *inventory) finish(mount estate.Mount) ([]User, error) {
-	timelines := v.deleted
 	for _, status := range mount.Statuses {
 		t := v.timeline(status.Name)
 		state, err := t.describe(status)
@@ -161,21 +194,22 @@ func (v *inventory) finish(mount estate.Mount) ([]User, error) {
 			return nil, err
 		}
 		v.advance(t, state, v.period.To)
-		timelines = append(timelines, t)
+		t.Deleted = time.Time{} // an interrupted deletion leaves an event too
 	}
 	var users []User
-	for _, t := range timelines {
+	for _, t := range v.timelines {
 		t.Mount, t.CompleteSince = mount.Path, v.completeSince
 		t.JudgedFrom, t.JudgedTo = clock.Later(t.Created, v.period.From), clock.Earlier(cmp.Or(t.Deleted, v.period.To), v.period.To)
 		if !v.period.contains(t.JudgedFrom) || t.JudgedTo.Before(v.period.From) {
 			continue
 		}
-		if t.JudgedFrom.Before(v.completeSince) || t.Reason == "" {
+		if t.JudgedFrom.Before(v.completeSince) || v.damaged || t.State == "" && t.Deleted.IsZero() {
 			t.Reason = graver(t.Reason, RecordIncomplete)
 		}
 		for policy, use := range t.uses {
 			t.Reason = graver(t.Reason, judgeRotations(use, v.schedules[policy], v.scheduleChanged[policy]))
 		}
+		t.endPassword()
 		t.Compliance = t.Reason.Verdict()
 		users = append(users, t.User)
 	}
@@ -194,25 +228,26 @@ type accountStatus struct {
 	Directory struct {
 		Roles []string `json:"roles"`
 	} `json:"directory_view"`
-	Standby *accountStatus `json:"standby"`
+	Invalidated bool           `json:"password_invalidated"`
+	Standby     *accountStatus `json:"standby"`
 }
 
 // describe fills in the fields that come from the status, and returns the present state of the password.
-func (u *User) describe(status estate.Status) (*PasswordState, error) {
+func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 	var a accountStatus
 	if err := json.Unmarshal(status.Said, &a); err != nil {
 		return nil, fmt.Errorf("read the status of %s: %w", status.Name, err)
 	}
 	u.Username, u.ServerURL, u.Owner, u.Description = status.Username, status.ServerURL, status.Owner, status.Description
 	u.State, u.Access, u.AutoRotate = status.State, status.Access, !status.RotationOff()
-	u.Directory, u.Roles = status.Directory, a.Directory.Roles
+	u.Directory, u.Roles, u.Invalidated = status.Directory, a.Directory.Roles, a.Invalidated
 	if status.LastRotation != nil {
 		u.LastRotation = *status.LastRotation
 	}
 	if status.Token != nil {
 		u.Signer = status.Token.Signer
 	}
-	state := &PasswordState{Policy: status.Policy, MaxAge: a.Rules.MaxAge}
+	state := &account.PasswordFacts{Policy: status.Policy, MaxAgeSeconds: a.Rules.MaxAge}
 	if status.Access == account.AccessToken {
 		return state, nil
 	}
@@ -223,6 +258,6 @@ func (u *User) describe(status estate.Status) (*PasswordState, error) {
 			a = *a.Standby
 		}
 	}
-	state.Set, state.Source = a.Set, a.Source
+	state.SetTime, state.SetSource = a.Set, a.Source
 	return state, nil
 }

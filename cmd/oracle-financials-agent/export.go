@@ -70,7 +70,7 @@ func exportReport(outcome fleet.Outcome, summaries []export.Summary, notes ...st
 			s.Events, s.Compliant, s.NotCompliant, s.Unknown, s.CompleteSince.Format(time.RFC3339))
 		result.Mount, result.Name = s.Mount, "audit"
 		if !s.Complete {
-			result.Warnings = []string{"the period begins before the record is complete, so earlier events and deleted users may be missing"}
+			result.Warnings = []string{"the record begins later than the period or has damaged events, so events and deleted users may be missing"}
 		}
 		report.Results = append(report.Results, result)
 	}

@@ -1,0 +1,216 @@
+package export
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+const daySeconds = 86400
+
+// day returns a time relative to the start of the record. Exports are made on day 200.
+func day(n int) time.Time { return time.Date(2026, 1, 1+n, 0, 0, 0, 0, time.UTC) }
+
+// fakeEngine serves one event on each page, and the policy "p".
+type fakeEngine struct {
+	events   []Event
+	schedule schedule
+	damaged  int
+	fail     func(query url.Values) error
+}
+
+func (fakeEngine) List(context.Context, string, string) ([]string, error) { return []string{"p"}, nil }
+
+func (f fakeEngine) Read(_ context.Context, _, _ string, query url.Values, out any) error {
+	switch out := out.(type) {
+	case *schedule:
+		*out = f.schedule
+	case *page:
+		i, _ := strconv.Atoi(query.Get("after"))
+		*out = page{CompleteSince: day(0), Damaged: f.damaged}
+		if i < len(f.events) {
+			out.Events, out.Next = f.events[i:i+1], strconv.Itoa(i+1)
+		}
+		if f.fail != nil {
+			return f.fail(query)
+		}
+	}
+	return nil
+}
+
+// exportOf returns an export of the integration "gl", whose password was set on a day. more overrides members of its status.
+func exportOf(t *testing.T, f fakeEngine, period Period, set int, more string) Export {
+	t.Helper()
+	status, err := estate.ReadStatus("m", "gl", fmt.Appendf(nil, `{"state":"ok","policy":"p","password_set_time":%q,"rules":{"password_max_age":%d}%s}`,
+		day(set).Format(time.RFC3339), 90*daySeconds, more))
+	if err != nil {
+		t.Fatal(err)
+	}
+	mount := estate.Mount{Path: "m", Generated: day(200), Statuses: []estate.Status{status}}
+	return Export{Engine: f, Mounts: []estate.Mount{mount}, Period: period, Progress: func(int, int, string) {}}
+}
+
+type document struct {
+	Events    []Event
+	Inventory []User
+	Summary   []Summary
+}
+
+func write(t *testing.T, x Export) (d document, files map[string]*bytes.Buffer) {
+	t.Helper()
+	files = map[string]*bytes.Buffer{}
+	_, err := x.Write(t.Context(), func(name string) io.Writer {
+		files[name] = new(bytes.Buffer)
+		return files[name]
+	})
+	if err := cmp.Or(err, json.Unmarshal(files[jsonFile].Bytes(), &d)); err != nil {
+		t.Fatal(err)
+	}
+	return d, files
+}
+
+// event returns an event of "gl" on one day, before which its password dated from another.
+func event(kind account.AuditKind, on, set int, fields ...string) Event {
+	e := Event{Time: day(on), Kind: kind, EntryType: "integration", Name: "gl", Fields: fields}
+	e.Before = &account.PasswordFacts{Policy: "p", MaxAgeSeconds: 90 * daySeconds, SetTime: day(set)}
+	if kind == account.AuditRotation {
+		e.Result = account.ResultRotated
+	}
+	return e
+}
+
+func TestCompliance(t *testing.T) {
+	rotated := func(on, set int) Event { return event("rotation", on, set) }
+	policy := func(on int, field string) Event {
+		return Event{Time: day(on), Kind: "change", EntryType: "policy", Name: "p", Fields: []string{field}}
+	}
+	created, failed, bare, corrected := event("create", 150, 0), rotated(180, 150), rotated(180, 150), event("change", 160, 150, "password_set_time")
+	failed.Result, bare.Before, corrected.Before.SetSource = account.ResultFailed, nil, "assumed"
+	replaced := rotated(160, 150)
+	replaced.Before = corrected.Before
+	inTime, late := []Event{rotated(70, -10), rotated(150, 70)}, []Event{rotated(150, 0)}
+	monthly := schedule{Period: 30 * daySeconds}
+	for name, c := range map[string]struct {
+		events            []Event
+		from, to, damaged int
+		schedule          schedule
+		status            string
+		want              Reason
+	}{
+		"in time":                           {events: inTime, want: WithinPolicy},
+		"late, though fine today":           {events: late, want: PasswordTooOld},
+		"late after the period":             {events: late, to: 90, want: WithinPolicy},
+		"late on the last day":              {events: late, to: 91, want: PasswordTooOld},
+		"late before the period":            {events: late, from: 151, want: WithinPolicy},
+		"period starts before the record":   {events: inTime, from: -1, want: RecordIncomplete},
+		"period ends before the record":     {events: late, from: -9, to: -1, want: RecordIncomplete},
+		"breach in an incomplete record":    {events: late, from: -1, want: PasswordTooOld},
+		"created within the record":         {events: []Event{created}, from: -1, want: WithinPolicy},
+		"damaged record":                    {events: inTime, damaged: 1, want: RecordIncomplete},
+		"event without earlier state":       {events: []Event{created, bare}, want: RecordIncomplete},
+		"assumed age":                       {events: []Event{created}, status: `,"password_set_source":"assumed"`, want: AgeAssumed},
+		"corrected age":                     {events: []Event{created, corrected}, want: WithinPolicy},
+		"corrected age was too old":         {events: []Event{created, corrected, rotated(170, 60)}, to: 155, want: PasswordTooOld},
+		"replaced before its age was known": {events: []Event{created, replaced}, want: AgeAssumed},
+		"old standby":                       {events: inTime, status: `,"standby":{"password_set_time":"2026-03-12T00:00:00Z"}`, want: PasswordTooOld},
+		"never expires":                     {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
+		"only tokens":                       {status: `,"access":"token"`, want: NoPassword},
+		"retired too late":                  {events: []Event{event("change", 100, 0, "password")}, status: `,"access":"token"`, want: PasswordTooOld},
+		"limit changed":                     {events: []Event{created, policy(160, "password_max_age")}, want: PolicyChanged},
+		"limit changed after the period":    {events: []Event{policy(120, "password_max_age"), late[0]}, to: 100, want: PolicyChanged},
+		"limit changed after a breach":      {events: []Event{late[0], policy(160, "password_max_age")}, want: PasswordTooOld},
+		"other field changed":               {events: []Event{created, policy(160, "check_period")}, want: WithinPolicy},
+		"on schedule":                       {events: []Event{created, rotated(181, 150)}, schedule: monthly, want: WithinPolicy},
+		"failed rotation":                   {events: []Event{created, failed}, schedule: monthly, want: RotationOverdue},
+		"missed slot":                       {events: []Event{created}, schedule: schedule{Cron: "0 2 1 * *"}, want: RotationOverdue},
+		"schedule added later":              {events: []Event{created, policy(195, "rotation_period")}, to: 190, schedule: monthly, want: PolicyChanged},
+		"last rotation before the record":   {events: inTime, to: 25, schedule: monthly, want: RecordIncomplete},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := fakeEngine{events: c.events, schedule: c.schedule, damaged: c.damaged}
+			d, _ := write(t, exportOf(t, f, Period{day(c.from), day(cmp.Or(c.to, 365))}, 150, c.status))
+			if len(d.Inventory) != 1 || d.Inventory[0].Reason != c.want || d.Inventory[0].Compliance != c.want.Verdict() {
+				t.Errorf("got %+v, want %s", d.Inventory, c.want)
+			}
+			if d.Summary[0].Complete != (c.from >= 0 && c.damaged == 0) {
+				t.Errorf("summary: %+v", d.Summary)
+			}
+		})
+	}
+}
+
+func TestInventoryHasTheUsersOfThePeriod(t *testing.T) {
+	f := fakeEngine{events: []Event{event("delete", 100, 0), event("create", 150, 0), event("delete", 160, 150)}} // the last was interrupted
+	for period, want := range map[Period]string{
+		{}: "3 [not_compliant compliant]", {To: day(150)}: "1 [not_compliant]", {From: day(170)}: "0 [compliant]", {day(101), day(150)}: "0 []",
+	} {
+		d, _ := write(t, exportOf(t, f, period, 150, ""))
+		var verdicts []Verdict
+		for _, u := range d.Inventory {
+			verdicts = append(verdicts, u.Compliance)
+		}
+		if got := fmt.Sprint(len(d.Events), verdicts); got != want {
+			t.Errorf("%v: got %s, want %s", period, got, want)
+		}
+	}
+}
+
+func TestFormulasStayText(t *testing.T) {
+	for text, want := range map[string]string{
+		"=1+1": "'=1+1", "+1": "'+1", "-1": "'-1", "@SUM(A1)": "'@SUM(A1)", " =1": " '=1", "\t=1": "\t'=1", "＝1": "'＝1",
+		"a;=1": "a;'=1", "a\n=1": "a\n'=1", `a",b`: `a",b`, "jürgen-m@example.com": "jürgen-m@example.com",
+	} {
+		d, files := write(t, exportOf(t, fakeEngine{events: []Event{{Time: day(1), Actor: text}}}, Period{}, 0, fmt.Sprintf(`,"owner":%q`, text)))
+		for file, column := range map[string]string{eventsFile: "actor", inventoryFile: "owner"} {
+			rows, err := csv.NewReader(files[file]).ReadAll()
+			if err != nil || rows[1][slices.Index(rows[0], column)] != want || d.Events[0].Actor != text {
+				t.Errorf("%s for %q: %q, %v", file, text, rows, err)
+			}
+		}
+	}
+}
+
+func TestInterruptedExportKeepsTheEarlierOne(t *testing.T) {
+	dir, f := t.TempDir(), fakeEngine{events: []Event{event("create", 150, 0)}}
+	if _, err := exportOf(t, f, Period{}, 150, "").WriteFolder(t.Context(), dir); err != nil {
+		t.Fatal(err)
+	}
+	f.fail = func(query url.Values) error { return map[string]error{"1": context.Canceled}[query.Get("after")] }
+	_, err := exportOf(t, f, Period{}, 150, "").WriteFolder(t.Context(), dir)
+	entries, _ := os.ReadDir(dir)
+	data, _ := os.ReadFile(filepath.Join(dir, jsonFile))
+	if !errors.Is(err, context.Canceled) || len(entries) != len(Files()) || !json.Valid(data) {
+		t.Errorf("error %v, files %v, JSON %s", err, entries, data)
+	}
+}
+
+func TestPagesShrinkForSmallAuditDevices(t *testing.T) {
+	write(t, exportOf(t, fakeEngine{fail: func(query url.Values) error {
+		return map[string]error{"1000": &engine.Fault{Kind: engine.Broken}}[query.Get("limit")]
+	}}, Period{}, 150, ""))
+}
+
+func TestPlainDatesAreWholeDays(t *testing.T) {
+	if got, err := ParsePeriod("2026-01-01", "2026-01-01"); err != nil || got != (Period{day(0), day(1)}) {
+		t.Error(got, err)
+	}
+	if _, err := ParsePeriod("01/02/2026", ""); err == nil {
+		t.Error("an ambiguous date was accepted")
+	}
+}
