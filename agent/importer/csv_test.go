@@ -68,7 +68,8 @@ func TestEveryWayOfSavingGivesTheSameUsers(t *testing.T) {
 		"empty columns below the header": header + strings.ReplaceAll(body, "\n", ",\n"),
 		"empty first column":             "," + replace("\n", "\n,"), "repeated header": clean + header, "fence": "```csv\n" + clean + "```\n",
 		"other labels": "User Name ,PWD,OWNER\n" + body, "bare quote": replace(`"a""b€1"`, `a"b€1`),
-		"total": clean + "Total,,2\n", "decomposed": replace("ü", "u\u0308"), "spaces": replace("GL", "\u00a0GL "), "line break": replace("Jürgen", "\"Jürgen\n\""),
+		"total":      clean + "Total,,2\n",
+		"decomposed": replace("ü", "u\u0308"), "spaces": replace("GL", "\u00a0GL "), "line break": replace("Jürgen", "\"Jürgen\n\""),
 	}
 	for name, e := range map[string]encoding.Encoding{
 		"UTF-8 with mark": unicode.UTF8BOM, "Windows-1252": charmap.Windows1252, "UTF-32": utf32.UTF32(utf32.LittleEndian, utf32.UseBOM),

@@ -85,6 +85,7 @@ var mayImport = map[string][]string{
 	"e2e/agent":         {},
 	"e2e/consumers":     {},
 	"e2e/crashes":       {},
+	"e2e/fleet":         {},
 	"e2e/guides":        {},
 	"e2e/e2etest":       {"internal/oraclesim", "internal/vaultdev"},
 	"e2e/engine":        {},

@@ -1,0 +1,108 @@
+package fleet_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// imports runs an import for one pod, and compares the names and outcomes of its results.
+func (s *shell) imports(pod *oraclesim.Server, args string, code int, want string) {
+	s.T.Helper()
+	s.writeFile("ca.pem", string(pod.CACertPEM()))
+	out := s.run("operator", "oracle-financials-agent import -o json --set ca_cert=@ca.pem --set server_url="+pod.URL()+" "+args, code)
+	var report fleet.Report
+	e2etest.MustDo(s.T, json.Unmarshal([]byte(out), &report))
+	var got []string
+	for _, r := range report.Results {
+		got = append(got, strings.TrimPrefix(r.Name, s.kv)+" "+string(r.Outcome))
+	}
+	if strings.Join(got, ", ") != want {
+		s.T.Errorf("import %s: got %q, want %s\n%s", args, got, want, out)
+	}
+}
+
+func TestSecondRun(t *testing.T) {
+	t.Parallel()
+	s, password := newShell(t, "1"), e2etest.NewPassword()
+	pod, _ := e2etest.Signing(t, password)
+	for _, name := range []string{"API_B", "API_AP"} {
+		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}))
+	}
+	s.Write("directories/d", e2etest.DomainDirectory(pod, password)).Want(http.StatusOK)
+	sheet := fmt.Sprintf("user,password,standby user,standby password\nAPI_AP,%[1]swrong\nAPI_GL,%[1]s,API_B,%[1]s\nCEO,%[1]s\n", password)
+	s.writeFile("users.csv", sheet)
+	const args = "--set directory=d - <users.csv"
+
+	s.imports(pod, "--dry-run "+args, 1, "api_ap planned, api_gl planned, row 4 failed")
+	s.List("integrations").Want(http.StatusNotFound)
+	if e2etest.Logins(pod, "API_GL")+e2etest.Logins(pod, "API_AP") > 0 {
+		t.Error("the dry run logged in")
+	}
+	s.imports(pod, args, 1, "row 2 failed, api_gl done, row 4 failed")
+	s.Read("status/api_gl").Has(e2etest.Fields{"auto_rotate": false})
+	s.Write("rotate/api_gl", nil).Want(http.StatusOK)
+	s.imports(pod, args, 1, "row 2 failed, api_gl unchanged, row 4 failed")
+
+	s.writeFile("users.csv", strings.Replace(sheet, "wrong", "", 1))
+	s.imports(pod, "--name 'x-{name}' "+args, 1, "x-api_ap done, api_gl unchanged, row 4 failed")
+	s.Read("integrations/api_gl").Has(e2etest.Fields{"username": "API_B", "credential_version": 2})
+	if n := e2etest.Refusals(pod, "API_AP") + e2etest.Refusals(pod, "API_B"); n != 1 {
+		t.Errorf("Oracle refused %d logins, want 1", n)
+	}
+}
+
+func TestKV(t *testing.T) {
+	t.Parallel()
+	for _, version := range []string{"1", "2"} {
+		t.Run(version, func(t *testing.T) {
+			const digits = "123456789012345"
+			s, password := newShell(t, version), e2etest.NewPassword()
+			pod := e2etest.StartPod(t, oraclesim.User{Name: "4711", Password: digits}, oraclesim.User{Name: "GL", Password: password})
+			for path, data := range map[string]e2etest.Fields{
+				"a/b/number": {"account": 4711, "password": json.Number(digits), "timeout": 20},
+				"gl":         {"Account": "GL", "PWD": password, "modules": []string{"GL", "AP"}, "note": password},
+				"object":     {"account": "X", "password": e2etest.Fields{"value": password}},
+				"long":       {"account": "W", "password": json.Number(digits + digits)},
+				"gone":       {"account": "Y", "password": password},
+				"private":    {"account": "Z", "password": password},
+				"unrelated":  {"api_key": password},
+			} {
+				s.put(version, "oracle/"+path, data)
+			}
+			_, err := s.Client.Logical().Delete(s.kv + map[string]string{"2": "/data"}[version] + "/oracle/gone")
+			e2etest.MustDo(t, err)
+			const failed = ", /oracle/long failed, /oracle/object failed, /oracle/private failed"
+			args := "--map username=account --kv " + s.kv
+			s.imports(pod, args+" --dry-run", 1, "oracle-a-b-number planned, oracle-gl planned"+failed)
+			s.imports(pod, args+"/oracle/gl", 0, "gl done")
+			s.imports(pod, args+"/oracle/", 1, "a-b-number done, gl unchanged"+failed)
+			s.run("operator", "oracle-financials-agent import "+args+"/nothing", 3)
+		})
+	}
+}
+
+func TestMisplacedPasswordIsNotShown(t *testing.T) {
+	t.Parallel()
+	s, pod := newShell(t, "1"), e2etest.StartPod(t)
+	const header = "password,username,name,url,owner,description,modules,policy,directory,signer,standby_username,timeout,password_set_time,proxy_url,ca_cert\n"
+	width, rows := strings.Count(header, ",")+1, ""
+	for i := range width {
+		cells := make([]string, width)
+		cells[0], cells[1] = "shifted", fmt.Sprintf("U%d", i)
+		cells[i] = e2etest.NewPassword()
+		rows += strings.Join(cells, ",") + "\n"
+	}
+	s.writeFile("ca.pem", string(pod.CACertPEM()))
+	s.writeFile("shifted.csv", header+rows)
+	s.writeFile("headless.csv", rows)
+	for args, code := range map[string]int{"shifted.csv --dry-run": 1, "shifted.csv": 2, "headless.csv": 3, e2etest.NewPassword(): 3} {
+		s.run("operator", "oracle-financials-agent import --set ca_cert=@ca.pem --set server_url="+pod.URL()+" "+args, code)
+	}
+}

@@ -1,0 +1,10 @@
+package fleet_test
+
+import (
+	"os"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
+)
+
+func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
