@@ -124,6 +124,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 		l = l.Refunded(charge.ID)
 	}
 	l.Charges = slices.Concat(other.Charges, l.Charges)
+	slices.SortStableFunc(l.Charges, func(a, b Charge) int { return a.Time.Compare(b.Time) })
 	return l
 }
 

@@ -112,7 +112,7 @@ func (b *backend) reportRow(mount, name string, k store.CachedIntegration, now t
 	snapshot.Mount = mount
 	integration := snapshot.Integration
 	row := b.status(snapshot, k.Entry, now)
-	row["name"], row["username"], row["server_url"] = name, integration.Username, integration.ServerURL
+	row["name"], row["username"] = name, integration.Username
 	row["modules_selected"], row["policy"] = moduleCodes(integration.Modules), k.Entry.Policy
 	return row
 }

@@ -60,6 +60,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"standby":               object("For a pair, the other account: its username and the same fields."),
 		"warnings":              {Type: framework.TypeStringSlice, Description: "Permanent warnings about the settings of this integration."},
 		"usage":                 object("Reads of this credential in the last 24 hours, counted by this process, and the last readers of the password: password_reads_since, password_last_read_time, and password_readers with display_name, entity_id and time."),
+		"server_url":            text("Address of the pod."),
 		"owner":                 text("Person or team that is responsible for the integration."),
 		"description":           text("Purpose of the integration."),
 		"directory":             text("Name of the integration's directory."),
@@ -90,7 +91,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		data["password_invalidated"] = true
 	}
 	addTimes(data, map[string]time.Time{"state_since": shown.Since})
-	data["access"] = string(snapshot.Access())
+	data["access"], data["server_url"] = string(snapshot.Access()), entry.ServerURL
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}

@@ -3,10 +3,10 @@ package rotation
 import (
 	"cmp"
 	"context"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
@@ -18,23 +18,32 @@ var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its addres
 // An entry with an unfinished rotation is moved without a login, because the valid password is unknown and the old address may
 // be gone. The rotation then continues at the new address, and verifies the password there.
 func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
+	users := w.movingUsers(move, ref)
+	// Ledgers are kept by address, but Oracle counts a user's failed logins at all addresses together.
+	for _, user := range users {
+		if err := w.copyCharges(ctx, account.IDOf(user, move.From), account.IDOf(user, move.To)); err != nil {
+			return err
+		}
+	}
+	err := w.writeMoved(ctx, move, ref, actor)
+	ctx, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	for _, user := range users {
+		if err := w.leaveAddress(ctx, move, user, err == nil); err != nil {
+			w.vault.Logger().Error("the login ledgers could not be updated after a move", "name", ref.Name, "error", err)
+		}
+	}
+	return err
+}
+
+func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
 	req := Write{Name: ref.Name, Actor: actor, Verify: true}
 	if ref.Kind == store.KindDirectory {
-		_, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) {
-			change, err := movedDirectory(move, old)
-			if err == nil {
-				err = w.copyCharges(ctx, move, old)
-			}
-			return change, err
-		})
+		_, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) { return movedDirectory(move, old) })
 		return err
 	}
 	change, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationChange, error) {
-		change, err := movedIntegration(move, old)
-		if err == nil {
-			err = w.copyCharges(ctx, move, old)
-		}
-		return change, err
+		return movedIntegration(move, old)
 	})
 	if err == nil {
 		w.tokens.MovePod(ctx, change.Entry.Signer, move)
@@ -87,21 +96,43 @@ func movedDirectory(move store.Move, old store.DirectoryEntry) (DirectoryChange,
 	return change, nil
 }
 
-// copyCharges copies the failed logins of an entry's users to their ledgers at the new address, because Oracle still counts them.
-func (w *Writer) copyCharges(ctx context.Context, move store.Move, entry store.Entry) error {
-	for _, login := range entry.Logins() {
-		from, to := account.IDOf(login.Username, move.From), account.IDOf(login.Username, move.To)
-		old := w.cache.LedgerOf(from)
-		if from == to || len(old.Charges) == 0 {
-			continue
-		}
-		// Refuse here, while reconcile can still reset the count: it only reaches the ledger of the stored address.
-		if decision := account.Allow(old, account.DefaultPolicy(), account.ByPerson, time.Now()); decision.Denial == account.DenyInARow {
-			return usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(decision))
-		}
-		if err := w.verifier.update(ctx, to, func(l account.Ledger) account.Ledger { return l.WithChargesOf(old) }); err != nil {
-			return err
+// movingUsers returns the users of an entry that no entry has at the new address yet.
+func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []string) {
+	integration, _ := w.cache.EntryOf(ref.Name)
+	logins := integration.Logins()
+	if directory, _ := w.cache.Directory(ref.Name); ref.Kind == store.KindDirectory {
+		logins = directory.Entry.Logins()
+	}
+	for _, login := range logins {
+		if !w.cache.UsesAccount(account.IDOf(login.Username, move.To)) {
+			users = append(users, login.Username)
 		}
 	}
-	return nil
+	return users
+}
+
+func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
+	source := w.cache.LedgerOf(from)
+	if len(source.Charges) == 0 {
+		return nil
+	}
+	return w.verifier.update(ctx, to, func(l account.Ledger) account.Ledger { return l.WithChargesOf(source) })
+}
+
+// leaveAddress keeps a user's charges only at the stored address, where a successful login or an operator can clear them.
+func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string, moved bool) error {
+	left := account.IDOf(user, move.From)
+	if !moved {
+		if err := w.copyCharges(ctx, account.IDOf(user, move.To), left); err != nil {
+			return err
+		}
+		left = account.IDOf(user, move.To)
+	}
+	if w.cache.UsesAccount(left) || len(w.cache.LedgerOf(left).Charges) == 0 {
+		return nil
+	}
+	return w.verifier.update(ctx, left, func(l account.Ledger) account.Ledger {
+		l.Charges = nil
+		return l
+	})
 }

@@ -45,7 +45,7 @@ func (w *world) addApplication(name, path string) {
 	case w.application == "client":
 		c, err := client.New(client.Options{Vault: w, Path: path + "/" + name, Base: w.http.Transport})
 		w.must(err)
-		app.call = func() error { return getLedgers(c.HTTP(), podURL, "") }
+		app.call = func() error { return getLedgers(c.HTTP(), w.podURL, "") }
 	case w.application == "proxy" && (path == "token" || w.access == "password"): // a proxy prefers tokens
 		transport := proxy.NewTransport(nil)
 		transport.DialTLSContext = w.dial
@@ -67,7 +67,7 @@ func (w *world) callDirectly(path string) error {
 		return err
 	}
 	if token, ok := secret.Data["token"].(string); ok {
-		return getLedgers(w.http, podURL, "Bearer "+token)
+		return getLedgers(w.http, w.podURL, "Bearer "+token)
 	}
 	user, password := secret.Data["username"].(string), secret.Data["password"].(string)
 	s, _ := w.pod.State(user)
@@ -75,7 +75,7 @@ func (w *world) callDirectly(path string) error {
 		!s.PasswordTakenFrom.IsZero() || w.pod.Switches().PasswordLoginsEnded {
 		return errors.New("the pod refuses the password")
 	}
-	return getLedgers(w.http, podURL, "Basic "+base64.StdEncoding.EncodeToString([]byte(user+":"+password)))
+	return getLedgers(w.http, w.podURL, "Basic "+base64.StdEncoding.EncodeToString([]byte(user+":"+password)))
 }
 
 func getLedgers(c *http.Client, server, authorization string) error {

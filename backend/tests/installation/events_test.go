@@ -12,7 +12,7 @@ import (
 
 // events returns what can happen to this installation. Each event ends with access restored.
 func (w *world) events() []func() {
-	all := []func(){w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect}
+	all := []func(){w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.disable, w.movePod}
 	if w.access != "password" {
 		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
 	}
@@ -79,7 +79,7 @@ func (w *world) outage() {
 		{Kind: "status", Status: 503, Method: "PUT"},
 	}...)
 	fault.Domain = fault.Method == "PUT" || fault.Method == "" && w.rand.IntN(3) == 0
-	address, length := map[bool]string{false: podURL, true: domainURL}[fault.Domain], pick(w, 8*time.Hour, 60*time.Hour)
+	address, length := map[bool]string{false: w.podURL, true: domainURL}[fault.Domain], pick(w, 8*time.Hour, 60*time.Hour)
 	w.note("outage of %s: %s %d %s, domain %t", length, fault.Kind, fault.Status, fault.Method, fault.Domain)
 	if fault.Kind == "down" {
 		w.locked(func() { w.down = address })
@@ -215,7 +215,7 @@ func (w *world) endPasswordLogins() {
 func (w *world) withdraw() {
 	w.wantAccess(1, "")
 	w.configure(patch, "signers/fin", fields{"allowed_usernames": "API_GL*"})
-	w.pass(map[string]time.Duration{"direct": time.Second, "proxy": 30 * time.Second, "client": 15 * time.Minute}[w.application])
+	w.pass(w.withdrawalTime())
 	for _, app := range w.apps {
 		if app.name == "ap" && app.path == "token" && app.call() == nil {
 			w.fail("guarantee 6: withdrawn access goes on")

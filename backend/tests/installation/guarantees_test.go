@@ -43,6 +43,7 @@ func TestInstallation(t *testing.T) {
 
 func (w *world) play(atLeast time.Duration) {
 	w.install()
+	w.endImport()
 	// A schedule that got no warning needs nobody to look after the integrations.
 	w.unattended = w.schedule != "manual" && len(w.look("status/gl").Warnings) == 0
 	quiet := pick(w, 10*day, 170*day, 170*day)
@@ -61,12 +62,14 @@ func (w *world) play(atLeast time.Duration) {
 			}
 			events[i]()
 			w.checkEvery(day)
+			w.wantAudited()
 			w.live(time.Duration(3+w.rand.IntN(25)) * day)
 			if played++; atLeast > 0 && time.Since(w.began) > atLeast {
 				break
 			}
 		}
 	}
+	w.retirePasswords()
 	w.t.Logf("%d days, %d events", time.Since(w.began)/day, played)
 }
 
@@ -170,7 +173,7 @@ func (w *world) wantRecovery(mayLock bool) {
 		return strings.Contains(fmt.Sprint(s.Message, s.Warnings), "before the next rotation")
 	})
 	if w.pass(27 * time.Hour); mayLock && w.trouble("") != nil {
-		w.configure(write, "release", fields{"server_url": podURL, "count_reset": true})
+		w.configure(write, "release", fields{"server_url": w.podURL, "count_reset": true})
 		w.pass(2 * time.Hour)
 	}
 	if missedWindow && w.trouble("") != nil {

@@ -47,6 +47,7 @@ type status struct {
 	State, Severity, Reason, Message, Alias, Certificate, Username string
 	StandbyUsername                                                string    `json:"standby_username"`
 	NextRotation                                                   time.Time `json:"next_rotation_time"`
+	Version                                                        int       `json:"credential_version"`
 	Warnings                                                       []string
 	Standby                                                        *status
 }
@@ -195,6 +196,7 @@ func init() {
 	add(`the application is active`, func(w *world, _ string, _ []string) bool {
 		return !w.pod.Domain.Applications()[0].Active && w.pod.Domain.SetApplicationActive("app", true) == nil
 	})
+	add(`patch (\S+) (disabled=false)`, func(w *world, _ string, m []string) bool { return w.run(patch, m[1], arguments(m[2])) })
 	add(`signer's allowed_usernames`, func(w *world, _ string, _ []string) bool {
 		return w.run(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
 	})

@@ -110,7 +110,7 @@ func (w *world) install() {
 		})
 	}
 	if w.directory == "fusion" {
-		w.configure(write, "directories/fusion", fields{"type": "fusion", "url": podURL, "username": adminUser, "password": firstPassword, "allowed_usernames": "API_*", "policy": "p"})
+		w.configure(write, "directories/fusion", fields{"type": "fusion", "url": w.podURL, "username": adminUser, "password": firstPassword, "allowed_usernames": "API_*", "policy": "p"})
 	}
 	for _, name := range names {
 		age := time.Now().Add(-time.Duration(w.rand.IntN(40)) * day)
@@ -134,7 +134,7 @@ func (w *world) install() {
 
 func (w *world) addIntegration(name string) {
 	users := usersOf(name)
-	f := fields{"server_url": podURL, "username": users[0], "policy": "p"}
+	f := fields{"server_url": w.podURL, "username": users[0], "policy": "p", "cas": 0, "auto_rotate": false}
 	if w.access != "token" {
 		state, _ := w.pod.State(users[0])
 		f["password"], f["password_set_time"] = firstPassword, state.PasswordSet.Format(time.RFC3339)

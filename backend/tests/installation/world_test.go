@@ -33,6 +33,7 @@ const (
 	day = 24 * time.Hour
 
 	podURL, domainURL, otherURL = "https://localhost:8443", "https://localhost:8445", "https://localhost:8447"
+	movedURL                    = "https://localhost:8449"
 	adminUser, firstPassword    = "ADMIN", "First-Horse-1"
 
 	read  logical.Operation = logical.ReadOperation
@@ -56,6 +57,7 @@ type world struct {
 	rand    *rand.Rand
 	began   time.Time
 	pod     *oraclesim.Pod
+	podURL  string // the pod's current address
 	servers map[string]*memnet.Server
 	http    *http.Client
 	apps    []*application
@@ -79,14 +81,14 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 	time.Sleep(time.Until(time.Date(2027, 1, 4, 9, 0, 0, 0, time.UTC)))
 	w := &world{
 		setup: s, t: t, seed: seed, rand: rand.New(rand.NewPCG(seed, uint64(crc32.ChecksumIEEE([]byte(s.String()))))), began: time.Now(),
-		period: day, tried: map[string]int{}, adminLocks: map[string]int{},
+		podURL: podURL, period: day, tried: map[string]int{}, adminLocks: map[string]int{},
 	}
 	var err error
 	w.pod, err = pod.New(time.Now, oraclesim.Switches{DomainRateLimit: 40, DomainTokensPerMinute: 1000, PartnerCertificateLimit: 20, ConsoleReplacesCertificate: pick(w, true, false)})
 	w.must(err)
 	w.servers = map[string]*memnet.Server{
 		podURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())), domainURL: memnet.Serve(w.pod.Handler(true, t.Context().Done())),
-		otherURL: memnet.Serve(http.HandlerFunc(w.record)),
+		otherURL: memnet.Serve(http.HandlerFunc(w.record)), movedURL: memnet.Serve(w.pod.Handler(false, t.Context().Done())),
 	}
 	w.http = &http.Client{
 		Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}, Timeout: time.Minute,

@@ -1,0 +1,189 @@
+// Package fleet_test tests the engine's part of imports, incidents, moves, retirement and audits.
+package fleet_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+type fields = map[string]any
+
+const (
+	read   = logical.ReadOperation
+	write  = logical.UpdateOperation
+	patch  = logical.PatchOperation
+	remove = logical.DeleteOperation
+)
+
+// auditEvents reads the audit record in small pages.
+func auditEvents(m *mounttest.Mount, query fields) (events []fields) {
+	m.T.Helper()
+	for after := any(""); after != nil; {
+		page := m.Ok(read, "audit", mounttest.Laid(fields{"limit": 3, "after": after}, query)).Data
+		for _, event := range page["events"].([]any) {
+			events = append(events, event.(fields))
+		}
+		after = page["next"]
+	}
+	return events
+}
+
+// audited calls do and returns the events that it caused, each as a line.
+func audited(m *mounttest.Mount, do func()) string {
+	m.T.Helper()
+	before := len(auditEvents(m, nil))
+	do()
+	var lines []string
+	for _, event := range auditEvents(m, nil)[before:] {
+		line := fmt.Sprint(event["kind"], " ", event["entry_type"])
+		for _, field := range []string{"result", "fields", "roles_added", "roles_removed"} {
+			if value, found := event[field]; found {
+				line += fmt.Sprint(" ", value)
+			}
+		}
+		lines = append(lines, line)
+	}
+	return strings.Join(lines, "; ")
+}
+
+func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+	m.Ok(write, "directories/d", m.Domain(nil))
+	m.Ok(write, "directories/f", m.Fusion(nil))
+	for _, step := range []struct {
+		operation logical.Operation
+		path      string
+		fields    fields
+		want      string
+	}{
+		{write, "integrations/gl", m.Fields(), ""},
+		{write, "integrations/gl", mounttest.AsJSON(t, m.Read("integrations/gl")), ""},
+		{write, "signers/fin", mounttest.AsJSON(t, m.Read("signers/fin")), ""},
+		{write, "directories/f", m.Fusion(nil), ""},
+		{write, "config", mounttest.AsJSON(t, m.Read("config")), ""},
+		{write, "check/gl", nil, ""},
+		{patch, "integrations/gl", fields{"owner": "Ledger", "auto_rotate": false, "disabled": true}, "change integration [auto_rotate disabled owner]"},
+		{patch, "integrations/gl", fields{"proxy_url": "http://127.0.0.1:9"}, "change integration [proxy_password proxy_url]"},
+		{patch, "integrations/gl", fields{"password": mounttest.Canary, "verify_connection": false}, "change integration [password password_set_time]"},
+		{patch, "directories/d", fields{"client_secret": mounttest.Canary, "verify_connection": false}, "change directory [client_secret]"},
+		{write, "directories/f/rotate", nil, "rotation directory rotated"},
+		{patch, "signers/fin", fields{"allowed_usernames": "API_GL"}, "change signer [allowed_usernames]"},
+		{write, "signers/fin/rotate", nil, "key_renewal signer created"},
+		{write, "policies/p", fields{"rotation_period": "30d"}, "create policy [rotation_period]"},
+		{write, "config", fields{"audit_retention": "800d"}, "change config [audit_retention]"},
+		{remove, "integrations/gl", nil, "delete integration deleted"},
+		{remove, "integrations/gl", nil, ""},
+		{remove, "directories/d", nil, "delete directory deleted"},
+		{remove, "policies/p", nil, "delete policy deleted"},
+	} {
+		if got := audited(m, func() { m.Ok(step.operation, step.path, step.fields) }); got != step.want {
+			t.Errorf("%s %s: events %q, want %q", step.operation, step.path, got, step.want)
+		}
+	}
+	m.Trusts("fin")
+	if got := audited(m, func() { m.Ok(write, "signers/fin/check", nil) }); got != "key_renewal signer activated" {
+		t.Errorf("events of the renewal: %q", got)
+	}
+	for key, text := range m.Stored() {
+		if strings.HasPrefix(key, "audit/") && (strings.Contains(text, mounttest.Canary) || strings.Contains(text, "Horse")) {
+			t.Errorf("a secret is in %s", text)
+		}
+	}
+}
+
+func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
+	m.As(logical.Request{DisplayName: "oidc-operator"}, write, "rotate/gl", nil)
+	mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.User))
+	m.RefusedAs(usererror.RotationFailed, write, "rotate/gl", nil)
+	history := m.Events()
+	m.Ok(remove, "integrations/gl", nil)
+	audit := auditEvents(m, nil)
+	for source, events := range map[string][]fields{"history": history[len(history)-2:], "audit": audit[len(audit)-3:]} {
+		mounttest.Shows(t, source, events[0], fields{"result": "rotated", "account": mounttest.StandbyUser, "actor": "oidc-operator", "credential_version": 2})
+		mounttest.Shows(t, source, events[1], fields{"result": "failed", "account": mounttest.User})
+	}
+}
+
+// Storage fails for good at each write of a rotation. The next process then reads the record, changes the entry or deletes it.
+func TestCrashLosesNoRotation(t *testing.T) {
+	t.Parallel()
+	for _, next := range []logical.Operation{read, patch, remove} {
+		m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
+		directory := m.Read("integrations/gl")["directory"]
+		for n, reached := 1, true; reached; n++ {
+			var before, after fields
+			events := audited(m, func() {
+				before = m.Read("creds/gl")
+				failing := &mounttest.Failing{Storage: m.Storage, FailsAt: n, Stays: true}
+				m.Storage = failing
+				m.Restart()
+				_, _ = m.Do(write, "rotate/gl", nil)
+				m.Storage, reached = failing.Storage, failing.Reached()
+				m.Later(10 * time.Minute)
+				if m.Read("status/gl")["rotation_phase"] != "idle" {
+					m.Ok(write, "rotate/gl", nil)
+				}
+				after = m.Read("creds/gl")
+				if m.Ok(next, "integrations/gl", fields{"owner": fmt.Sprint(n)}); next == remove {
+					m.Write(fields{"password": after["password"], "directory": directory})
+				}
+			})
+			if got, want := strings.Count(events, "rotated"), after["credential_version"].(int)-before["credential_version"].(int); got != want {
+				t.Errorf("crash at write %d, then %s: %d rotations, but the events are %q", n, next, want, events)
+			}
+		}
+	}
+}
+
+func TestAuditIsKeptByAge(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		start := time.Now()
+		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Passes(300 * account.Day)
+		m.Happens(150)
+		m.Restart()
+		mounttest.Shows(t, "after a restart", m.Read("audit"), fields{"complete_since": mounttest.Stamped(start)})
+		old := len(auditEvents(m, fields{"to": time.Now().Format(time.DateOnly)}))
+		if recent := auditEvents(m, fields{"from": time.Now().Format(time.DateOnly)}); old == 0 || len(recent) != 150 {
+			t.Errorf("%d old and %d recent events", old, len(recent))
+		}
+		m.Passes(103 * account.Day)
+		for key := range m.Stored() {
+			if strings.HasPrefix(key, "audit/"+start.UTC().Format(time.DateOnly)) {
+				t.Errorf("%s was not deleted", key)
+			}
+		}
+		m.Ok(write, "config", fields{"audit_retention": "800d"})
+		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.Stamped(start) {
+			t.Errorf("the record claims to be complete since %s", since)
+		}
+	})
+}
+
+func TestChangedRolesAreReportedOnce(t *testing.T) {
+	t.Parallel()
+	m := mounttest.Watched(t, oraclesim.Switches{}, "fusion")
+	checks := func() { m.Checks(); m.Restart(); m.Checks() }
+	mounttest.Must(t, m.Sim.Pod().AddRole(mounttest.User, oraclesim.Role{Code: "SEC", Name: "IT Security Manager"}))
+	if got := audited(m, checks); got != "roles integration [IT Security Manager]" {
+		t.Errorf("events: %q", got)
+	}
+	history := m.Told("a new role")
+	mounttest.Shows(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
+	mounttest.Must(t, m.Sim.Pod().RemoveRole(mounttest.User, "SEC"))
+	checks()
+	mounttest.Shows(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})
+}

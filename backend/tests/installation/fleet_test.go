@@ -1,0 +1,119 @@
+package installation_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// endImport asserts that no schedule rotates an imported password, and then allows it.
+func (w *world) endImport() {
+	w.pass(8 * day) // past the monthly slot
+	for _, name := range names {
+		if w.look("status/"+name).Version != 1 {
+			w.fail("the imported password of %s was rotated", name)
+		}
+		w.configure(patch, "integrations/"+name, fields{"auto_rotate": true})
+	}
+	w.pass(time.Hour)
+}
+
+// withdrawalTime returns how long applications may keep access after it was withdrawn in Vault.
+func (w *world) withdrawalTime() time.Duration {
+	return map[string]time.Duration{"direct": time.Second, "proxy": 30 * time.Second, "client": 15 * time.Minute}[w.application]
+}
+
+func (w *world) disable() {
+	w.wantAccess(1, "")
+	path := "integrations/ap"
+	if w.access != "password" {
+		path = pick(w, path, "signers/fin")
+	}
+	w.configure(patch, path, fields{"disabled": true})
+	if w.pass(w.withdrawalTime()); w.application == "client" && w.readsPasswords() {
+		w.pass(time.Hour - w.withdrawalTime()) // the longest ttl of creds/
+	}
+	for _, app := range w.apps {
+		stopped := path == "integrations/"+app.name || path == "signers/fin" && app.path == "token"
+		if err := app.call(); stopped != (err != nil) {
+			w.fail("guarantees 4 and 6: with %s disabled, %s/%s gets %v", path, app.path, app.name, err)
+		}
+	}
+	w.wantTrueStatus(0)
+	w.pass(pick(w, time.Hour, 3*day))
+	w.wantRepair()
+}
+
+// movePod gives the pod another address without notice, often just before a rotation.
+func (w *world) movePod() {
+	if w.rand.IntN(2) == 0 {
+		w.nearRotation(-time.Minute)
+	}
+	from := w.podURL
+	w.note("the pod gets a new address")
+	w.locked(func() { w.down = from })
+	w.podURL = map[string]string{podURL: movedURL, movedURL: podURL}[from]
+	w.pass(pick(w, time.Hour, 30*time.Hour))
+	if w.access != "password" {
+		w.configure(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(w.podURL, "https://")})
+	}
+	w.configure(write, "moves/pod", fields{"server_url": from, "new_server_url": w.podURL})
+	answer, err := w.asPerson(write, "move/pod", nil)
+	w.must(err)
+	w.note("%v", answer.Data)
+	w.pass(2 * time.Hour)
+	w.wantAccess(3, "")
+	w.locked(func() { w.down = "" })
+}
+
+// retirePasswords moves the last applications to tokens, and asserts that they outlive the passwords.
+func (w *world) retirePasswords() {
+	if w.access != "both" || !w.readsPasswords() {
+		return
+	}
+	w.wantAccess(1, "")
+	creds, err := w.request(w.t.Context(), read, "creds/gl", nil)
+	w.must(err)
+	retire := func(want string) {
+		for _, name := range names {
+			if answer, err := w.asPerson(write, "retire/"+name, fields{"invalidate": w.hasDirectory()}); err != nil || answer.Data["result"] != want {
+				w.fail("retire/%s: %v, %v; want %s", name, answer, err, want)
+			}
+		}
+	}
+	retire("recently_read")
+	w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.path == "creds" })
+	w.live(36 * day)
+	retire("retired")
+	if w.hasDirectory() && w.pod.HasPassword(fmt.Sprint(creds.Data["username"]), fmt.Sprint(creds.Data["password"])) {
+		w.fail("guarantee 6: a retired password still logs in")
+	}
+	w.live(100 * day) // past the expiry of the last password
+}
+
+// wantAudited asserts that the audit record has an event for each password since its first event, and none that is too old.
+func (w *world) wantAudited() {
+	answer, err := w.asPerson(read, "audit", nil)
+	w.must(err)
+	var events []struct {
+		Name    string
+		Time    time.Time
+		Version int `json:"credential_version"`
+	}
+	text, _ := json.Marshal(answer.Data["events"])
+	w.must(json.Unmarshal(text, &events))
+	versions := map[string]int{}
+	for _, e := range events {
+		if last := versions[e.Name]; last > 0 && e.Version > last+1 || time.Since(e.Time) > 401*day {
+			w.fail("the audit record has %+v after version %d", e, last)
+		}
+		versions[e.Name] = max(versions[e.Name], e.Version)
+	}
+	for _, name := range names {
+		if want := w.look("status/" + name).Version; versions[name] != want && (versions[name] > 0 || time.Since(w.began) < 400*day) {
+			w.fail("the audit record of %s ends with version %d, want %d", name, versions[name], want)
+		}
+	}
+}
