@@ -233,14 +233,10 @@ type stepLogger struct {
 	process *process
 }
 
-func (l stepLogger) Info(message string, _ ...any) {
-	if strings.Contains(message, "promoted") {
+func (l stepLogger) Info(_ string, args ...any) {
+	if !slices.Contains(args, "from") { // otherwise it is a change of state
 		l.process.traceResult(" done")
 	}
 }
 
-func (l stepLogger) Warn(message string, _ ...any) {
-	if strings.Contains(message, "rotation") {
-		l.process.traceResult(" failed")
-	}
-}
+func (l stepLogger) Warn(string, ...any) { l.process.traceResult(" failed") }
