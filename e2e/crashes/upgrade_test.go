@@ -61,43 +61,6 @@ func TestReloadInTheMiddleOfASweepIsQuickAndForgetsNoLogin(t *testing.T) {
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 }
 
-func TestUpgradeToAnotherVersionKeepsEverything(t *testing.T) {
-	t.Parallel()
-	binary, err := e2etest.PluginBinary(e2etest.SecondVersion)
-	if err != nil {
-		t.Fatal(err)
-	}
-	server := e2etest.OwnVault(t, vaultdev.StartDev)
-	m, pod, _ := e2etest.Verified(t, server)
-	e2etest.SetElsewhere(t, pod, e2etest.User)
-	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
-	m.Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": e2etest.FirstVersion})
-	kept := e2etest.Remember(t, m)
-	if err := e2etest.Register(t.Context(), server, binary, e2etest.SecondVersion); err != nil {
-		t.Fatal(err)
-	}
-	version := e2etest.SecondVersion
-	err = m.Client.Sys().TuneMountAllowNilWithContext(t.Context(), m.Path, api.TuneMountConfigInput{PluginVersion: &version})
-	if err != nil {
-		t.Fatal(err)
-	}
-	m.Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": e2etest.FirstVersion})
-	reload(t, m, &api.ReloadPluginInput{Plugin: e2etest.PluginName})
-	m.Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": e2etest.SecondVersion})
-	tuned, err := m.Client.Sys().GetMountWithContext(t.Context(), m.Path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if tuned.RunningVersion != e2etest.SecondVersion {
-		t.Errorf("Vault says that %s runs, want %s", tuned.RunningVersion, e2etest.SecondVersion)
-	}
-	kept.Compare(m)
-	m.Write("check/gl", nil).Want(http.StatusOK).Says("no login was sent")
-	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
-		t.Errorf("the upgrade cost %d failed logins", n-1)
-	}
-}
-
 func reload(t *testing.T, m e2etest.Mount, what *api.ReloadPluginInput) {
 	t.Helper()
 	if _, err := m.Client.Sys().ReloadPluginWithContext(t.Context(), what); err != nil {

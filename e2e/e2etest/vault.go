@@ -11,11 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// What the plugin is registered as, and the versions that these tests build.
+// What the plugin is registered as, and the version that these tests build.
 const (
-	PluginName    = "oracle-financials"
-	FirstVersion  = "v0.1.0"
-	SecondVersion = "v0.2.0"
+	PluginName   = "oracle-financials"
+	FirstVersion = "v0.1.0"
 )
 
 // Start is one of vaultdev's ways to start a Vault.

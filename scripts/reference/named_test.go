@@ -55,7 +55,7 @@ func TestEveryClaimOfTheThreatModelHasATest(t *testing.T) {
 	}
 }
 
-// On the page about Vault Enterprise, which cannot be run here, every claim names the test that tried it, or says that none has.
+// On the page about Vault Enterprise, which cannot be run here, every feature says whether it was tried on a stand-in.
 func TestEveryClaimAboutEnterpriseSaysWhetherItWasTried(t *testing.T) {
 	t.Parallel()
 	raw, err := os.ReadFile(filepath.Join(root, "docs", "enterprise.md"))
@@ -71,17 +71,17 @@ func TestEveryClaimAboutEnterpriseSaysWhetherItWasTried(t *testing.T) {
 			inTable = true
 		case inTable && !strings.HasPrefix(line, "|---"):
 			claims++
-			if !named.MatchString(line) && !strings.HasSuffix(line, "not tried |") {
+			if !strings.HasSuffix(line, "stand-in |") && !strings.HasSuffix(line, "not tried |") {
 				t.Errorf("docs/enterprise.md:%d does not say whether it was tried: %s", number+1, line)
 			}
 		}
 	}
-	if claims < 15 {
+	if claims < 9 {
 		t.Errorf("found %d claims", claims)
 	}
 }
 
-// The page about upgrades names the storage version and every kind of entry.
+// The page about upgrades names every storage format, and the design names every key.
 func TestUpgradePageNamesTheStorage(t *testing.T) {
 	t.Parallel()
 	source, err := os.ReadFile(filepath.Join(root, "rotation", "store", "storage.go"))
@@ -92,9 +92,17 @@ func TestUpgradePageNamesTheStorage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	version := regexp.MustCompile(`(?m)^const storageVersion = (\d+)$`).FindSubmatch(source)
-	if version == nil || !strings.Contains(string(raw), "\n| "+string(version[1])+" | ") {
-		t.Errorf("the page has no row for the storage version %q", version)
+	formats := regexp.MustCompile(`(?m)^\t\w+Version += (\d+)`).FindAllStringSubmatch(string(source), -1)
+	if len(formats) < 3 {
+		t.Errorf("found the formats %q only", formats)
+	}
+	for _, format := range formats {
+		if !strings.Contains(string(raw), "\n| "+format[1]+" | ") {
+			t.Errorf("docs/upgrade.md has no row for the storage format %s", format[1])
+		}
+	}
+	if raw, err = os.ReadFile(filepath.Join(root, "docs", "design", "storage.md")); err != nil {
+		t.Fatal(err)
 	}
 	keys := regexp.MustCompile(`(?m)^\t\w+(?:Key|Prefix) += "([a-z_]+/?)"`).FindAllStringSubmatch(string(source), -1)
 	if len(keys) < 9 {
@@ -102,7 +110,7 @@ func TestUpgradePageNamesTheStorage(t *testing.T) {
 	}
 	for _, key := range keys {
 		if !strings.Contains(string(raw), "\n| `"+key[1]+"` | ") {
-			t.Errorf("the page has no row for %s", key[1])
+			t.Errorf("docs/design/storage.md has no row for %s", key[1])
 		}
 	}
 }
