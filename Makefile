@@ -159,6 +159,7 @@ soak: ## Play five years of each installation, SOAK (10,000) sequences, every cr
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoMishaps)$$' ./backend/tests/crashes
 	SOAK=$(SOAK) scripts/tool.sh promtool -- go test -count=1 -timeout 1h ./deploy/prometheus
 	SOAK=$(SOAK) scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -timeout 1h ./...
+	SOAK=$(SOAK) go test -count=1 -timeout 3h -run '^TestSearchForALostPassword$$' ./rotation/tests/rotations
 	YEARS=5 go test -count=1 -timeout 3h -v ./backend/tests/installation
 	SOAK_KILLS=$(SOAK_KILLS) SOAK_LEADERS=$(SOAK_LEADERS) SOAK_ROTATIONS=$(SOAK_ROTATIONS) \
 		scripts/tool.sh vault -- go test -count=1 -timeout 3h -v -run '^(TestKillsDuringRotations|TestLostLeadersDuringRotations|TestApplicationOf)' ./e2e/crashes ./e2e/consumers
