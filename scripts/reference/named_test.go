@@ -121,7 +121,7 @@ type written struct{ path, text string }
 func readPages(t *testing.T) []written {
 	t.Helper()
 	var all []written
-	for _, pattern := range []string{"*.md", "docs/*.md", "docs/runbook/*.md"} {
+	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "deploy/*.md"} {
 		paths, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no page is %s (%v)", pattern, err)
