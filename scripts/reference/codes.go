@@ -97,6 +97,8 @@ func severities(root string) (string, error) {
 			return fmt.Sprintf("`%s` | %d | %s", s, output.ExitCode([]estate.Status{{Severity: s}}), meaning)
 		})
 	return text + `
+[Bulk commands](commands.md#results-and-exit-codes), including a rotation of several integrations, have other codes.
+
 | command | exit code | meaning |
 |---|---|---|
 | ` + "`rotate`" + ` | that of the status | the password was rotated |
