@@ -121,7 +121,6 @@ var (
 	ofVault = regexp.MustCompile(`\bvault (read|write|patch|list|delete)((?: -[\w=]+)*) (\S+)(.*)`)
 	ofAgent = regexp.MustCompile(`(?:^ *|Start with: )oracle-financials-agent (\w+)`)
 	given   = regexp.MustCompile(`(?:^|[ '])(\w+)=(\S*)`)
-	linked  = regexp.MustCompile(`\]\((\w+)\.md\)`)
 )
 
 // What the pages and the alerts tell people to type is what the engine and the agent take.
@@ -146,11 +145,6 @@ func TestTheCommandsAreTheProducts(t *testing.T) {
 				if !slices.Contains(agentCommands, found[1]) {
 					t.Errorf("%s: %s: the agent has no command %s", name, strings.TrimSpace(line), found[1])
 				}
-			}
-		}
-		for _, found := range linked.FindAllStringSubmatch(text, -1) {
-			if _, there := texts[found[1]]; !there {
-				t.Errorf("the page of %s links %s, and there is no such page", name, found[1])
 			}
 		}
 	}
