@@ -2,7 +2,7 @@ package main
 
 import "vault-plugin-secrets-oracle-financials/scripts/stage"
 
-// The third integration, whose application goes on when Oracle ends password logins.
+// The third integration, whose application keeps working if Oracle ends password logins.
 const (
 	movedIntegration = stage.EngineName + "/integrations/cm-prod"
 	signerPath       = stage.EngineName + "/signers/fin"
