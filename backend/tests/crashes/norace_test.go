@@ -2,5 +2,5 @@
 
 package crashes_test
 
-// stride is 1: every crash point is played.
+// stride leaves out no crash point without the race detector.
 const stride = 1

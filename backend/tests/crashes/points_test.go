@@ -42,11 +42,17 @@ func TestNoPasswordIsLostAtAnyCrashPoint(t *testing.T) {
 	}
 }
 
-// sweepPoints plays a trigger with every mishap at its 1st, 2nd, 3rd … instant (or each stride-th) until it is not reached any more.
+// sweepPoints plays a trigger with every mishap at each instant until none is reached any more. Outside make soak, only the plain
+// rotation gets all combinations. For the other triggers the mishaps take turns, so that each is played at every third instant.
 func (tg trigger) sweepPoints(t *testing.T, sum *outcomes) {
 	t.Helper()
-	for _, first := range firstPoints(tg.scene.way) {
-		for p := first; ; p.n += stride {
+	turns := 3
+	if mounttest.Soaks() || tg.name == "rotate" {
+		turns = 1
+	}
+	for i, first := range firstPoints(tg.scene.way) {
+		first.n += i % turns
+		for p := first; ; p.n += max(stride, turns) {
 			tried := tg.try(t, p)
 			if tried.excuse != "" && !tg.refuses {
 				tried.lost = "a person was needed: " + tried.excuse
