@@ -173,7 +173,7 @@ func TestEveryEventKindIsReached(t *testing.T) {
 			_, err := fmt.Sscanf(line, "%d day %d %s", &seq, &day, &got)
 			return err == nil && got == string(kind)
 		})
-		if !reached {
+		if !reached && kind != account.EventRoles { // the store adds these: see backend/tests/fleet
 			t.Errorf("no row reaches %s", kind)
 		}
 	}

@@ -39,6 +39,8 @@ var verdictsOnTokens = map[string]verdictRow{
 	"the domain gives none for this user":       {[]accounttest.Change{accounttest.TokenOnly(tokenDenied)}, account.Day, "rejected", "critical", "token_denied", "confirmed"},
 	"the signer is refused: one trouble":        {[]accounttest.Change{accounttest.TokenOnly(tokenDenied, signerRefused)}, account.Day, "unreachable", "critical", "signer_trouble", "confirmed"},
 	"the signer does not permit the user":       {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.NotServed = errors.New("no") })}, account.Day, "rejected", "critical", "not_signed", "confirmed"},
+	"the signer is disabled":                    {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Signer.Disabled = true })}, account.Day, "rejected", "critical", "signer_disabled", "confirmed"},
+	"the integration is disabled":               {[]accounttest.Change{func(s *account.Snapshot) { s.Integration.Disabled = true }}, account.Day, "disabled", "critical", "disabled_in_vault", "confirmed"},
 	"the pod is down for tokens, too":           {[]accounttest.Change{accounttest.TokenOnly(func(t *account.TokenAccess) { t.Record.Failures, t.Record.Cause = 3, account.ReasonTimeout })}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
 	"the next certificate is not trusted yet":   {[]accounttest.Change{accounttest.TokenOnly()}, 340 * account.Day, "expiring", "warning", "certificate_expiring", "confirmed"},
 	"the certificate has ended":                 {[]accounttest.Change{accounttest.TokenOnly()}, 365 * account.Day, "expired", "critical", "certificate_expired", "confirmed"},

@@ -20,7 +20,7 @@ func pathRetire(b *backend) *framework.Path {
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields: map[string]*framework.FieldSchema{
 			"name":       nameField("integration"),
-			"force":      {Type: framework.TypeBool, Description: "Remove a password even if it was read in the last 35 days (default false)."},
+			"force":      {Type: framework.TypeBool, Description: "Remove a password even if it was read in the last 35 days, and repeat an invalidation (default false)."},
 			"invalidate": {Type: framework.TypeBool, Description: "Also let the directory set a password that nobody knows (default false). A program that still sends the old one can lock the account."},
 			"dry_run":    dryRunField(),
 		},
@@ -53,7 +53,8 @@ func (b *backend) retire(ctx context.Context, req request) (*logical.Response, e
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	now, invalidate := time.Now().UTC(), get(req.fields, "invalidate", false) && !entry.Invalidated
+	now, force := time.Now().UTC(), get(req.fields, "force", false)
+	invalidate := get(req.fields, "invalidate", false) && (force || !entry.Invalidated)
 	warnings := readerWarnings(b.cache.RecentReaders(req.name, now))
 	answer := func(result string) (*logical.Response, error) {
 		return &logical.Response{Warnings: warnings, Data: map[string]any{"result": result, "invalidated": entry.Invalidated}}, nil
@@ -75,7 +76,7 @@ func (b *backend) retire(ctx context.Context, req request) (*logical.Response, e
 	switch {
 	case err != nil:
 		return nil, err
-	case len(warnings) > 0 && !get(req.fields, "force", false):
+	case len(warnings) > 0 && !force:
 		return answer("recently_read")
 	case get(req.fields, "dry_run", false):
 		return answer("would_retire")

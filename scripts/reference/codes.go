@@ -101,12 +101,14 @@ func severities(root string) (string, error) {
 
 | command | exit code | meaning |
 |---|---|---|
-| ` + "`rotate`" + ` | that of the status | the password was rotated |
-| ` + "`rotate`" + ` | 1 or worse | nothing was rotated |
-| ` + "`rotate`" + ` | 2 | a person has to name the valid password |
-| ` + "`rotate`" + ` | 3 | the rotation did not finish in time |
+| ` + "`rotate NAME`" + ` | that of the status | the password was rotated |
+| ` + "`rotate NAME`" + ` | 1 or worse | nothing was rotated |
+| ` + "`rotate NAME`" + ` | 2 | a person has to name the valid password |
+| ` + "`rotate NAME`" + ` | 3 | the rotation did not finish in time |
 | ` + "`validate`" + ` | 0 | the configuration is valid |
 | ` + "`validate`" + ` | 3 | the configuration has a fault |
+
+Bulk commands have [their own exit codes](commands.md#results-and-exit-codes).
 `, err
 }
 

@@ -70,7 +70,9 @@ func TestRetireAPair(t *testing.T) {
 	m.Restart()
 	retire(nil, "already_retired", false)
 	retire(both, "retired", true)
-	retire(both, "already_retired", true)
+	retire(fields{"invalidate": true}, "already_retired", true)
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // as after a refresh
+	retire(both, "retired", true)
 	m.RefusedAs(usererror.NoPassword, read, "creds/gl", nil)
 	m.Is("retired", fields{"state": "ok", "access": "token", "password_invalidated": true})
 }

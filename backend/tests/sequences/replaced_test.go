@@ -79,7 +79,7 @@ func (w *world) isWritten(password string) bool {
 	return slices.Contains(w.several, password)
 }
 
-var insistence = regexp.MustCompile(`add cas=(\d+)`)
+var insistence = regexp.MustCompile(`cas=(\d+)`)
 
 // insists writes the integration. Whoever is told that the password was replaced, and knows that it was set again in
 // Oracle, says so.
