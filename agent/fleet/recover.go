@@ -66,6 +66,10 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	case result.Outcome.Succeeded() && s.Token != nil:
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
+	if s.Invalidated && result.Outcome.Succeeded() {
+		s.Invalidated = false // the refresh has copied a password
+		result = result.and(Retire(r.Engine, RetireOptions{Force: true, Invalidate: true})(ctx, s, dryRun))
+	}
 	if dryRun || !result.Outcome.Succeeded() {
 		return result
 	}

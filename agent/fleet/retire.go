@@ -20,7 +20,8 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 			Result      string `json:"result"`
 			Invalidated bool   `json:"invalidated"`
 		}
-		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
+		// With force, the engine would repeat an invalidation.
+		fields := engine.Fields{"force": o.Force && !s.Invalidated, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
 		if err != nil {
 			return Failure(err)

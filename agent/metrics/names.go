@@ -48,7 +48,7 @@ func newDescs() descs {
 		access: desc("credentials",
 			"Number of integrations that applications access with a password, with a token, or with both.", "mount", "access"),
 		passwordEnd: desc("password_end_timestamp_seconds",
-			"Date on which Oracle ends password logins, from the mount's config. No series if no date is set.", "mount"),
+			"Deadline for the move to tokens, from the mount's config. No series if no date is set.", "mount"),
 		passwordRead: desc("credential_password_last_read_timestamp_seconds",
 			"Time of the last read of the password, updated with each check. No series if no read is known or there is no password.", "mount", "name"),
 		signer: desc("signer_state",

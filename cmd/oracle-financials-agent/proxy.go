@@ -27,7 +27,7 @@ func proxyCommand(s *settings) *cobra.Command {
 		Long: `Forwards every request to the integration's Oracle server, and replaces its Authorization header
 with the integration's current credential. This is an access token if the integration has a signer,
 otherwise its user name and password. Programs, connectors and scripts that support only a user
-name and a password keep working after Oracle ends password logins. You change only their server
+name and a password keep working if Oracle ends password logins. You change only their server
 address.
 
 Everyone who can connect to the proxy acts as the integration user. By default the proxy listens on
