@@ -1939,7 +1939,7 @@ data:
           "id": 36,
           "type": "stat",
           "title": "Passwords still read",
-          "description": "Passwords that were read within the last seven days.",
+          "description": "Passwords that were read within the last 35 days.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -1993,7 +1993,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "count((time() - max by (mount, name) (oracle_financials_credential_password_last_read_timestamp_seconds{mount=~\"$mount\",name=~\"$name\"})) < 7 * 86400) or vector(0)",
+              "expr": "count((time() - max by (mount, name) (oracle_financials_credential_password_last_read_timestamp_seconds{mount=~\"$mount\",name=~\"$name\"})) < 35 * 86400) or vector(0)",
               "legendFormat": "",
               "instant": true,
               "range": false,
