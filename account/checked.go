@@ -16,17 +16,17 @@ type Change struct {
 	Account string
 	// Always records an event even if the visible status stays the same.
 	Always bool
-	// LoggedIn: the stored password has logged in.
+	// LoggedIn is when the stored password logged in, or zero if it did not.
 	LoggedIn time.Time
 	Decide   func(Snapshot) Record
 }
 
 // LoggedIn returns the time just before the login, if the login was accepted.
-func (p Verification) LoggedIn() time.Time {
-	if p.Findings.Login != oracle.LoginAccepted {
+func (v Verification) LoggedIn() time.Time {
+	if v.Findings.Login != oracle.LoginAccepted {
 		return time.Time{}
 	}
-	return p.Began
+	return v.Began
 }
 
 // Barred reports whether the stored password may be outdated, in which case only the account's rotation may log in.
@@ -35,11 +35,11 @@ func (s Snapshot) Barred() bool {
 	return r.Open() && r.Pair == r.Standby
 }
 
-// Looked returns the record after a check that only queried the directory. It does not update the verdict.
-func Looked(s Snapshot, verification Verification, now time.Time) Record {
+// RecordAfterLookup returns the record after a check that only queried the directory. It does not update the verdict.
+func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.Current()
 	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
-	if view, fresh := verification.Ledger.Evidence(); fresh && troubled(view) && r.Login == LoginAccepted {
+	if status, fresh := verification.Ledger.Evidence(); fresh && hasProblem(status) && r.Login == LoginAccepted {
 		r.Login, r.Modules = LoginNever, nil // the last login's result is outdated
 	}
 	if !s.NextSlot(now).After(now) {
@@ -59,7 +59,7 @@ func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 
 // silent reports whether the integration has a directory that was skipped or did not answer during this check.
 func silent(s Snapshot, verification Verification) bool {
-	return s.Integration.Directory != "" && !verification.Looked
+	return s.Integration.Directory != "" && !verification.DirectoryAnswered
 }
 
 func (r Record) scheduled(s Snapshot, now time.Time) Record {
@@ -72,7 +72,7 @@ func (r Record) scheduled(s Snapshot, now time.Time) Record {
 // Oracle's count, so in that case it uses the count from before the login.
 func foreignAfter(verification Verification) *int {
 	observation := verification.Ledger.Observation
-	if !verification.Looked || observation == nil || observation.Status.LoginAttempts == nil {
+	if !verification.DirectoryAnswered || observation == nil || observation.Status.LoginAttempts == nil {
 		return nil
 	}
 	n := max(verification.Foreign, verification.Ledger.ForeignFailures())
@@ -89,20 +89,19 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	case oracle.LoginAccepted:
 		r.Login, r.LastSuccess, r.Modules = LoginAccepted, now, selected
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
-		r.Excess, r.ExcessAsked = answering(excess), leastPrivilege
+		r.Excess, r.ExcessAsked = accessibleModules(excess), leastPrivilege
 	case oracle.LoginRefused:
 		r.Login, r.Modules, r.UserRefused = LoginRefused, nil, s.userRefused()
 		r.Excess, r.ExcessAsked = nil, false
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 		r.Failures++
-		r.Cause, r.CauseDetail = causeOf(f, selected), AnswerWords(f.Cause)
+		r.Cause, r.CauseDetail = causeOf(f, selected), AnswerText(f.Cause)
 	}
 	return r.scheduled(s, now)
 }
 
-// causeOf names why a survey learned nothing about the login. A pod without any of the resources is one
-// that retrying cannot help.
+// causeOf returns the reason why a check could not verify the login. If the pod has none of the resources, retrying cannot help.
 func causeOf(f oracle.Findings, selected []oracle.Finding) Reason {
 	if len(selected) > 0 {
 		for _, finding := range selected {
@@ -131,7 +130,7 @@ func split(i Integration, all []oracle.Finding) (selected, excess []oracle.Findi
 	return selected, excess
 }
 
-func answering(findings []oracle.Finding) []oracle.Module {
+func accessibleModules(findings []oracle.Finding) []oracle.Module {
 	var modules []oracle.Module
 	for _, f := range findings {
 		if f.Result == oracle.Accessible || f.Result == oracle.Empty {
@@ -153,11 +152,11 @@ func NeverVerified(s Snapshot, now time.Time) Record {
 
 // A Verification is the result of a login attempt.
 type Verification struct {
-	Decision Decision        // when its Denial is not Allowed, no login was sent and Findings is empty
-	Findings oracle.Findings // a ping that was not answered leaves Login LoginUnproved and the answer in Cause
-	Ledger   Ledger          // as stored at the end
-	Asked    bool            // the directory was asked before the login
-	Looked   bool            // the directory answered
-	Began    time.Time       // before the login left
-	Foreign  int             // refused logins by other clients, as the directory counted them before this login
+	Decision          Decision        // if it is a denial, no login was sent and Findings is empty
+	Findings          oracle.Findings // after a failed ping, Login is LoginUnproved and Cause holds the failure
+	Ledger            Ledger          // as stored at the end
+	Asked             bool            // the directory was asked before the login
+	DirectoryAnswered bool            // the directory answered
+	Began             time.Time       // just before the login was sent
+	Foreign           int             // refused logins by other clients, as the directory counted them before this login
 }

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Mark is one item's result. The list is closed.
+// Mark is one item's result.
 type Mark string
 
 // The marks.
@@ -45,39 +45,39 @@ func ChecklistOf(s Snapshot) Checklist {
 // the same privileges, so a user without this one is judged by the modules' responses.
 const integrationRole = "financial integration specialist"
 
-// fromDirectory fills in what a directory knows better than a login.
+// fromDirectory updates the items for which a directory has better evidence than a login.
 func (list *Checklist) fromDirectory(s Snapshot) {
-	view, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.Evidence()
 	if !fresh {
 		return
 	}
 	switch {
-	case view.Found == oracle.No && list.AccountActive == Pass: // the user can log in but is missing from the directory
-	case troubled(view):
+	case status.Found == oracle.No && list.AccountActive == Pass: // the user can log in but is missing from the directory
+	case hasProblem(status):
 		list.AccountActive = Fail
-	case view.Active == oracle.Yes && list.AccountActive == Unknown && view.Locked == oracle.No:
+	case status.Active == oracle.Yes && list.AccountActive == Unknown && status.Locked == oracle.No:
 		list.AccountActive = Pass
 	}
 	switch {
-	case slices.ContainsFunc(view.Roles, isIntegrationRole):
+	case slices.ContainsFunc(status.Roles, isIntegrationRole):
 		list.RoleAssigned = Pass
-	case view.RolesKnown && len(view.Roles) == 0 && list.RoleAssigned == Unknown:
+	case status.RolesKnown && len(status.Roles) == 0 && list.RoleAssigned == Unknown:
 		list.RoleAssigned = Fail
 	}
 }
 
-// isIntegrationRole reads a role's name or its code (ORA_…_FINANCIAL_INTEGRATION_SPECIALIST_JOB).
+// isIntegrationRole reports whether role is that role's name or code (ORA_…_FINANCIAL_INTEGRATION_SPECIALIST_JOB).
 func isIntegrationRole(role string) bool {
 	return strings.Contains(strings.ToLower(strings.ReplaceAll(role, "_", " ")), integrationRole)
 }
 
 func (list *Checklist) fromModules(r Record) {
-	answering := countResults(r, oracle.Accessible) + countResults(r, oracle.Empty)
+	accessibleModules := countResults(r, oracle.Accessible) + countResults(r, oracle.Empty)
 	forbidden := countResults(r, oracle.NoPrivilege)
 	switch {
 	case len(r.Modules) == 0:
 		return
-	case answering == len(r.Modules):
+	case accessibleModules == len(r.Modules):
 		list.RoleAssigned, list.ModulesAccessible = Pass, Pass
 	case forbidden+countResults(r, oracle.Missing) > 0:
 		list.ModulesAccessible = Fail
@@ -85,7 +85,7 @@ func (list *Checklist) fromModules(r Record) {
 	if forbidden > 0 {
 		list.RoleAssigned = Fail
 	}
-	if answering > 0 {
+	if accessibleModules > 0 {
 		list.RESTPrivilege, list.APITested = Pass, Pass
 	} else if forbidden == len(r.Modules) {
 		list.RESTPrivilege, list.APITested = Fail, Fail

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// OwnerKind is what holds passwords. The list is closed.
+// OwnerKind is a type of entry that holds passwords.
 type OwnerKind string
 
 // The kinds of owner.
@@ -23,14 +23,14 @@ type Owner struct {
 	Name string
 }
 
-// Method is how an owner's password is set. The list is closed.
+// Method is how an owner's password is set.
 type Method string
 
-// The ways.
+// The methods.
 const (
-	MethodNone      Method = ""          // nobody can set it
-	MethodDirectory Method = "directory" // an administrator does, through a directory
-	MethodSelf      Method = "self"      // the user itself does, with the password that is being replaced
+	MethodNone      Method = ""          // the engine cannot set the password
+	MethodDirectory Method = "directory" // a directory's administrative login sets it
+	MethodSelf      Method = "self"      // the user sets it, logging in with the old password
 )
 
 // Side names an account of a pair.
@@ -62,8 +62,8 @@ type Rotations struct {
 type Credential struct {
 	Owner    Owner
 	ID       string
-	Current  Passwords  // what applications read
-	Standby  *Passwords // of a pair: the account that the next rotation changes
+	Current  Passwords  // the account that applications read
+	Standby  *Passwords // the other account of a pair, or nil
 	Progress Progress
 	Rotations
 
@@ -73,8 +73,8 @@ type Credential struct {
 	Shared          bool   // another owner in this mount logs in as the same user
 	Policy          Policy
 	Ledger          Ledger      // the rotating account's ledger before this operation, on which the last status was based
-	Integration     Integration // of the account that rotates; zero for a directory
-	Directory       Directory   // of a directory
+	Integration     Integration // describes the account being rotated; zero if the owner is a directory
+	Directory       Directory   // zero if the owner is an integration
 	DirectoryLogin  oracle.Directory
 	Endpoint        oracle.Endpoint
 	ServerURL       string
@@ -84,212 +84,212 @@ type Credential struct {
 	PasswordRules *oracle.PasswordRules
 }
 
-// Rotating is the account that a rotation changes: the standby of a pair.
-func (h *Credential) Rotating() *Passwords {
-	if h.Standby != nil {
-		return h.Standby
+// Rotating returns the account that a rotation changes, which in a pair is the standby.
+func (c *Credential) Rotating() *Passwords {
+	if c.Standby != nil {
+		return c.Standby
 	}
-	return &h.Current
+	return &c.Current
 }
 
 // Side returns one account of a pair, or the current account if there is no pair.
-func (h *Credential) Side(side Side) *Passwords {
-	if side == SideStandby && h.Standby != nil {
-		return h.Standby
+func (c *Credential) Side(side Side) *Passwords {
+	if side == SideStandby && c.Standby != nil {
+		return c.Standby
 	}
-	return &h.Current
+	return &c.Current
 }
 
-// Served is the stored password of one of the owner's users.
-func (h Credential) Served(username string) secret.Value {
-	if h.Standby != nil && h.Standby.Username == username {
-		return h.Standby.Stored
+// Served returns the stored password of one of the owner's users.
+func (c Credential) Served(username string) secret.Value {
+	if c.Standby != nil && c.Standby.Username == username {
+		return c.Standby.Stored
 	}
-	return h.Current.Stored
+	return c.Current.Stored
 }
 
 // Account returns the ID of the account that the passwords belong to.
-func (h Credential) Account(k Passwords) ID { return IDOf(k.Username, h.ServerURL) }
+func (c Credential) Account(p Passwords) ID { return IDOf(p.Username, c.ServerURL) }
 
 // Subject returns the subject that a login with the stored password verifies.
-func (h Credential) Subject(k Passwords) Subject {
-	return Subject{IntegrationID: h.ID, LoginRevision: k.LoginRevision}
+func (c Credential) Subject(p Passwords) Subject {
+	return Subject{IntegrationID: c.ID, LoginRevision: p.LoginRevision}
 }
 
-// NextLoginRevision is a revision that none of the accounts has had.
-func (h *Credential) NextLoginRevision() int64 {
-	h.LastLoginRevision = max(h.LastLoginRevision, h.Current.LoginRevision)
-	if h.Standby != nil {
-		h.LastLoginRevision = max(h.LastLoginRevision, h.Standby.LoginRevision)
+// NextLoginRevision returns a revision that none of the accounts has had.
+func (c *Credential) NextLoginRevision() int64 {
+	c.LastLoginRevision = max(c.LastLoginRevision, c.Current.LoginRevision)
+	if c.Standby != nil {
+		c.LastLoginRevision = max(c.LastLoginRevision, c.Standby.LoginRevision)
 	}
-	h.LastLoginRevision++
-	return h.LastLoginRevision
+	c.LastLoginRevision++
+	return c.LastLoginRevision
 }
 
 // Cloned returns a copy that a transition can modify without affecting the original.
-func (h Credential) Cloned() Credential {
-	if h.Standby != nil {
-		other := *h.Standby
-		h.Standby = &other
+func (c Credential) Cloned() Credential {
+	if c.Standby != nil {
+		other := *c.Standby
+		c.Standby = &other
 	}
-	return h
+	return c
 }
 
 // Prepared starts a rotation whose new password has not been sent yet.
-func (h Credential) Prepared(password secret.Value, drawn int, by Initiator, actor string, now time.Time) Credential {
-	h.Progress = Progress{Phase: PhasePrepared, Password: password, Drawn: drawn, Began: now, By: by, Actor: actor}
-	return h
+func (c Credential) Prepared(password secret.Value, drawn int, by Initiator, actor string, now time.Time) Credential {
+	c.Progress = Progress{Phase: PhasePrepared, Password: password, Drawn: drawn, Began: now, By: by, Actor: actor}
+	return c
 }
 
 // Sent returns the credential that must be stored before the password change is sent.
-func (h Credential) Sent(view oracle.UserStatus, deadline time.Time) Credential {
-	if h.Progress.Sends == 0 {
-		h.Progress.UserID, h.Progress.SetBefore = view.ID, view.PasswordSet
+func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credential {
+	if c.Progress.Sends == 0 {
+		c.Progress.UserID, c.Progress.SetBefore = status.ID, status.PasswordSet
 	}
-	h.Progress.Phase, h.Progress.Deadline = PhaseSent, deadline
-	h.Progress.Sends++
-	return h
+	c.Progress.Phase, c.Progress.Deadline = PhaseSent, deadline
+	c.Progress.Sends++
+	return c
 }
 
-// Promoted makes the new password the stored one: of a pair, the accounts change places.
-func (h Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
-	h = h.Cloned()
-	passwords := h.Rotating()
-	if h.Progress.Served {
+// Promoted returns the credential with the new password as the stored one. The accounts of a pair change places.
+func (c Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
+	c = c.Cloned()
+	passwords := c.Rotating()
+	if c.Progress.Served {
 		*passwords = passwords.Verified(verified)
 	} else {
-		*passwords = passwords.replaced(password, verified, now, h.NextLoginRevision())
-		if h.Progress.Lost {
-			*passwords = passwords.stillSent(h.Progress.Deadline)
+		*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
+		if c.Progress.Lost {
+			*passwords = passwords.stillSent(c.Progress.Deadline)
 		}
-		h.LastRotation = now
-		h.swap()
+		c.LastRotation = now
+		c.swap()
 	}
-	h.Progress, h.Retry, h.VerifiedBy, h.LastError, h.LastErrorDetail = Progress{}, Retry{}, h.SetBy, NoFailure, ""
-	return h
+	c.Progress, c.Retry, c.VerifiedBy, c.LastError, c.LastErrorDetail = Progress{}, Retry{}, c.SetBy, NoFailure, ""
+	return c
 }
 
 // verifiedOnce reports whether a login has ever verified a password set by the current method.
-func (h Credential) verifiedOnce() bool { return h.VerifiedBy != "" && h.VerifiedBy == h.SetBy }
+func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.VerifiedBy == c.SetBy }
 
 // Awaited reports whether a client lacks a working password until the new one is verified. Applications do if no rotation was ever
 // verified, because they still read the old password. A directory cannot be used at all in the meantime.
-func (h Credential) Awaited() bool {
-	return h.Owner.Kind == OwnerDirectory || h.Standby == nil && !h.verifiedOnce()
+func (c Credential) Awaited() bool {
+	return c.Owner.Kind == OwnerDirectory || c.Standby == nil && !c.verifiedOnce()
 }
 
-// Ahead reports whether the credential holds times written by a clock that was ahead.
-func (h Credential) Ahead(now time.Time) bool {
-	return h.Progress.ahead(now) || h.Current.ahead(now) || h.Standby != nil && h.Standby.ahead(now)
+// HasFutureTimestamps reports whether the credential holds times written by a clock that was ahead.
+func (c Credential) HasFutureTimestamps(now time.Time) bool {
+	return c.Progress.hasFutureTimestamps(now) || c.Current.hasFutureTimestamps(now) || c.Standby != nil && c.Standby.hasFutureTimestamps(now)
 }
 
-// Rebased returns the credential with such future times corrected.
-func (h Credential) Rebased(now time.Time) Credential {
-	h = h.Cloned()
-	h.Progress, h.Current = h.Progress.rebased(now), h.Current.rebased(now)
-	if h.Standby != nil {
-		*h.Standby = h.Standby.rebased(now)
+// Rebased returns the credential with its future timestamps corrected.
+func (c Credential) Rebased(now time.Time) Credential {
+	c = c.Cloned()
+	c.Progress, c.Current = c.Progress.rebased(now), c.Current.rebased(now)
+	if c.Standby != nil {
+		*c.Standby = c.Standby.rebased(now)
 	}
-	return h
+	return c
 }
 
 // swap makes the standby of a pair the current account.
-func (h *Credential) swap() {
-	if h.Standby != nil {
-		h.Current, *h.Standby = *h.Standby, h.Current
+func (c *Credential) swap() {
+	if c.Standby != nil {
+		c.Current, *c.Standby = *c.Standby, c.Current
 	}
 }
 
 // Unverified returns the credential after Oracle acknowledged a password that no login has verified. The password is served only if
 // an earlier rotation was verified, because the pod might not use this directory. A pair never needs to serve it.
-func (h Credential) Unverified(refused bool, now time.Time) Credential {
-	h = h.Cloned()
-	if h.verifiedOnce() && h.Standby == nil && !h.Progress.Served {
-		h.Current = h.Current.replaced(h.Progress.Password, time.Time{}, now, h.NextLoginRevision())
-		if h.Progress.Lost {
-			h.Current = h.Current.stillSent(h.Progress.Deadline)
+func (c Credential) Unverified(refused bool, now time.Time) Credential {
+	c = c.Cloned()
+	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
+		c.Current = c.Current.replaced(c.Progress.Password, time.Time{}, now, c.NextLoginRevision())
+		if c.Progress.Lost {
+			c.Current = c.Current.stillSent(c.Progress.Deadline)
 		}
-		h.Progress.Password, h.Progress.Served, h.LastRotation = secret.Value{}, true, now
+		c.Progress.Password, c.Progress.Served, c.LastRotation = secret.Value{}, true, now
 	}
-	h.Progress.Phase = PhaseUnverified
+	c.Progress.Phase = PhaseUnverified
 	if refused {
-		h.Progress.Refusals++
-		h.Progress.RefusedAt = now
+		c.Progress.Refusals++
+		c.Progress.RefusedAt = now
 	}
-	return h
+	return c
 }
 
-// Settled ends a rotation with the stored password as it is. A new one that was sent is kept for as long as
+// Settled ends a rotation without changing the stored password. If the new password was sent, it is kept as a candidate, because
 // Oracle may still set it.
-func (h Credential) Settled() Credential {
-	h = h.Cloned()
-	if passwords := h.Rotating(); h.Progress.Sends > 0 {
+func (c Credential) Settled() Credential {
+	c = c.Cloned()
+	if passwords := c.Rotating(); c.Progress.Sends > 0 {
 		*passwords = passwords.kept(Candidate{
-			Password: h.Progress.Password, Deadline: h.Progress.Deadline, Own: true, Acknowledged: h.Progress.Phase == PhaseUnverified,
+			Password: c.Progress.Password, Deadline: c.Progress.Deadline, Own: true, Acknowledged: c.Progress.Phase == PhaseUnverified,
 		})
 	}
-	h.Progress = Progress{}
-	return h
+	c.Progress = Progress{}
+	return c
 }
 
 // Failed records a failed rotation and schedules a retry.
-func (h Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
-	h.LastError, h.LastErrorDetail = why, detail
-	h.Retry = h.Retry.Failed(now, jitter)
+func (c Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
+	c.LastError, c.LastErrorDetail = why, detail
+	c.Retry = c.Retry.Failed(now, jitter)
 	if why == DirectorySilent || why == NotDone || why == NotApplied || why == DirectoryRefused || why == LoginHeldBack { // outages are retried indefinitely
-		h.Retry.Failures, h.Retry.Stopped = min(h.Retry.Failures, MaxRotationRetries-1), false
+		c.Retry.Failures, c.Retry.Stopped = min(c.Retry.Failures, MaxRotationRetries-1), false
 	}
-	return h
+	return c
 }
 
 // Waits postpones a rotation in progress that could not be settled now.
-func (h Credential) Waits(jitter float64, now time.Time) Credential {
-	h.Progress.Wait = h.Progress.Wait.Failed(now, jitter)
-	if slot := h.Policy.NextSlot(h.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
-		h.Progress.Wait.NotBefore = clock.Earlier(h.Progress.Wait.NotBefore, slot)
+func (c Credential) Waits(jitter float64, now time.Time) Credential {
+	c.Progress.Wait = c.Progress.Wait.Failed(now, jitter)
+	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
+		c.Progress.Wait.NotBefore = clock.Earlier(c.Progress.Wait.NotBefore, slot)
 	}
-	return h
+	return c
 }
 
-// KeptLater postpones the next login with a kept password.
-func (h Credential) KeptLater(jitter float64, now time.Time) Credential {
-	h.KeptWait = h.KeptWait.Failed(now, jitter)
-	if slot := h.Policy.NextSlot(h.Integration.Name, now); !slot.IsZero() {
-		h.KeptWait.NotBefore = clock.Earlier(h.KeptWait.NotBefore, slot)
+// CandidatesPostponed postpones the next login with a kept password.
+func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credential {
+	c.KeptWait = c.KeptWait.Failed(now, jitter)
+	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
+		c.KeptWait.NotBefore = clock.Earlier(c.KeptWait.NotBefore, slot)
 	}
-	return h
+	return c
 }
 
 // Stated stores a password that an operator named and a login verified. The previous password may still be needed.
-func (h Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
-	h = h.Cloned()
-	if h.Rotating() == h.Side(side) {
-		h = h.Settled()
+func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
+	c = c.Cloned()
+	if c.Rotating() == c.Side(side) {
+		c = c.Settled()
 	}
-	passwords := h.Side(side)
-	h.KeptWait = Retry{}
+	passwords := c.Side(side)
+	c.KeptWait = Retry{}
 	if passwords.Stored.Equal(password) {
 		*passwords = passwords.Verified(verified)
-		passwords.LoginRevision = h.NextLoginRevision() // invalidates earlier results for this password
-		return h
+		passwords.LoginRevision = c.NextLoginRevision() // invalidates earlier results for this password
+		return c
 	}
-	*passwords = passwords.replaced(password, verified, now, h.NextLoginRevision())
+	*passwords = passwords.replaced(password, verified, now, c.NextLoginRevision())
 	passwords.Set, passwords.Own = set, own
-	return h
+	return c
 }
 
 // Watcher returns the ID of the directory whose observations apply to the account.
-func (h Credential) Watcher() string {
-	if h.Owner.Kind == OwnerDirectory {
-		return h.Directory.WatchedBy
+func (c Credential) Watcher() string {
+	if c.Owner.Kind == OwnerDirectory {
+		return c.Directory.WatchedBy
 	}
-	return h.Integration.DirectoryID
+	return c.Integration.DirectoryID
 }
 
 // OwnDirectoryLogin returns the pod's own directory with the login of the user being rotated.
-func (h Credential) OwnDirectoryLogin() oracle.Directory {
-	passwords := *h.Rotating()
+func (c Credential) OwnDirectoryLogin() oracle.Directory {
+	passwords := *c.Rotating()
 	return oracle.Directory{
-		Kind: oracle.FusionDirectory, Endpoint: h.Endpoint, Login: oracle.Login{Username: passwords.Username, Password: passwords.Stored},
+		Kind: oracle.FusionDirectory, Endpoint: c.Endpoint, Login: oracle.Login{Username: passwords.Username, Password: passwords.Stored},
 	}
 }

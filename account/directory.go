@@ -16,12 +16,12 @@ type Directory struct {
 	Name string
 	// ID is unique to each creation, so that observations are never attributed to another directory.
 	ID string
-	// LoginRevision is new whenever something changes that its login depends on.
+	// LoginRevision changes with every setting that affects the directory's login.
 	LoginRevision int64
 	Kind          oracle.DirectoryKind
 	URL           string
 	User          string      // its own user, or its OAuth client's ID
-	Fingerprint   Fingerprint // of its secret; empty where it is not at hand
+	Fingerprint   Fingerprint // of the password or client secret; empty if that was not loaded
 	Written       bool        // the secret comes from the current write and is not stored yet
 	// WatchedBy is the ID of the directory named by an integration with the same user, if any. That directory's observations also
 	// restrict this directory's logins.
@@ -31,16 +31,16 @@ type Directory struct {
 	RotatingSince         time.Time
 	Password              PasswordAge // of a fusion directory
 	PasswordsMayHaveEnded bool        // password_end_date has passed, or an integration of its pod reports the end
-	ProbeUser             string      // whom to look up as a verification
+	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
 	AllowedServerHosts    []string    // host patterns, or exact addresses with a port
-	AllowedIntegrations   []string    // patterns; empty: all
+	AllowedIntegrations   []string    // patterns; an empty list allows all
 }
 
-// Account names the directory's own user, whose logins are counted like any other's.
+// Account returns the ID of the directory's own user, to whom the lockout guard applies as well.
 func (d Directory) Account() ID { return IDOf(d.User, d.URL) }
 
-// Why a directory does not serve a user. Each says what to do next.
+// Errors returned by Directory.Permits.
 var (
 	ErrOwnUser        = errors.New("a directory never reads or changes its own user: choose another user for this integration, or another directory")
 	ErrUserNotAllowed = errors.New("the directory's allowed_usernames does not match this user: ask the directory's administrator to add it")
@@ -84,7 +84,7 @@ func matchesAny(globs []string, username string) bool {
 	return false
 }
 
-// DirectoryState is how a directory itself is. The list is closed.
+// DirectoryState is the state of a directory's own access to Oracle.
 type DirectoryState string
 
 // The states of a directory.
@@ -107,10 +107,10 @@ type Health struct {
 	Detail        string         `json:"detail,omitempty"`
 }
 
-// healthEvery is how often the time of the last success is stored. The time is informational and not worth a write per lookup.
-const healthEvery = 5 * time.Minute
+// directoryHealthInterval is how often the time of the last success is stored. The time is informational and not worth a write per lookup.
+const directoryHealthInterval = 5 * time.Minute
 
-// After is the health after a look-up, and whether the difference is worth storing.
+// After returns the health after a lookup, and reports whether the change is worth storing.
 func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health, worth bool) {
 	if h.LoginRevision != d.LoginRevision {
 		h = Health{LoginRevision: d.LoginRevision}
@@ -120,12 +120,12 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 	if next.State == DirectoryOK {
 		next.LastSuccess = now
 	} else {
-		next.Detail = AnswerWords(l.Answer)
+		next.Detail = AnswerText(l.Answer)
 	}
 	if next.State != h.State {
 		next.Since = now
 	}
-	worth = next.State != h.State || next.Detail != h.Detail || next.LastSuccess.Sub(h.LastSuccess) >= healthEvery || now.Before(h.LastSuccess)
+	worth = next.State != h.State || next.Detail != h.Detail || next.LastSuccess.Sub(h.LastSuccess) >= directoryHealthInterval || now.Before(h.LastSuccess)
 	return next, worth
 }
 
@@ -141,7 +141,7 @@ func directoryState(l oracle.LookUp) DirectoryState {
 	return DirectoryUnreachable
 }
 
-// DirectoryStatus is a directory as a read shows it.
+// DirectoryStatus is the status that a read of a directory returns.
 type DirectoryStatus struct {
 	State       DirectoryState
 	LastSuccess time.Time

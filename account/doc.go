@@ -1,63 +1,69 @@
-// Package account decides: what is known of an Oracle account, and what follows from it. Values in, now in, a value out, without
-// exception: it reads no clock, no storage and no network, and what status shows, what a dry run predicts and what the engine does
-// come from the same functions.
+// Package account holds the engine's knowledge of Oracle accounts and the decisions that follow from it. Its functions are pure:
+// they take the current time as an argument and use no storage or network. The status, dry runs and the engine's actions all come
+// from the same functions.
 //
-// It is also the map of the project. Its terms, each with the type or function that it names:
+// # Terms
 //
-//	integration       one Oracle user on one pod, as an application uses it           Integration
-//	pair              an integration with a second account, the standby               Snapshot.Standby
-//	account, user     who logs in: a user name on a pod, whoever uses it              ID
-//	directory         where a pod's accounts are looked up, and passwords are set     Directory
-//	observation       what a directory said of a user, and when                       Observation
-//	login ledger      the logins of one account that Oracle may count against it      Ledger
-//	charge            one of those logins                                             Charge
-//	guard             says whether a login may be spent                               Allow
-//	hold              the time after a refusal in which the engine does not log in    HoldOf
-//	ping              a request without a password, to see whether a pod answers      Decision.Ping
-//	verification      a login that tests a password, and what it came to              Verification
-//	record            what the checks of an integration found                         Record
-//	verdict           the state of an integration, and why                            Judge
-//	reason            the why, from a closed list                                     Reason
-//	reported state    the verdict as it was last stored; a change of it is an event   ReportedState
-//	snapshot          everything that a decision about an integration needs           Snapshot
-//	access            how applications get in: by a password, by tokens, or by both   Access
-//	signer            a key that an identity domain trusts to name users              Signer
-//	credential        an integration or directory with every password that may be     Credential
-//	                  live, and how far its rotation is
-//	candidate         a password that Oracle was asked to set, and perhaps did        Candidate
-//	method            who sets a password: a directory, or the user itself            Method
-//	progress          how far a rotation is, with its phase                           Progress
-//	revision          counts changes, so that nobody's is overwritten unseen: of an
-//	                  entry, of what a login depends on (LoginRevision), of passwords
-//	                  and phase (Credential.Revision)
+//	integration      one Oracle user on one pod, as an application uses it                Integration
+//	pair             an integration with a second account, the standby                    Snapshot.Standby
+//	account, user    a user name on a pod, whichever entry uses it                        ID
+//	directory        a service that looks up a pod's users and sets their passwords       Directory
+//	observation      a directory's report about a user at one time                        Observation
+//	ledger           an account's logins that Oracle may count towards a lock             Ledger
+//	charge           one of those logins                                                  Charge
+//	guard            the rules that decide whether a login may be sent                    Allow
+//	hold             the time after a refusal in which the engine does not log in         HoldOf
+//	ping             a request without a password, to see whether a pod answers           Decision.Ping
+//	verification     a login that tests a password, and its result                        Verification
+//	record           the results of an integration's checks                               Record
+//	verdict          the state of an integration, with its reason and message             Judge
+//	reason           the machine-readable cause of a state                                Reason
+//	reported state   the last stored verdict; each change of it is a history event        ReportedState
+//	snapshot         all inputs of a decision about an integration                        Snapshot
+//	access           whether applications use a password, tokens or both                  Access
+//	signer           a key that an identity domain trusts to request users' tokens        Signer
+//	credential       an entry's possibly valid passwords and its rotation state           Credential
+//	candidate        a password that Oracle was asked to set and may have set             Candidate
+//	method           whether a directory or the user itself sets the password             Method
+//	progress         the state of a running rotation                                      Progress
+//	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
+//	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, Subject
+//	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
+//	move             an administrator's approval of a pod's new address or CA             store.Move
+//	retirement       the removal of the password of an integration whose tokens work      Integration.NoPassword
 //
-// The phases of a rotation. What is stored before each arrow is enough for any process to go on:
+// # Phases of a rotation
 //
-//	idle --draw--> prepared --send--> sent --Oracle says that it is set--> verified by a login --> idle, with the new password
-//	                  |                 |                                        |
-//	                  |                 +--no answer--> settled after its        +--no login can tell--> unverified
-//	                  |                 |               deadline, by logins            (served, once a login verified
-//	                  |                 |                     |                         an earlier rotation)
-//	                  +--refused--------+--refused--> idle    +--no login tells--> unresolved: a person says which is live
+// The state is stored before each step, so that any process can resume the rotation.
 //
-// To change something:
+//	idle       -> prepared     a new password is generated and stored
+//	prepared   -> sent         the password change is about to be sent
+//	prepared   -> idle         the rotation failed before anything was sent
+//	sent       -> idle         Oracle refused the change, or a login showed which password is valid; without an answer, the
+//	                           logins wait for the request's deadline
+//	sent       -> unverified   Oracle confirmed the change, but no login has; see Credential.Unverified for what is served
+//	sent       -> unresolved   no login can tell which password is valid, so an operator has to name it
+//	unverified -> idle         a later login verified the new password, or Oracle refused it again
 //
-//	a field of a policy               Policy with DefaultPolicy and Validate in policy.go, and a row of backend/path_policies.go,
-//	                                  which says what else
-//	a reason, or its words            reason.go: a constant with its meaning, and a row; verdict.go: the rule that finds it; then
-//	                                  make docs. A new cause of a state stands in its runbook page, in deploy/prometheus and in
-//	                                  agent/page/words.go, too
-//	when a login may be spent         guard.go; lag.go for what follows a lock
-//	when something is checked         Policy.NextSlot in schedule.go is what the schedule says, Snapshot.DueAt that with pauses,
-//	                                  holds and earlier tries, Snapshot.Due that with rotations. A directory that was silent is
-//	                                  asked again with the next check
-//	access by tokens                  signer.go and token.go; reason_token.go for its words
-//	what a check makes of an answer   checked.go
-//	what becomes of passwords         passwords.go and credential.go
-//	how Oracle is asked               package oracle
-//	what is done, in which order      package rotation: check.go, login.go (look.go: directories), rotate.go, settle.go, write.go
+// # Where to make a change
+//
+//	a policy field                    Policy, DefaultPolicy and Validate in policy.go; a row in backend/path_policies.go
+//	a reason or its message           a constant and a row in reason.go, and a rule in verdict.go; then run make docs. Add a new
+//	                                  cause of a state to its runbook page, deploy/prometheus and agent/page too
+//	when a login is allowed           guard.go; lag.go for the time after a lock
+//	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
+//	                                  Snapshot.Due adds rotations
+//	how a check is recorded           checked.go
+//	which passwords are kept          passwords.go and credential.go
+//	token access                      token.go (records), token_verdict.go, token_guard.go (when to test), reason_token.go
+//	the end of password logins        passwords_ended.go
+//	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
+//	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them
+//	moving a pod                      rotation/move.go and rotation/store/moves.go
+//	retiring a password               backend/path_retire.go; rotation/invalidate.go makes the password unusable in Oracle
+//	requests to Oracle                package oracle
+//	the order of steps                package rotation: check.go, login.go, rotate.go, settle.go and write.go
 //	a stored field, a kind of entry   package rotation/store; CONTRIBUTING.md lists the steps
-//	key renewal, the token cache      package rotation/tokens
-//	what an operator can say          package backend: one path_NOUN.go for each path
-//	what the agent shows and sends    package agent and those below it
+//	the API                           package backend, with one path_NOUN.go for each path
+//	the agent's output                package agent and its subpackages
 package account

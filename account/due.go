@@ -57,13 +57,13 @@ func (s Snapshot) keptAt(now time.Time) time.Time {
 // fail, the rotation waits until a check clears that.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next, ledger := s.NextRotation(now), s.rotating().Ledger
-	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.shown() != Allowed {
+	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed {
 		return time.Time{}
 	}
 	return clock.Later(next, s.Integration.Rotation.FullUntil)
 }
 
-// rotating is the account that a rotation changes: the standby of a pair.
+// rotating returns the account that a rotation changes, which in a pair is the standby.
 func (s Snapshot) rotating() Snapshot {
 	if s.Standby != nil {
 		return *s.Standby
@@ -71,7 +71,7 @@ func (s Snapshot) rotating() Snapshot {
 	return s
 }
 
-// StoredRefused says whether Oracle refused the stored password, and has accepted none since.
+// StoredRefused reports whether Oracle refused the stored password, and has accepted none since.
 func (s Snapshot) StoredRefused() bool {
 	_, refused := s.Ledger.refusalOf(s.Integration.Subject())
 	return refused
@@ -88,7 +88,7 @@ func (s Snapshot) keptDue(now time.Time) bool {
 	return last.State == ChargeRefused && last.For == s.Integration.Subject() && Allow(s.Ledger, s.Policy, BySettling, now).Denial == Allowed
 }
 
-// rotates says whether the schedule rotates this password at all.
+// rotates reports whether the schedule rotates this password at all.
 func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
 }
@@ -103,8 +103,8 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 	basis := s.RotationBasis()
 	basis.NotBefore = s.Integration.PausedUntil
 	if r.Retry.Failures > 0 {
-		at, goesOn := r.Retry.Due(now)
-		if !goesOn {
+		at, ok := r.Retry.Due(now)
+		if !ok {
 			return time.Time{}
 		}
 		basis.NotBefore = clock.Later(basis.NotBefore, at)
@@ -112,7 +112,7 @@ func (s Snapshot) NextRotation(now time.Time) time.Time {
 	return s.Policy.NextRotation(basis, now)
 }
 
-// RotationBasis is what the schedule counts from.
+// RotationBasis returns the times from which the next rotation is computed.
 func (s Snapshot) RotationBasis() RotationBasis {
 	i := s.Integration
 	set, _ := s.PasswordSet()
@@ -129,11 +129,11 @@ func (s Snapshot) RotationBasis() RotationBasis {
 // ResumeAt returns when a rotation in progress resumes. It ignores pauses, because the engine must learn which password is valid.
 func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
-	if r.turn().ahead(now) {
+	if r.progress().hasFutureTimestamps(now) {
 		return now // correct the future times before relying on them
 	}
 	at := r.Begun
-	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // a clock that was ahead wrote any later one
+	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // a later time was written by a wrong clock
 		at = clock.Later(at, wait) // Stopped is ignored, because settling is never abandoned
 	}
 	switch r.Phase {
@@ -142,7 +142,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case PhasePrepared:
 		return r.Begun
 	case PhaseSent:
-		at = clock.Later(at, r.turn().SettlesAt())
+		at = clock.Later(at, r.progress().SettlesAt())
 	case PhaseUnverified:
 		if r.Refusals > 0 {
 			at = clock.Later(at, r.RefusedAt.Add(s.Policy.UnlockDelay))
@@ -160,12 +160,12 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case r.Phase == PhaseSent:
 		return at // to run the steps that need no login and report the rotation as unresolved
 	case s.Integration.Directory != "":
-		return clock.Later(at, s.NextSlot(now)) // the directory may show that it changed
+		return clock.Later(at, s.NextSlot(now)) // the directory may show that logins are safe again
 	}
 	return time.Time{}
 }
 
-// unresolvedTry is when an unresolved rotation goes on although both passwords were refused: never.
+// unresolvedTry returns at, or zero if Oracle refused both passwords and no directory can provide new evidence.
 func (s Snapshot) unresolvedTry(at time.Time) time.Time {
 	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.refusals() > 0 {
 		return time.Time{}
@@ -173,12 +173,12 @@ func (s Snapshot) unresolvedTry(at time.Time) time.Time {
 	return at
 }
 
-// Action is what a sweep does with an integration. The list is closed.
+// Action is what a sweep does with an integration.
 type Action string
 
 // The actions.
 const (
 	ActionCheck  Action = "check"
-	ActionRotate Action = "rotate" // begin a rotation, or carry one on
+	ActionRotate Action = "rotate" // start or resume a rotation
 	ActionSkip   Action = "skip"
 )

@@ -2,10 +2,10 @@ package account
 
 import "time"
 
-// Failure is why a rotation did not begin, or came to nothing. The list is closed.
+// Failure is the reason why a rotation did not start or did not succeed.
 type Failure string
 
-// The reasons. None of them leaves a password unknown: what may be live is stored.
+// The failures. After each of them, every password that may be valid is still stored.
 const (
 	NoFailure         Failure = ""
 	NoWay             Failure = "no_way"               // the integration has neither a directory nor self_managed
@@ -52,12 +52,12 @@ func (f Failure) ChangedNothing() bool {
 
 // MayBegin returns the failure, if any, that prevents a rotation from starting. An operator may rotate through a directory to repair
 // a refused account if no login is in flight. For a self-managed user, the initial login clears refusals of other passwords.
-func (h Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
-	passwords := *h.Rotating()
+func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
+	passwords := *c.Rotating()
 	switch {
-	case h.Method == MethodNone:
+	case c.Method == MethodNone:
 		return NoWay
-	case h.Shared:
+	case c.Shared:
 		return SharedAccount
 	case !passwords.KnownUser:
 		return NeverLoggedIn
@@ -65,11 +65,11 @@ func (h Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 		return TooManyCandidates
 	case now.Before(l.InFlightUntil(now)):
 		return LoginHeldBack
-	case by == ByPerson && h.Method == MethodDirectory:
+	case by == ByPerson && c.Method == MethodDirectory:
 		return NoFailure
-	case len(l.Charges) > 0 && !h.ReplacesExpired && (by != ByPerson || l.triedStored()):
+	case len(l.Charges) > 0 && !c.ReplacesExpired && (by != ByPerson || l.triedStored()):
 		return LoginsCharged
-	case l.shown() != Allowed:
+	case l.observedDenial() != Allowed:
 		return LoginHeldBack
 	}
 	return NoFailure

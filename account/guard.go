@@ -2,46 +2,44 @@ package account
 
 import "time"
 
-// The lockout guard. Its rules, in the words of the protocol:
+// The lockout guard follows these rules:
 //
-//  1. Charge first: before a login leaves, a charge with a deadline is stored. Until the deadline of an
-//     unanswered one has passed by a margin, no other login of that user begins, and a directory's count
-//     is not read.
-//  2. Refund or keep: nothing sent, or any HTTP answer but 401, is refunded. 401 or no answer is kept. An
-//     accepted login clears all charges; time never does.
-//  3. Budget: by itself the engine causes at most LoginFailureBudget refused or unanswered logins in a
-//     row. A 401 to the stored password starts the hold; the engine's next login waits for its end. One to
-//     any other password holds nothing back: the next check logs in with the stored one, and accepted, that
-//     sets Oracle's count back. It comes at once after the second such 401, or where a rotation waits for it.
-//  4. Ping: after no answer, the next attempt first sends a request without the password.
-//  5. Evidence: a directory that counts may lower the charges; see observation.go.
-//  6. People may add OperatorLoginBudget logins that were refused or not answered, in any
-//     OperatorLoginWindow. Nobody logs in while the directory shows that one more refusal would lock.
-//  7. A refused password is known again for a while, and one that a rotation replaced for good; see replaced.go.
-//  8. A lock is over at its date plus the domain's lockoutDuration, whatever the directory goes on showing: UnlockDelay
-//     later one login is allowed.
-//  9. A refusal within UnlockDelay of an unlock, or of a person's release, says nothing of the password: the engine logs in
-//     once when that time is over, and does not wait for the hold.
-//  10. Where a directory counted the refusal, and shows more than three attempts left, the engine's second login comes an
-//     hour later, and not after HoldPeriod: an environment may refuse the right password for a while.
-//  11. One ledger for each user and pod in a mount, whatever integration holds them.
-//  12. Sum: nobody logs in once maxInARow logins in a row were refused or not answered, whoever caused them, unless a
-//     directory that counted them shows how many are left. An accepted login ends this, the evidence of a directory,
-//     or a person who says that Oracle's count is 0 again.
+//  1. A charge with a deadline is stored before a login is sent. While the login is unanswered, and until a margin after
+//     its deadline, no other login of that user starts and a directory's failure count is ignored.
+//  2. The charge is refunded if nothing was sent or Oracle answered anything but 401. It is kept after a 401 or no answer.
+//     An accepted login clears all charges. Charges never expire.
+//  3. The engine causes at most LoginFailureBudget refused or unanswered logins in a row. A 401 for the stored password
+//     starts a hold, during which the engine does not log in. A 401 for another password starts no hold: the next check
+//     logs in with the stored password, which resets Oracle's count. That check runs at once after a second such 401, or
+//     if a rotation is waiting for it.
+//  4. After an unanswered login, the next attempt starts with a ping, a request without the password.
+//  5. A directory that counts failed logins may lower the charges; see observation.go.
+//  6. Operators may add OperatorLoginBudget refused or unanswered logins per OperatorLoginWindow. No login is allowed while
+//     the directory shows that one more refusal would lock the account.
+//  7. A refused password is remembered for a while, and one that a rotation replaced indefinitely; see replaced.go.
+//  8. A lock ends after the domain's lockoutDuration, even if the directory still shows it. One login is allowed
+//     UnlockDelay later.
+//  9. A refusal within UnlockDelay of an unlock or release is no evidence against the password. The engine logs in once
+//     after that delay, without waiting for the hold.
+//  10. If a directory counted the refusal and shows more than three attempts left, the engine retries after an hour instead
+//     of HoldPeriod, because a pod may refuse the right password for a while.
+//  11. A mount has one ledger per user and pod, whichever entry uses that account.
+//  12. No login is allowed after maxInARow consecutive refused or unanswered logins by any initiator, unless a directory
+//     counted them and shows how many attempts are left. This ends with an accepted login, a directory's evidence, or an
+//     operator's statement that Oracle's count is 0 again.
 
-// maxInFlight is longer than any login is given. A pending charge whose deadline lies further ahead was
-// written by a clock that was wrong.
+// maxInFlight exceeds the timeout of any login. A deadline further in the future was written by a wrong clock.
 const maxInFlight = 2 * time.Minute
 
 // maxInARow limits consecutive refused or unanswered logins by all initiators, because Oracle locks an account at about five. The
 // budgets alone are not enough, since the operator budget resets with each window.
 const maxInARow = 4
 
-// loginMargin is added to a charge's deadline before another login may begin: the time for a request that
-// left in the last instant to reach Oracle and be counted.
+// loginMargin is added to a charge's deadline before another login may start. It lets a request sent at the last moment reach
+// Oracle.
 const loginMargin = 5 * time.Second
 
-// Denial is why no login may be spent now. The list is closed.
+// Denial is the reason why the guard allows no login now.
 type Denial string
 
 // The denials.
@@ -50,16 +48,16 @@ const (
 	DenyInFlight     Denial = "login_in_flight"      // another login of this user may still arrive
 	DenyHeld         Denial = "held"                 // refused, and the hold has not ended
 	DenyWaits        Denial = "held_for_person"      // the engine has spent its budget
-	DenyPeopleBudget Denial = "operator_budget"      // people have spent theirs in this window
-	DenyUnanswered   Denial = "unanswered_too_often" // spent without a second 401
-	DenyRejected     Denial = "password_refused"     // Oracle refused this very password lately
+	DenyPeopleBudget Denial = "operator_budget"      // operators have spent their budget in this window
+	DenyUnanswered   Denial = "unanswered_too_often" // the engine spent its budget, at least partly on unanswered logins
+	DenyRejected     Denial = "password_refused"     // Oracle refused this password recently
 	DenyLocked       Denial = "locked"               // the directory shows the user locked
 	DenyLastAttempt  Denial = "last_attempt"         // the directory shows that one more refusal would lock
 	DenyUnable       Denial = "account_unable"       // the directory shows why a login is refused
 	DenyUnlocked     Denial = "unlocked_waiting"     // unlocked or active again, and the API may lag behind
-	DenyRotating     Denial = "rotation_under_way"   // the stored password may not be the live one any more
-	DenyInARow       Denial = "refused_in_a_row"     // as many were refused or lost as leave the account unlocked
-	DenyReplaced     Denial = "password_replaced"    // a rotation has replaced this very password
+	DenyRotating     Denial = "rotation_under_way"   // a rotation may have replaced the stored password
+	DenyInARow       Denial = "refused_in_a_row"     // maxInARow consecutive logins failed
+	DenyReplaced     Denial = "password_replaced"    // a rotation has replaced this password
 )
 
 // NeedsPerson reports whether only an operator can end the denial.
@@ -71,19 +69,19 @@ func (d Denial) NeedsPerson() bool {
 type Decision struct {
 	Denial Denial
 	Until  time.Time // when to ask again, or zero to wait for an operator or the directory
-	By     Initiator // on whose budget the login goes
-	Ping   bool      // ask without the password first
-	Since  time.Time // with DenyReplaced: when it was replaced
+	By     Initiator // whose budget the login uses
+	Ping   bool      // send a request without the password first
+	Since  time.Time // for DenyReplaced, when the password was replaced
 }
 
-// Allow decides whether a login may be spent now.
+// Allow decides whether a login may be sent now.
 func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	if end := l.InFlightUntil(now); now.Before(end) {
 		return Decision{Denial: DenyInFlight, Until: end}
 	}
 	unlocked := l.lockEnds()
 	l = l.at(p, now)
-	if denial := l.shown(); denial != Allowed {
+	if denial := l.observedDenial(); denial != Allowed {
 		return Decision{Denial: denial}
 	}
 	if l.inARowSpent(unlocked) {
@@ -97,12 +95,12 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	if by == BySettling || decision.Denial == Allowed || !l.NewPassword || l.unable() {
 		return decision
 	}
-	if l.waitsAfterUnlock(p, now) { // the right password would be refused, and held for it
+	if l.waitsAfterUnlock(p, now) { // Oracle would refuse even the right password, which would start a hold
 		return Decision{Denial: DenyUnlocked, Until: l.Lifted.Add(p.UnlockDelay)}
 	}
 	person := l.allowPerson(p, ping, now)
 	if person.Denial == Allowed || decision.Until.IsZero() || person.Until.Before(decision.Until) {
-		return person // at the latest when the people's window has moved on
+		return person // the operator budget allows the earlier login
 	}
 	return decision
 }
@@ -132,8 +130,8 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 // inARowSpent reports whether one more refusal could lock the account, going by the charges since the last lock ended. A directory's
 // count takes precedence if it includes those logins.
 func (l Ledger) inARowSpent(unlocked time.Time) bool {
-	view, fresh := l.Evidence()
-	counted := fresh && l.Counted && view.LoginAttempts != nil && view.Rules.LockAfter != nil
+	status, fresh := l.Evidence()
+	counted := fresh && l.DirectoryCountedRefusal && status.LoginAttempts != nil && status.Rules.LockAfter != nil
 	return l.chargesSince(unlocked) >= maxInARow && !counted
 }
 
@@ -157,7 +155,7 @@ func (l Ledger) spentUnanswered(p Policy, now time.Time) bool {
 	return l.budgetSpent(p) && l.refusals() < p.LoginFailureBudget && !now.Before(l.InFlightUntil(now))
 }
 
-// waitsAfterUnlock says whether the API may still remember a lock that was lifted.
+// waitsAfterUnlock reports whether Oracle's API may still refuse logins because of a recently lifted lock.
 func (l Ledger) waitsAfterUnlock(p Policy, now time.Time) bool {
 	return !l.Lifted.IsZero() && now.Before(l.Lifted.Add(p.UnlockDelay))
 }
@@ -169,7 +167,7 @@ func (l Ledger) hold(p Policy, now time.Time) (end time.Time, held bool) {
 	switch {
 	case last.IsZero() || last.Before(l.Lifted.Add(p.UnlockDelay)):
 		return time.Time{}, false
-	case p.HoldPeriod == 0, l.ReaderFailures > 0 && !l.Counted && l.ReaderFailures+len(l.Charges) >= maxInARow:
+	case p.HoldPeriod == 0, l.ReaderFailures > 0 && !l.DirectoryCountedRefusal && l.ReaderFailures+len(l.Charges) >= maxInARow:
 		return time.Time{}, true
 	}
 	end = last.Add(p.HoldPeriod)
@@ -184,15 +182,15 @@ func (l Ledger) allowPerson(p Policy, ping bool, now time.Time) Decision {
 	return Decision{Denial: DenyPeopleBudget, Until: l.oldestBy(ByPerson, since).Add(p.OperatorLoginWindow)}
 }
 
-// heldForGood reports whether only an operator or a directory can end the hold.
-func (s Snapshot) heldForGood(now time.Time) bool {
+// heldIndefinitely reports whether only an operator or a directory can end the hold.
+func (s Snapshot) heldIndefinitely(now time.Time) bool {
 	return Allow(s.Ledger, s.Policy, ByEngine, now).Denial.NeedsPerson()
 }
 
-// Hold is the guard as status shows it.
+// A Hold describes the guard's restrictions on an account, for its status.
 type Hold struct {
 	Held    bool
-	Since   time.Time // of the first refusal since the last accepted login, held or not
+	Since   time.Time // the first refusal since the last accepted login, even if Held is false
 	Until   time.Time // the engine's next try; zero while it waits for a person
 	Refused int       // logins in a row that Oracle refused
 }
@@ -214,4 +212,21 @@ func HoldOf(l Ledger, p Policy, now time.Time) Hold {
 		hold.Since = l.Charges[0].Time
 	}
 	return hold
+}
+
+// Hold returns the hold on password logins. It is never active if the integration has no password or password logins have ended.
+func (s Snapshot) Hold(now time.Time) Hold {
+	if s.Integration.NoPassword {
+		return Hold{Refused: s.Ledger.refusedTokens()}
+	}
+	hold := HoldOf(s.Ledger, s.Policy, now)
+	if s.PasswordLoginsEnded() {
+		hold.Held, hold.Until = false, time.Time{}
+	}
+	return hold
+}
+
+// NeedsRelease reports whether a person's release would test something that the engine does not test now.
+func (s Snapshot) NeedsRelease(now time.Time) bool {
+	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
 }

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// EventKind is what an entry of an integration's history is about. The list is closed.
+// EventKind is the type of an event in an integration's history.
 type EventKind string
 
 // The kinds of event.
@@ -34,12 +34,12 @@ const ActorEngine = "engine"
 // MaxEvents limits an integration's history. Rotations and changes are also in the audit record, which is limited by age.
 const MaxEvents = 100
 
-// MaxRecent is how many events are stored with the record, so that a number and its event are one write. Each makes
-// the entry that every check writes about 200 bytes longer, and memory of 10,000 integrations two megabytes larger;
-// in return the history needs a write of its own at every eighth event only.
+// MaxRecent is the number of events stored with the record, so that an event and its sequence number take one write. Each event
+// adds about 200 bytes to every check's write, and 2 MB of memory per 10,000 integrations. In return, the history needs a separate
+// write only for every eighth event.
 const MaxRecent = 8
 
-// Event is one change of what is shown of an integration. It holds no secret.
+// An Event records a change in an integration's status. It holds no secret.
 type Event struct {
 	Seq               int64        `json:"seq"`
 	Time              time.Time    `json:"time"`
@@ -111,7 +111,7 @@ func (h History) order(n int) {
 
 // EventsOf returns the events between the stored status and the new one: first those caused by time, then those caused by settings
 // or not yet reported by a check, then those of the change itself.
-func EventsOf(before, after Snapshot, shown ReportedState, change Change) []Event {
+func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
 	var events []Event
 	var last time.Time
 	at, version := before.Current().Reported, before.Integration.CredentialVersion
@@ -136,13 +136,13 @@ func EventsOf(before, after Snapshot, shown ReportedState, change Change) []Even
 	}
 	version = after.Integration.CredentialVersion
 	n := len(events)
-	if add(shown, kindOf(before, after, change), change.At, change.Actor); len(events) > n {
+	if add(reported, kindOf(before, after, change), change.At, change.Actor); len(events) > n {
 		events[n].Result, events[n].Account = change.Result, change.Account
 	}
 	return events
 }
 
-// timeKind is the kind of a change that time alone brought.
+// timeKind returns the event kind for a change caused only by the passage of time.
 func timeKind(from, to ReportedState) EventKind {
 	if from.State == StatePaused || to.State == StatePaused {
 		return EventPause
@@ -150,7 +150,7 @@ func timeKind(from, to ReportedState) EventKind {
 	return EventCheck
 }
 
-// kindOf says what an event is about: the hold that a check began matters more than the check.
+// kindOf returns the event kind for a change. A hold or pause takes precedence over the check or write that caused it.
 func kindOf(before, after Snapshot, change Change) EventKind {
 	_, heldBefore := before.Ledger.hold(before.Policy, change.At)
 	_, heldAfter := after.Ledger.hold(after.Policy, change.At)

@@ -10,13 +10,12 @@ import (
 // ID names one Oracle user on one pod: the unit in which Oracle counts refused logins.
 type ID string
 
-// IDOf names an account. Case does not distinguish users: two spellings share Oracle's count.
+// IDOf returns the ID of an account. It ignores the case of the user name, as Oracle does when it counts failed logins.
 func IDOf(username, serverURL string) ID {
 	return ID(folded(username) + "@" + oracle.Host(serverURL))
 }
 
-// folded is a user name in the one spelling by which users are compared: without white space around it, and with
-// every letter for the smallest that Unicode calls the same but for its case (so that ſ is s, and K is k).
+// folded returns a user name in the form used for comparison: trimmed and with Unicode case folding applied, so that ſ equals s.
 func folded(username string) string {
 	return strings.ToLower(strings.Map(func(r rune) rune {
 		smallest := r

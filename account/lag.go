@@ -10,24 +10,24 @@ import (
 
 // This file handles refusals of a correct password, which occur just after a lock ends or during a fault of the environment.
 
-// longestLock is for how long an identity domain locks at most (OCI SDK, PasswordPolicy lockoutDuration: 5 to 1440
-// minutes). It is taken where the policy cannot be read.
+// longestLock is an identity domain's maximum lock duration (OCI SDK, PasswordPolicy lockoutDuration: 5 to 1440 minutes). It is
+// assumed if the domain's policy cannot be read.
 const longestLock = 24 * time.Hour
 
 // lockEnds returns when the domain's policy ends the observed lock, or zero if there is no lock or its end is unknown.
 func (l Ledger) lockEnds() time.Time {
-	view, fresh := l.Evidence()
-	if !fresh || view.Locked != oracle.Yes || view.LockedSince.IsZero() {
+	status, fresh := l.Evidence()
+	if !fresh || status.Locked != oracle.Yes || status.LockedSince.IsZero() {
 		return time.Time{}
 	}
 	lasts := longestLock
-	if view.Rules.LockDuration != nil {
-		lasts = *view.Rules.LockDuration
+	if status.Rules.LockDuration != nil {
+		lasts = *status.Rules.LockDuration
 	}
 	if lasts == 0 { // unknown, since real locks last at least five minutes
 		return time.Time{}
 	}
-	return view.LockedSince.Add(lasts + clock.MaxStep) // by the domain's clock, which may be behind this one
+	return status.LockedSince.Add(lasts + clock.MaxStep) // by the domain's clock, which may be behind this one
 }
 
 // at returns the ledger with an expired lock treated as lifted, because a directory may show the lock until the next login. The
@@ -43,7 +43,7 @@ func (l Ledger) at(p Policy, now time.Time) Ledger {
 	return l
 }
 
-// refusedFrom says whether a login was refused at that time or later.
+// refusedFrom reports whether a login was refused at that time or later.
 func (l Ledger) refusedFrom(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
 }
@@ -68,24 +68,24 @@ func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) L
 	return l
 }
 
-// LagsUntil says until when a refusal may come from the API's memory of a lock that was lifted.
+// LagsUntil returns when the delay after an unlock ends, and reports whether it is still running.
 func (l Ledger) LagsUntil(p Policy, now time.Time) (until time.Time, lags bool) {
 	l = l.at(p, now)
 	return l.Lifted.Add(p.UnlockDelay), l.waitsAfterUnlock(p, now)
 }
 
 const (
-	// faultTime is longer than the faults of environments that refused everybody, as customers report them.
+	// faultTime exceeds the reported duration of outages in which a pod refused all logins.
 	faultTime = time.Hour
-	// sparedAttempts are left to people and other programs when the engine's second login is refused, too.
+	// sparedAttempts is the number of attempts that must remain for other clients if the engine's retry is refused too.
 	sparedAttempts = 2
 )
 
 // faultEnds returns when to retry in case the environment was refusing all logins. It returns zero if a retry is too risky: no
 // directory counted the refusal and shows enough attempts left, or the API may still lag behind an unlock.
 func (l Ledger) faultEnds() time.Time {
-	view, fresh := l.Evidence()
-	if !fresh || !l.Counted || l.LagsOn || view.Rules.LockAfter == nil {
+	status, fresh := l.Evidence()
+	if !fresh || !l.DirectoryCountedRefusal || l.LagsOn || status.Rules.LockAfter == nil {
 		return time.Time{}
 	}
 	if left, limited := l.attemptsLeft(); limited && left <= sparedAttempts+1 {
@@ -94,7 +94,7 @@ func (l Ledger) faultEnds() time.Time {
 	return l.storedRefusal().Add(faultTime)
 }
 
-// holdUntil is hold for the engine's next login, which comes as soon as a fault of the environment may be over.
+// holdUntil is like hold, but ends the hold early if faultEnds allows a retry.
 func (l Ledger) holdUntil(p Policy, now time.Time) (end time.Time, held bool) {
 	end, held = l.hold(p, now)
 	if fault := l.faultEnds(); held && !end.IsZero() && !fault.IsZero() {

@@ -71,7 +71,7 @@ func TestTheLoginThatLiftsALockIsNotForgotten(t *testing.T) {
 			ledger := accounttest.SeeUnder(accounttest.Spent(accounttest.EngineRefused), shown, p, accounttest.Start)
 			tried := accounttest.Start.Add(35*time.Minute + p.UnlockDelay)
 			ledger.Charges = append(ledger.Charges, account.Charge{ID: "b", By: account.ByEngine, State: account.ChargeRefused, Time: tried, Deadline: tried})
-			ledger.Counts, ledger.Counted = true, tt.counted
+			ledger.DirectorySeesLogins, ledger.DirectoryCountedRefusal = true, tt.counted
 			ledger = accounttest.SeeUnder(ledger, accounttest.Counted(tt.shown), p, tried.Add(time.Minute))
 			if got := accounttest.Kept(ledger); got != tt.kept || ledger.SeenLocked {
 				t.Errorf("kept %q, want %q; seen locked %v", got, tt.kept, ledger.SeenLocked)

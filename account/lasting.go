@@ -9,24 +9,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// expired reports whether the password had expired at a time, by its age or by the directory's last word.
+// expired reports whether the password had expired at the given time, according to its age or the directory.
 func (s Snapshot) expired(at time.Time) bool {
-	view, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
-	return fresh && view.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry)
+	return fresh && status.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry)
 }
 
 // ReplacesExpired reports whether a scheduled rotation may begin despite refused logins: the password has expired, a directory
 // can replace it, and a login is left to verify the new one.
 func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	target := s.rotating()
-	view, _ := target.Ledger.Evidence()
-	return s.Integration.Rotation.Method == MethodDirectory && target.expired(now) && view.Active != oracle.No &&
+	status, _ := target.Ledger.Evidence()
+	return s.Integration.Rotation.Method == MethodDirectory && target.expired(now) && status.Active != oracle.No &&
 		Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
 }
 
-// ReservingLogin returns the snapshot with a hold that does not end, if the schedule will replace an expired password that
-// Oracle refused. A second try of it would spend the login that has to verify its successor.
+// ReservingLogin returns the snapshot with an indefinite hold if the schedule will replace an expired password that Oracle refused.
+// Retrying that password would use up the login needed to verify the new one.
 func (s Snapshot) ReservingLogin() Snapshot {
 	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
 	if refused && s.rotates() && s.Integration.Rotation.Method == MethodDirectory && s.expired(at) {
@@ -54,7 +54,7 @@ func (s Snapshot) ScheduleWarning(now time.Time) string {
 	}
 	life, gap := s.Rules().MaxAge, p.longestGap(now)
 	if gap >= life {
-		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s", words(life), words(gap), advice)
+		return fmt.Sprintf("a password expires after %s, but rotations are up to %s apart%s", formatDuration(life), formatDuration(gap), advice)
 	}
 	if s.Standby != nil && (2*gap >= life || !s.Standby.Expiry().IsZero() && s.NextRotation(now).After(s.Standby.Expiry())) {
 		return "the standby password expires before a rotation replaces it, because each account of a pair gets every second rotation" + advice

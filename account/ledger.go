@@ -15,12 +15,12 @@ type Initiator string
 const (
 	ByEngine Initiator = "engine"
 	ByPerson Initiator = "person"
-	// BySettling is the engine's own login that settles a rotation, or tries a kept candidate: on the engine's
-	// budget, and without waiting for the hold.
+	// BySettling marks a login by the engine that settles a rotation or tries a candidate. It uses the engine's budget but ignores
+	// the hold.
 	BySettling Initiator = "settling"
 )
 
-// ChargeState is what is known of a charged login.
+// ChargeState is the outcome of a charged login.
 type ChargeState string
 
 // The states of a charge.
@@ -30,16 +30,16 @@ const (
 	ChargeUnanswered ChargeState = "unanswered" // it may have arrived, and no answer came
 )
 
-// Charge is one login that has not been refunded.
+// A Charge is a login that Oracle may count towards a lock.
 type Charge struct {
 	ID  string  `json:"id"`
-	For Subject `json:"for,omitzero"` // what was tried; zero for a password that is not stored
+	For Subject `json:"for,omitzero"` // the credential that was tried; zero for a password that is not stored
 	// Other marks a login with a password other than the stored one, whose refusal starts no hold. Older versions did not set it.
 	Other    bool        `json:"other,omitempty"`
 	By       Initiator   `json:"by"`
 	State    ChargeState `json:"state"`
 	Time     time.Time   `json:"time"`
-	Deadline time.Time   `json:"deadline"` // nothing of this login leaves after it
+	Deadline time.Time   `json:"deadline"` // no request of this login is sent later
 	// Token marks a refused request with a fresh access token. Oracle may count it towards a lock, so it is recorded, but it uses no
 	// budget.
 	Token bool `json:"token,omitempty"`
@@ -50,15 +50,14 @@ type Charge struct {
 	Change bool `json:"change,omitempty"`
 }
 
-// Subject names what a login verified: an integration as it stood.
+// A Subject identifies the revision of an integration's credential that a login tested.
 type Subject struct {
 	IntegrationID string `json:"integration_id,omitempty"`
 	LoginRevision int64  `json:"basis,omitempty"`
 	Token         string `json:"token,omitempty"` // the signer and user, for token access
 }
 
-// Fingerprint stands for a password in the ledger: a keyed hash that nobody without the mount's key can
-// compare a guess with. Empty: no password.
+// A Fingerprint is a keyed hash of a password, or empty if there is no password. Testing a guess against it needs the mount's key.
 type Fingerprint string
 
 // Rejection is a password that Oracle refused.
@@ -67,19 +66,19 @@ type Rejection struct {
 	Time        time.Time   `json:"time"`
 }
 
-// maxRejections is more passwords than people and engine can have refused within the longest useful window.
+// maxRejections exceeds the number of passwords that the budgets allow Oracle to refuse within a window.
 const maxRejections = 8
 
 // A Ledger records a user's logins on one pod since the last accepted one, and a directory's observations of that user.
 type Ledger struct {
 	Charges []Charge `json:"charges,omitempty"`
-	// Ping: the pod did not answer a request; ask without the password first.
+	// Ping is set after an unanswered request. The next attempt then starts with a request without the password.
 	Ping bool `json:"knock,omitempty"`
 	// NewPassword is set if an operator wrote a password during a hold. One scheduled login may try it on the operator budget.
 	NewPassword bool `json:"new_password,omitempty"`
 	// Rejections are the passwords that were refused since the last accepted login or unlock.
 	Rejections []Rejection `json:"rejections,omitempty"`
-	// StoredRejected: the stored password was refused before it was stored, by a write that wanted no login.
+	// StoredRejected is set if an unverified write stored a password that Oracle had already refused.
 	StoredRejected bool `json:"stored_rejected,omitempty"`
 	// LoggedIn is the password that logged in last, and Replaced are those that did before it.
 	LoggedIn Fingerprint   `json:"logged_in,omitempty"`
@@ -88,18 +87,18 @@ type Ledger struct {
 	// Revision counts accepted logins and written passwords. Each invalidates earlier observations. It is a counter because clocks jump.
 	Revision    int64        `json:"generation,omitempty"`
 	Observation *Observation `json:"sighting,omitempty"`
-	// Counts is set once lookups before and after a login prove that the directory sees logins. Until then its count is ignored, because
+	// DirectorySeesLogins is set once lookups before and after a login prove that the directory sees logins. Until then its count is ignored, because
 	// a domain that the pod does not use always shows 0.
-	Counts bool `json:"counts,omitempty"`
-	// Counted is set if the directory counted one of the charged refusals. Otherwise its count of 0 proves nothing, because Oracle may
+	DirectorySeesLogins bool `json:"counts,omitempty"`
+	// DirectoryCountedRefusal is set if the directory counted one of the charged refusals. Otherwise its count of 0 proves nothing, because Oracle may
 	// count such refusals elsewhere.
-	Counted bool `json:"counted,omitempty"`
-	// SeenLocked and SeenInactive: a directory showed the user so, and has not shown the contrary since.
+	DirectoryCountedRefusal bool `json:"counted,omitempty"`
+	// SeenLocked and SeenInactive are set when a directory shows that condition, and cleared when it shows the opposite.
 	SeenLocked   bool `json:"seen_locked,omitempty"`
 	SeenInactive bool `json:"seen_inactive,omitempty"`
-	// Lifted is when a directory first showed the user unlocked or active again; zero once a login tried it.
+	// Lifted is when the user was last unlocked, reactivated or released. The next login with the stored password clears it.
 	Lifted time.Time `json:"lifted,omitzero"`
-	// LagsOn: UnlockDelay after an unlock a login was refused, so that the API may lag for longer.
+	// LagsOn is set if a login was refused even after UnlockDelay, which suggests that the API lags for longer.
 	LagsOn bool `json:"lags_on,omitempty"`
 	// ReaderFailures is the highest number of failed logins in a row that an application has reported.
 	ReaderFailures int `json:"reader_failures,omitempty"`
@@ -128,7 +127,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 	return l
 }
 
-// Refunded takes a charge back: nothing was sent, or Oracle answered something else than 401.
+// Refunded removes a charge, for a login that was not sent or was answered with a status other than 401.
 func (l Ledger) Refunded(id string) Ledger {
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool { return c.ID == id })
 	return l
@@ -141,7 +140,7 @@ func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
 	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
 	l.Charges = append(l.Charges, charge)
 	l.Ping = l.Ping || state == ChargeUnanswered
-	if !charge.Other { // it has been tried
+	if !charge.Other { // the stored password has now been tried
 		l.NewPassword, l.Lifted = false, time.Time{}
 	}
 	return l
@@ -163,7 +162,7 @@ func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
 // Accepted clears the ledger: Oracle's count starts anew with an accepted login.
 func (l Ledger) Accepted() Ledger {
 	return Ledger{
-		Revision: l.Revision + 1, Observation: l.afterAcceptance(), Counts: l.Counts, LoggedIn: l.LoggedIn, Replaced: l.Replaced,
+		Revision: l.Revision + 1, Observation: l.afterAcceptance(), DirectorySeesLogins: l.DirectorySeesLogins, LoggedIn: l.LoggedIn, Replaced: l.Replaced,
 	}
 }
 
@@ -172,7 +171,7 @@ func (l Ledger) Accepted() Ledger {
 func (l Ledger) acceptedAt(id string) Ledger {
 	at := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
 	switch {
-	case at < 0: // cleared by a later one
+	case at < 0: // a later login cleared the charge
 		return l
 	case at < len(l.Charges)-1:
 		l.Charges = slices.Clone(l.Charges[at+1:])
@@ -181,20 +180,20 @@ func (l Ledger) acceptedAt(id string) Ledger {
 	return l.Accepted()
 }
 
-// PasswordWritten notes that a person wrote another password. Where the engine may not log in by itself,
-// one login of that person's budget may try it, unless Oracle has refused this very password.
+// PasswordWritten records that an operator wrote another password. Even during a hold, one login on the operator budget may try it,
+// unless Oracle has already refused that password.
 func (l Ledger) PasswordWritten(fingerprint Fingerprint, p Policy, now time.Time) Ledger {
 	_, known := l.KnowsRejected(fingerprint, p, now)
 	l.NewPassword, l.StoredRejected = len(l.Charges) > 0 && !known, known
-	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // its writer insists on it
+	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // the operator insists on this password
 	l.Revision++
 	return l
 }
 
-// minRejection is the least time for which a refused password is known again.
+// minRejection is the minimum time for which a refused password is remembered.
 const minRejection = time.Hour
 
-// RejectedSince says whether Oracle refused this password since then, and accepted none after it.
+// RejectedSince reports whether Oracle refused this password at or after since, and has accepted no login afterwards.
 func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
 	return slices.ContainsFunc(l.Rejections, func(r Rejection) bool {
 		return fingerprint != "" && r.Fingerprint == fingerprint && !r.Time.Before(since)
@@ -207,16 +206,16 @@ func (l Ledger) PasswordSet() Ledger {
 	return l
 }
 
-// ChangeSettled drops the charge of a change whose time is over: whether Oracle refused it or not, the password it
-// carried had logged in right before.
+// ChangeSettled drops the unanswered charges of password changes whose deadline has passed. They cannot have been failed logins,
+// because their password had logged in just before.
 func (l Ledger) ChangeSettled() Ledger {
 	l.Ping = l.Ping || slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Change && c.State == ChargePending })
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool { return c.Change && c.State != ChargeRefused })
 	return l
 }
 
-// KnowsRejected says whether Oracle refused this password lately, and until when it is known. Not for ever:
-// the right password is refused too while the API remembers a lock that was lifted.
+// KnowsRejected reports whether Oracle refused this password recently, and returns when it may be tried again. The refusal expires
+// because Oracle also refuses the right password for a while after an unlock.
 func (l Ledger) KnowsRejected(fingerprint Fingerprint, p Policy, now time.Time) (until time.Time, known bool) {
 	for _, r := range l.Rejections {
 		end := r.Time.Add(max(p.OperatorLoginWindow, minRejection))
@@ -251,21 +250,21 @@ func (l Ledger) Rebased(now time.Time) Ledger {
 	return l
 }
 
-// Ahead says whether a clock that was ahead wrote anything here.
-func (l Ledger) Ahead(now time.Time) bool {
+// HasFutureTimestamps reports whether the ledger holds times written by a clock that was ahead.
+func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
 	return l.Lifted.After(latest) ||
 		slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Time.After(latest) }) ||
 		slices.ContainsFunc(l.Rejections, func(r Rejection) bool { return r.Time.After(latest) })
 }
 
-// Empty says whether forgetting the ledger would lose nothing that protects the account.
+// Empty reports whether the ledger can be deleted without weakening the account's protection.
 func (l Ledger) Empty() bool {
 	return len(l.Charges) == 0 && len(l.Rejections) == 0 && !l.Ping && !slices.ContainsFunc(l.Replaced, Replacement.byRotation) &&
 		!l.SeenLocked && !l.SeenInactive && l.Lifted.IsZero() // after an unlock the next login waits
 }
 
-// InFlightUntil is when the last login that was not answered can no longer arrive.
+// InFlightUntil returns the time after which no unanswered login can still reach Oracle.
 func (l Ledger) InFlightUntil(now time.Time) time.Time {
 	var end time.Time
 	for _, c := range l.Charges {
@@ -277,7 +276,7 @@ func (l Ledger) InFlightUntil(now time.Time) time.Time {
 	return end
 }
 
-// refusalOf is when Oracle last refused this very credential, if it did since the last accepted login.
+// refusalOf returns when Oracle last refused this credential, if it has since the last accepted login.
 func (l Ledger) refusalOf(what Subject) (time.Time, bool) {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.State == ChargeRefused && c.For == what {
@@ -287,7 +286,7 @@ func (l Ledger) refusalOf(what Subject) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// triedStored says whether a login with the stored password stands against the account.
+// triedStored reports whether any charge is for the stored password.
 func (l Ledger) triedStored() bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return !c.Other })
 }
@@ -337,7 +336,7 @@ func (l Ledger) storedRefusal() time.Time {
 	return last
 }
 
-// Settled applies to a ledger what a survey learned, in the order in which it happened.
+// Settled returns the ledger updated with the outcome of a charged login.
 func Settled(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
 	if pinged {
 		l.Ping = false
@@ -352,7 +351,7 @@ func Settled(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.T
 	case oracle.LoginRefused:
 		return l.Kept(charge, ChargeRefused, now)
 	case oracle.LoginUnanswered:
-		if charge.Change { // settled as a rotation: the password had logged in right before
+		if charge.Change { // the password logged in just before, so this was no failed login
 			l = l.Refunded(charge.ID)
 			l.Ping = true
 			return l

@@ -168,7 +168,7 @@ func TestAcceptedKeepsWhatStillHolds(t *testing.T) {
 	t.Parallel()
 	full := accounttest.See(accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), accounttest.Start), accounttest.Counted(1), accounttest.Start)
 	l := full.PasswordWritten("new", account.DefaultPolicy(), accounttest.Start).Accepted()
-	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked || l.Counted || !l.Counts || l.Revision != 2 {
+	if len(l.Charges)+len(l.Rejections) != 0 || l.NewPassword || !l.Lifted.IsZero() || l.SeenLocked || l.DirectoryCountedRefusal || !l.DirectorySeesLogins || l.Revision != 2 {
 		t.Errorf("left %+v", l)
 	}
 	clean := accounttest.See(account.Ledger{}, accounttest.Counted(0), accounttest.Start)

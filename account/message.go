@@ -9,47 +9,47 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// message is a few sentences for a person: what is the case, and what to do next.
+// message returns the status message, which describes the situation and the next step.
 func message(s Snapshot, r Record, v Verdict, now time.Time) string {
-	return v.Reason.row().words(telling{s, r, v, now, v.byToken}) + keptWords(s, v) + aboutDirectory(s, r, v, now) + inARowWords(s, now) +
-		tokenWayOut(s, v) + deadlineWords(s, v, now) + podReleaseWords(s, v, now)
+	return v.Reason.row().text(messageInput{s, r, v, now, v.byToken}) + keptText(s, v) + directoryNote(s, r, v, now) + inARowText(s, now) +
+		tokenAdvice(s, v) + deadlineText(s, v, now) + podReleaseText(s, v, now)
 }
 
-// deadlineWords names the end of password logins as a possible cause of a refusal without a signer.
-func deadlineWords(s Snapshot, v Verdict, now time.Time) string {
+// deadlineText names the end of password logins as a possible cause of a refusal without a signer.
+func deadlineText(s Snapshot, v Verdict, now time.Time) string {
 	if v.Reason != ReasonRefused && v.Reason != ReasonWrongPassword || s.Token != nil || s.PasswordsEnd.IsZero() || now.Before(s.PasswordsEnd) || s.othersLoggedIn() {
 		return ""
 	}
 	return fmt.Sprintf(" password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, and the integration needs a signer.", s.PasswordsEnd.Format(time.DateOnly))
 }
 
-// podReleaseWords names the command that releases a whole pod, if the guard waits for a person.
-func podReleaseWords(s Snapshot, v Verdict, now time.Time) string {
+// podReleaseText names the command that releases a whole pod, if the guard waits for a person.
+func podReleaseText(s Snapshot, v Verdict, now time.Time) string {
 	outage := v.Reason == ReasonRefused || v.Reason == ReasonLoginUnanswered || v.Reason == ReasonTokenRefused
-	if !outage || !s.heldForGood(now) {
+	if !outage || !s.heldIndefinitely(now) {
 		return ""
 	}
 	return fmt.Sprintf(" If the whole pod had an outage that is over, write release server_url=%s count_reset=true.", s.Integration.ServerURL)
 }
 
-// inARowWords tells that nobody logs in any more, whatever else the message names, and what ends that.
-func inARowWords(s Snapshot, now time.Time) string {
+// inARowText returns advice if too many consecutive failures block all logins, or "" otherwise.
+func inARowText(s Snapshot, now time.Time) string {
 	if s.Integration.NoPassword || s.PasswordLoginsEnded() {
 		return "" // the token's own message says it
 	}
 	if Allow(s.Ledger, s.Policy, ByPerson, now).Denial != DenyInARow {
 		return ""
 	}
-	return fmt.Sprintf(" No login is allowed: %s.", inARow("reconcile/"+reconciled(s)))
+	return fmt.Sprintf(" No login is allowed: %s.", inARow("reconcile/"+reconcileArgs(s)))
 }
 
-// inARow says why nobody logs in any more, and the way out: path is that of reconcile.
+// inARow explains DenyInARow and how to end it. path is the entry's reconcile path.
 func inARow(path string) string {
 	return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; unlock it in Oracle, or sign in once with the right password, so that Oracle counts from 0 again, then write %s action=release count_reset=true", maxInARow, path)
 }
 
-// waitsWords tells that nothing asks again by itself, and what does.
-func waitsWords(s Snapshot, now time.Time) string {
+// waitsText returns the advice to release the hold if the engine's budget is spent, or "" otherwise.
+func waitsText(s Snapshot, now time.Time) string {
 	switch Allow(s.Ledger, s.Policy, ByEngine, now).Denial {
 	case DenyWaits, DenyUnanswered:
 		return fmt.Sprintf(" The engine does not log in again by itself. When the pod is up, write reconcile/%s action=release, which logs in once.", s.Integration.Name)
@@ -59,7 +59,7 @@ func waitsWords(s Snapshot, now time.Time) string {
 	return ""
 }
 
-// neverChecked says what it takes for a stored password to be verified.
+// neverChecked explains how to get the stored password verified.
 func neverChecked(s Snapshot, now time.Time) string {
 	name, not := s.Integration.Name, "This password has not been verified yet"
 	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
@@ -74,8 +74,7 @@ func neverChecked(s Snapshot, now time.Time) string {
 	return fmt.Sprintf("%s, and the engine does not log in again by itself after the last failed logins. Write reconcile/%s action=release, which logs in once.", not, name)
 }
 
-// notAsked says why a pod could not be asked, and what to do about it. Writing an integration uses the
-// same sentences.
+// notAsked explains why a pod gave no usable answer and what to do about it. Status messages and write errors share this text.
 func notAsked(reason Reason, serverURL, detail string) string {
 	cause, next := whyNotAsked(reason)
 	if detail != "" {
@@ -84,9 +83,9 @@ func notAsked(reason Reason, serverURL, detail string) string {
 	return fmt.Sprintf("%s %s, so the password could not be verified: %s.", oracle.Host(serverURL), cause, next)
 }
 
-// LearnedNothing says why the last check learned nothing, while the state stands on what was known before: a pod counts as
-// unreachable only when as many checks as failure_threshold did not reach it. Empty: it learned something, or the state says so.
-func LearnedNothing(s Snapshot, now time.Time) string {
+// NoResultWarning returns a warning if the last check had no result but the status does not show that, because failure_threshold has
+// not been reached. Otherwise it returns "".
+func NoResultWarning(s Snapshot, now time.Time) string {
 	r := s.Current()
 	if _, verdict := StateAt(s, now); r.Failures == 0 || r.Cause == "" || verdict.State == StateUnreachable {
 		return ""
@@ -94,7 +93,7 @@ func LearnedNothing(s Snapshot, now time.Time) string {
 	return "the check had no result, so the status shows the state from before: " + notAsked(r.Cause, s.Integration.ServerURL, r.CauseDetail)
 }
 
-// whyNotAsked is what a pod did, and what to do next.
+// whyNotAsked returns the description of a pod's failure and the advice for it.
 func whyNotAsked(reason Reason) (cause, next string) {
 	switch reason {
 	case ReasonNoOracleAPI:
@@ -118,33 +117,33 @@ func whyNotAsked(reason Reason) (cause, next string) {
 	return cause, next
 }
 
-// CouldNotAsk is the sentence for a survey that learned nothing about the login.
+// CouldNotAsk returns the message for a check that could not verify the login.
 func CouldNotAsk(answer oracle.Answer, serverURL string) string {
-	return notAsked(reasonOf(answer.Outcome), serverURL, AnswerWords(answer))
+	return notAsked(reasonOf(answer.Outcome), serverURL, AnswerText(answer))
 }
 
-// DirectoryCouldNotAsk is the sentence for a directory that was to be verified, and did not say whether its login is good.
+// DirectoryCouldNotAsk returns the message for a directory whose login could not be verified.
 func DirectoryCouldNotAsk(answer oracle.Answer, url string) string {
 	cause, _ := whyNotAsked(reasonOf(answer.Outcome))
-	if words := AnswerWords(answer); words != "" {
-		cause += " (" + words + ")"
+	if text := AnswerText(answer); text != "" {
+		cause += " (" + text + ")"
 	}
 	return fmt.Sprintf("%s %s: check url, ca_cert and the network between Vault and it.", oracle.Host(url), cause)
 }
 
-// AnswerWords is Oracle's status and own words, as far as there are any.
-func AnswerWords(answer oracle.Answer) string {
+// AnswerText formats the HTTP status and the detail of Oracle's answer. Either may be absent.
+func AnswerText(answer oracle.Answer) string {
 	if answer.HTTPStatus == 0 {
 		return answer.Detail
 	}
-	words := fmt.Sprintf("HTTP %d", answer.HTTPStatus)
+	text := fmt.Sprintf("HTTP %d", answer.HTTPStatus)
 	if answer.Detail != "" {
-		words += ": " + answer.Detail
+		text += ": " + answer.Detail
 	}
-	return words
+	return text
 }
 
-// refusedOn is when Oracle last refused the password, which a later check that could not ask does not move.
+// refusedOn formats the time of the password's last refusal. Later checks without a result do not change it.
 func refusedOn(s Snapshot, r Record) string {
 	if at, found := s.Ledger.refusalOf(s.Integration.Subject()); found {
 		return clock.Stamp(at)
@@ -152,7 +151,7 @@ func refusedOn(s Snapshot, r Record) string {
 	return clock.Stamp(r.LastCheck)
 }
 
-func holdWords(s Snapshot, now time.Time) string {
+func holdText(s Snapshot, now time.Time) string {
 	hold := HoldOf(s.Ledger, s.Policy, now)
 	switch {
 	case !hold.Held:
@@ -163,7 +162,7 @@ func holdWords(s Snapshot, now time.Time) string {
 	return fmt.Sprintf(" The engine does not log in again before %s.", clock.Stamp(hold.Until))
 }
 
-// Denied is the sentence for a login that the guard does not allow.
+// Denied returns the message for a login that the guard does not allow.
 func Denied(d Decision) string {
 	switch d.Denial {
 	case DenyInFlight:
@@ -210,18 +209,19 @@ func modulesIn(r Record, result oracle.ModuleResult) string {
 	return strings.Join(names, ", ")
 }
 
-// lagWords is what everybody has to know who tries an account that was just unlocked.
-const lagWords = "Oracle's API can refuse the right password for about an hour after an unlock"
+// lagText is the warning for an account that was just unlocked.
+const lagText = "Oracle's API can refuse the right password for about an hour after an unlock"
 
-// unlockedWords is the message while the engine waits after an unlock: how it knows of that, and when it logs in.
-func unlockedWords(s Snapshot, r Record, now time.Time) string {
+// unlockedText returns the message for the delay after an unlock. It names the evidence for the unlock and the time of the next
+// login.
+func unlockedText(s Snapshot, r Record, now time.Time) string {
 	user := s.Integration.Username
-	view, observed, seen := s.UserStatus()
+	status, observed, seen := s.UserStatus()
 	ledger := s.Ledger.at(s.Policy, now)
 	known := fmt.Sprintf("The hold on %s was released on %s.", user, clock.Stamp(ledger.Lifted))
 	switch says := fmt.Sprintf("The directory %s reported on %s that", s.Integration.Directory, clock.Stamp(observed)); {
-	case seen && view.Locked == oracle.Yes && !ledger.Lifted.IsZero():
-		known = fmt.Sprintf("%s %s has been locked since %s. By the domain's rules the lock ended on %s, but some domains show a lock until the next login.", says, user, clock.Stamp(view.LockedSince), clock.Stamp(ledger.Lifted))
+	case seen && status.Locked == oracle.Yes && !ledger.Lifted.IsZero():
+		known = fmt.Sprintf("%s %s has been locked since %s. By the domain's rules the lock ended on %s, but some domains show a lock until the next login.", says, user, clock.Stamp(status.LockedSince), clock.Stamp(ledger.Lifted))
 	case seen:
 		known = fmt.Sprintf("%s %s is unlocked and active again.", says, user)
 	}
@@ -234,11 +234,11 @@ func unlockedWords(s Snapshot, r Record, now time.Time) string {
 		try = "at " + clock.Stamp(at)
 	}
 	return fmt.Sprintf("%s%s %s, so the engine logs in %s. To try now, write reconcile/%s action=release, which counts against operator_login_budget. If you know that the stored password is wrong, write the right one to %s.",
-		known, refused, lagWords, try, reconciled(s), passwordPath(s))
+		known, refused, lagText, try, reconcileArgs(s), passwordPath(s))
 }
 
-// lockEndWords tells when a lock is over by itself.
-func lockEndWords(s Snapshot, now time.Time) string {
+// lockEndText returns a sentence about the lock's expiry, or "" if that is unknown.
+func lockEndText(s Snapshot, now time.Time) string {
 	end := s.Ledger.lockEnds()
 	switch {
 	case end.IsZero():

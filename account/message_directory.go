@@ -9,33 +9,33 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// sighted is the message for what a directory showed.
-func sighted(s Snapshot, r Record, reason Reason, now time.Time) string {
+// observedText returns the message for a reason that is based on a directory's observation.
+func observedText(s Snapshot, r Record, reason Reason, now time.Time) string {
 	user := s.Integration.Username
-	view, observed, _ := s.UserStatus()
+	status, observed, _ := s.UserStatus()
 	says := fmt.Sprintf("The directory %s reported on %s that", s.Integration.Directory, clock.Stamp(observed))
 	switch reason {
 	case ReasonLocked:
-		return fmt.Sprintf("%s %s is locked%s. %s, then unlock the user. The engine notices the unlock, and logs in %s later.%s", says, user, lockWords(s, view), lockCauseWords(view), words(s.Policy.UnlockDelay), lockEndWords(s, now))
+		return fmt.Sprintf("%s %s is locked%s. %s, then unlock the user. The engine notices the unlock, and logs in %s later.%s", says, user, lockText(s, status), lockCauseText(status), formatDuration(s.Policy.UnlockDelay), lockEndText(s, now))
 	case ReasonInactive:
-		return fmt.Sprintf("%s %s is not active: suspended or, on some pods, locked. Activate or unlock the user in Fusion's Security Console. The engine notices that, and logs in %s later.", says, user, words(s.Policy.UnlockDelay))
+		return fmt.Sprintf("%s %s is not active: suspended or, on some pods, locked. Activate or unlock the user in Fusion's Security Console. The engine notices that, and logs in %s later.", says, user, formatDuration(s.Policy.UnlockDelay))
 	case ReasonMustChange:
 		return fmt.Sprintf("%s %s must change the password before the next login. Sign in as that user and set a new one, then write it to %s.", says, user, passwordPath(s))
 	case ReasonExpired:
 		return fmt.Sprintf("%s the password of %s has expired. %sSet a new one in Fusion, then write it to %s.", says, user, rotateAdvice(s), passwordPath(s))
 	case ReasonUnlockedWaiting:
-		return unlockedWords(s, r, now)
+		return unlockedText(s, r, now)
 	case ReasonNoSuchUser:
 		return fmt.Sprintf("Oracle refused the login on %s, and the directory %s does not know the user %s. Correct username, spelled as in Fusion.", refusedOn(s, r), s.Integration.Directory, user)
 	case ReasonSetElsewhere:
-		return fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, %s. %sWrite the new one to %s. If the stored one is right again, write reconcile/%s action=release.", refusedOn(s, r), user, clock.Stamp(view.PasswordSet), setBy(s), rotateAdvice(s), passwordPath(s), reconciled(s))
+		return fmt.Sprintf("Oracle refused the login on %s. The password of %s was set on %s, after the stored one, %s. %sWrite the new one to %s. If the stored one is right again, write reconcile/%s action=release.", refusedOn(s, r), user, clock.Stamp(status.PasswordSet), setBy(s), rotateAdvice(s), passwordPath(s), reconcileArgs(s))
 	case ReasonWrongPassword:
-		return fmt.Sprintf("Oracle refused the login on %s. The directory shows no other problem with %s, so the password is probably wrong. It is also possible that a sign-on policy asks for a second factor (MFA), or that the environment refuses all logins for a while. %sWrite the right password to %s. If the stored one is right again, write reconcile/%s action=release.%s%s", refusedOn(s, r), user, rotateAdvice(s), passwordPath(s), reconciled(s), holdWords(s, now), leftWords(s))
+		return fmt.Sprintf("Oracle refused the login on %s. The directory shows no other problem with %s, so the password is probably wrong. It is also possible that a sign-on policy asks for a second factor (MFA), or that the environment refuses all logins for a while. %sWrite the right password to %s. If the stored one is right again, write reconcile/%s action=release.%s%s", refusedOn(s, r), user, rotateAdvice(s), passwordPath(s), reconcileArgs(s), holdText(s, now), leftText(s))
 	case ReasonForeignFailures:
 		if s.Ledger.stopped(now) {
 			return fmt.Sprintf("The last login worked, but no login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
 		}
-		return fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send. Find the client that uses another password before it locks the account.%s", refusedLogins(others(r)), user, leftWords(s))
+		return fmt.Sprintf("The login works, but Oracle refused %s with the user %s that the engine did not send. Find the client that uses another password before it locks the account.%s", refusedLogins(foreignFailures(r)), user, leftText(s))
 	default:
 		return ""
 	}
@@ -50,15 +50,15 @@ func rotateAdvice(s Snapshot) string {
 	return fmt.Sprintf("To let the directory set a new password, write rotate/%s. Otherwise: ", i.Name)
 }
 
-// reconciled is the name, and of a pair the account, that reconcile takes for this account.
-func reconciled(s Snapshot) string {
+// reconcileArgs returns the arguments of reconcile/ for this account: the integration's name, and account=standby if needed.
+func reconcileArgs(s Snapshot) string {
 	if s.Integration.Rotation.Standby {
 		return s.Integration.Name + " account=standby"
 	}
 	return s.Integration.Name
 }
 
-// passwordPath is where the right password of this account is written to, and of a standby account also as which field.
+// passwordPath returns the path for writing this account's password, with the field name for a standby account.
 func passwordPath(s Snapshot) string {
 	path := "integrations/" + s.Integration.Name
 	if s.Integration.Rotation.Standby {
@@ -75,74 +75,74 @@ func setBy(s Snapshot) string {
 	return "by somebody else"
 }
 
-// aboutDirectory tells when the directory is of no use just now, or lets nobody log in.
-func aboutDirectory(s Snapshot, r Record, v Verdict, now time.Time) string {
+// directoryNote returns a sentence if the directory is unusable or its failure count blocks logins, or "" otherwise.
+func directoryNote(s Snapshot, r Record, v Verdict, now time.Time) string {
 	directory := s.Integration.Directory
-	if directory == "" || v.State == StatePaused || s.Integration.NoPassword { // it is asked for logins by password
+	if directory == "" || v.State == StatePaused || s.Integration.NoPassword { // the directory is only queried for password logins
 		return ""
 	}
-	view, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.Evidence()
 	switch {
-	case s.Ledger.stopped(now) && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // those say it themselves
+	case s.Ledger.stopped(now) && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // their messages already say so
 		return fmt.Sprintf(" No login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
 	case s.Integration.NotServed != nil:
 		return fmt.Sprintf(" The engine does not query the directory %s: %v.", directory, s.Integration.NotServed)
 	case r.DirectorySilent:
 		return fmt.Sprintf(" The directory did not answer at the last check: read directories/%s.", directory)
-	case fresh && view.Found == oracle.No && r.Login == LoginAccepted:
+	case fresh && status.Found == oracle.No && r.Login == LoginAccepted:
 		return fmt.Sprintf(" The directory %s does not know this user, so it does not help here: name the directory that does.", directory)
 	}
 	return ""
 }
 
-// DirectoryWords says, to somebody whose login was refused or not sent, what the directory shows that is
-// wrong with the account; empty when it shows nothing.
-func DirectoryWords(l Ledger) string {
-	view, fresh := l.Evidence()
+// DirectoryText returns a clause about the account's problem according to the directory, or "" if there is no evidence. It is
+// added to errors about refused or denied logins.
+func DirectoryText(l Ledger) string {
+	status, fresh := l.Evidence()
 	if !fresh {
 		return ""
 	}
 	switch {
-	case view.Found == oracle.No:
+	case status.Found == oracle.No:
 		return " the directory does not know this user;"
-	case view.Locked == oracle.Yes:
+	case status.Locked == oracle.Yes:
 		return " the directory shows that the account is locked;"
-	case view.Active == oracle.No:
+	case status.Active == oracle.No:
 		return " the directory shows that the account is not active;"
-	case view.MustChange == oracle.Yes:
+	case status.MustChange == oracle.Yes:
 		return " the directory shows that the password must be changed first;"
-	case view.Expired == oracle.Yes:
+	case status.Expired == oracle.Yes:
 		return " the directory shows that the password has expired;"
-	case blamesPassword(view):
+	case blamesPassword(status):
 		return " the directory shows no other problem, so the password is probably wrong, unless a sign-on policy asks for a second factor or the environment refuses all logins for a while;"
 	}
 	return ""
 }
 
-// signOnWords tells where a directory that sees the user's logins shows nothing wrong and counted none as refused: what it
-// did not count was hardly a wrong password.
-func signOnWords(s Snapshot) string {
-	view, fresh := s.Ledger.Evidence()
-	well := view.Active == oracle.Yes && view.Locked == oracle.No && view.Expired == oracle.No && view.MustChange == oracle.No
-	if !fresh || !well || !s.Ledger.Counts || s.Ledger.Counted || view.LoginAttempts == nil || *view.LoginAttempts > 0 {
+// signOnText points to a sign-on policy if the directory sees the user's logins but shows neither a problem nor a failure. It
+// would have counted a wrong password.
+func signOnText(s Snapshot) string {
+	status, fresh := s.Ledger.Evidence()
+	well := status.Active == oracle.Yes && status.Locked == oracle.No && status.Expired == oracle.No && status.MustChange == oracle.No
+	if !fresh || !well || !s.Ledger.DirectorySeesLogins || s.Ledger.DirectoryCountedRefusal || status.LoginAttempts == nil || *status.LoginAttempts > 0 {
 		return ""
 	}
 	return fmt.Sprintf(" The directory %s shows no problem and counted no failed login, which points to such a policy.", s.Integration.Directory)
 }
 
-func others(r Record) int {
+func foreignFailures(r Record) int {
 	if r.ForeignFailures == nil {
 		return 0
 	}
 	return *r.ForeignFailures
 }
 
-func lockWords(s Snapshot, view oracle.UserStatus) string {
+func lockText(s Snapshot, status oracle.UserStatus) string {
 	var b strings.Builder
-	if !view.LockedSince.IsZero() {
-		fmt.Fprintf(&b, " since %s", clock.Stamp(view.LockedSince))
+	if !status.LockedSince.IsZero() {
+		fmt.Fprintf(&b, " since %s", clock.Stamp(status.LockedSince))
 	}
-	switch view.LockReason {
+	switch status.LockReason {
 	case oracle.LockedByPassword:
 		b.WriteString(", after failed logins")
 		if own := s.Ledger.refusals(); own > 0 {
@@ -151,15 +151,15 @@ func lockWords(s Snapshot, view oracle.UserStatus) string {
 	case oracle.LockedByAdministrator:
 		b.WriteString(", by an administrator")
 	case oracle.LockedByReset, oracle.LockedByMFA, oracle.LockedByFederatedMFA, oracle.LockedByDatabaseLogin:
-		fmt.Fprintf(&b, " (%s)", view.LockReason)
+		fmt.Fprintf(&b, " (%s)", status.LockReason)
 	case oracle.LockReasonNotKnown:
 	}
 	return b.String()
 }
 
-// lockCauseWords says what to do about the cause of a lock, before it is removed.
-func lockCauseWords(view oracle.UserStatus) string {
-	switch view.LockReason {
+// lockCauseText returns the step to take before unlocking the account.
+func lockCauseText(status oracle.UserStatus) string {
+	switch status.LockReason {
 	case oracle.LockedByPassword, oracle.LockReasonNotKnown:
 		return "Stop the client that sends the wrong password"
 	default:
@@ -167,7 +167,7 @@ func lockCauseWords(view oracle.UserStatus) string {
 	}
 }
 
-func leftWords(s Snapshot) string {
+func leftText(s Snapshot) string {
 	left, known := s.Ledger.attemptsLeft()
 	if !known {
 		return ""
@@ -182,8 +182,8 @@ func refusedLogins(n int) string {
 	return fmt.Sprintf("%d logins", n)
 }
 
-// words is a duration for people: whole hours or minutes where it is that.
-func words(d time.Duration) string {
+// formatDuration formats d as whole days, hours or minutes if possible.
+func formatDuration(d time.Duration) string {
 	switch {
 	case d == 0:
 		return "no time"
@@ -197,7 +197,7 @@ func words(d time.Duration) string {
 	return d.String()
 }
 
-// directoryMessage is one sentence for a person about a directory itself.
+// directoryMessage returns the status message of a directory.
 func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.Time) string {
 	detail := ""
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision {

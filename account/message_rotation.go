@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// rotationWords is the message for a rotation that needs a hand, or an eye.
-func rotationWords(s Snapshot, reason Reason, now time.Time) string {
+// rotationText returns the message for a reason that concerns a rotation.
+func rotationText(s Snapshot, reason Reason, now time.Time) string {
 	name, r := s.Integration.Name, s.Integration.Rotation
 	target := s.rotating().Integration
 	user := ""
@@ -21,7 +21,7 @@ func rotationWords(s Snapshot, reason Reason, now time.Time) string {
 	switch reason {
 	case ReasonUnresolved:
 		return fmt.Sprintf("It is unclear which password is valid after a rotation of %s that began on %s: %s. The engine keeps every one that may be. Look at the account in Fusion, then name the valid one: reconcile/%s%s action=use_pending (the new one), use_current (the one before), %sor set one by hand and send it with action=adopt. Each of these logs in once.",
-			target.Username, clock.Stamp(r.Begun), settleWords(s, now), name, user, previousWords(target.Rotation))
+			target.Username, clock.Stamp(r.Begun), settleText(s, now), name, user, previousText(target.Rotation))
 	case ReasonUnverified:
 		serves, ignored := "applications still read the one before, which worked", ""
 		if r.Served {
@@ -31,13 +31,13 @@ func rotationWords(s Snapshot, reason Reason, now time.Time) string {
 			ignored = fmt.Sprintf(" If applications still get in after some minutes, Oracle changed nothing: write reconcile/%s action=use_current instead.", name)
 		}
 		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. %s, or write reconcile/%s%s action=release to try now.%s",
-			target.Username, serves, tryWords(s, now), name, user, ignored)
+			target.Username, serves, tryText(s, now), name, user, ignored)
 	case ReasonUnsettled:
 		return fmt.Sprintf("The request to set a new password for %s got no answer, and no login could tell yet which one is valid: check whether the pod is up and the account is unlocked. %s.",
-			target.Username, tryWords(s, now))
+			target.Username, tryText(s, now))
 	case ReasonRotationStopped:
 		return fmt.Sprintf("The login works, but the engine stopped rotating after %d failed rotations in a row: %s. Solve that, then write rotate/%s.",
-			r.Retry.Failures, ErrorWords(s.Integration), name)
+			r.Retry.Failures, RotationErrorText(s.Integration), name)
 	case ReasonStandby:
 		return fmt.Sprintf("The login works, but the standby account of the pair has a problem that stops the next rotation: read standby in status/%s.", name)
 	default:
@@ -45,14 +45,14 @@ func rotationWords(s Snapshot, reason Reason, now time.Time) string {
 	}
 }
 
-// renewWords says how a password that expires gets a successor.
-func renewWords(s Snapshot, now time.Time) string {
+// renewText returns the advice for replacing an expiring password.
+func renewText(s Snapshot, now time.Time) string {
 	name, r := s.Integration.Name, s.Integration.Rotation
 	switch next := s.beginsAt(now); {
 	case r.Method == MethodNone:
 		return fmt.Sprintf("Set a new one for %s in Fusion, then write it to %s.", s.Integration.Username, passwordPath(s))
 	case r.Error != NoFailure && r.Retry.Failures > 0:
-		return fmt.Sprintf("The last rotation failed: %s. Solve that, then write rotate/%s.", ErrorWords(s.Integration), name)
+		return fmt.Sprintf("The last rotation failed: %s. Solve that, then write rotate/%s.", RotationErrorText(s.Integration), name)
 	case s.Integration.NoAutoRotate:
 		return fmt.Sprintf("When all applications read it from Vault, write rotate/%s and patch auto_rotate=true.", name)
 	case !next.IsZero() && next.Before(s.Expiry()):
@@ -61,33 +61,33 @@ func renewWords(s Snapshot, now time.Time) string {
 	return fmt.Sprintf("Write rotate/%s, or set rotate_before_expiry in the policy.", name)
 }
 
-// keptWords names what a person can state when the stored password is refused and others are kept.
-func keptWords(s Snapshot, v Verdict) string {
+// keptText lists the reconcile actions that are available if the stored password is refused and others are kept.
+func keptText(s Snapshot, v Verdict) string {
 	r := s.Integration.Rotation
 	if v.byToken || v.State != StateRejected && v.Reason != ReasonRefusedPastAge || r.Kept == 0 && !r.Previous {
 		return ""
 	}
-	words := fmt.Sprintf(" If you know which password is valid, name it with reconcile/%s:", reconciled(s))
+	text := fmt.Sprintf(" If you know which password is valid, name it with reconcile/%s:", reconcileArgs(s))
 	if r.Kept > 0 {
-		words += " action=use_pending (the last one that was sent to Oracle)"
+		text += " action=use_pending (the last one that was sent to Oracle)"
 	}
 	if r.Kept > 0 && r.Previous {
-		words += ", or"
+		text += ", or"
 	}
 	if r.Previous {
-		words += " action=use_previous (the last other one that worked)"
+		text += " action=use_previous (the last other one that worked)"
 	}
-	return words + "."
+	return text + "."
 }
 
-func previousWords(r RotationStatus) string {
+func previousText(r RotationStatus) string {
 	if !r.Previous {
 		return ""
 	}
 	return "use_previous (the one that worked before that), "
 }
 
-func settleWords(s Snapshot, now time.Time) string {
+func settleText(s Snapshot, now time.Time) string {
 	switch Allow(s.rotating().Ledger, s.Policy, BySettling, now).Denial {
 	case DenyWaits, DenyUnanswered:
 		return "login_failure_budget is used up, so the engine does not log in again"
@@ -104,7 +104,7 @@ func settleWords(s Snapshot, now time.Time) string {
 	}
 }
 
-func tryWords(s Snapshot, now time.Time) string {
+func tryText(s Snapshot, now time.Time) string {
 	at := s.ResumeAt(now)
 	switch {
 	case at.IsZero():
@@ -115,22 +115,22 @@ func tryWords(s Snapshot, now time.Time) string {
 	return "The engine tries it now"
 }
 
-// ErrorWords is the sentence for why the last rotation came to nothing; empty when it did not.
-func ErrorWords(i Integration) string {
+// RotationErrorText describes why the last rotation failed, or returns "" if it did not fail.
+func RotationErrorText(i Integration) string {
 	r := i.Rotation
-	words := errorWords(r.Error, i)
-	if words != "" && r.Detail != "" {
-		words += " (" + strings.TrimRight(r.Detail, ".") + ")"
+	text := errorText(r.Error, i)
+	if text != "" && r.Detail != "" {
+		text += " (" + strings.TrimRight(r.Detail, ".") + ")"
 	}
-	return words
+	return text
 }
 
-// RefusedToRotate is the sentence for a person whose rotation did not begin.
-func RefusedToRotate(i Integration, why Failure) string { return errorWords(why, i) }
+// RefusedToRotate returns the message for a requested rotation that did not start.
+func RefusedToRotate(i Integration, why Failure) string { return errorText(why, i) }
 
 var minimumAge = regexp.MustCompile(`(?i)min\w*[ _]?(password[ _]?)?age|too (soon|recent)|young|changed again`)
 
-func errorWords(why Failure, i Integration) string {
+func errorText(why Failure, i Integration) string {
 	directory := i.Directory
 	switch why {
 	case NoWay:

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// SignerMessage says how a signer is, and what to do next. name is the signer's.
+// SignerMessage returns the status message of the named signer, including the next step.
 func SignerMessage(name string, s Signer, now time.Time) string {
 	next, waits := s.Key(KeyNext)
 	_, trusted := s.Key(KeyCurrent)
@@ -19,37 +19,37 @@ func SignerMessage(name string, s Signer, now time.Time) string {
 	case !trusted && !s.Configured():
 		return fmt.Sprintf("The identity domain must trust its certificate: follow the steps in signers/%s/certificate, then write client_id and scope.", name)
 	case !trusted && s.Directory != "" && next.DirectoryError != "":
-		return "The identity domain does not trust it yet." + nextWords(name, s, next, waits, now)
+		return "The identity domain does not trust it yet." + nextText(name, s, next, waits, now)
 	case s.Health.NeedsUser && s.State() != SignerOK:
 		return "It cannot be tested, because " + NoTrialUser(name) + "."
 	case !trusted && s.Health.State == SignerUnreachable:
-		return unreachableWords(s.Health)
+		return unreachableText(s.Health)
 	case !trusted && next.Tried.IsZero():
 		return fmt.Sprintf("The identity domain has not been queried yet: write signers/%s/check.", name)
 	case !trusted:
-		return fmt.Sprintf("The identity domain refused it on %s: %s. The engine tries again every hour. To try now, write signers/%s/check.", clock.Stamp(next.Tried), refusalWords(name, s), name)
+		return fmt.Sprintf("The identity domain refused it on %s: %s. The engine tries again every hour. To try now, write signers/%s/check.", clock.Stamp(next.Tried), refusalText(name, s), name)
 	}
-	return stateWords(name, s) + nextWords(name, s, next, waits, now) + retiredWords(s)
+	return stateText(name, s) + nextText(name, s, next, waits, now) + retiredText(s)
 }
 
 func signerDisabledMessage(name string) string {
 	return fmt.Sprintf("The signer %s is disabled, so applications get no tokens. To undo that, an administrator has to patch signers/%[1]s disabled=false.", name)
 }
 
-func stateWords(name string, s Signer) string {
+func stateText(name string, s Signer) string {
 	switch s.State() {
 	case SignerRefused:
-		return fmt.Sprintf("The identity domain has issued no tokens since %s: %s.", clock.Stamp(s.Health.Since), refusalWords(name, s))
+		return fmt.Sprintf("The identity domain has issued no tokens since %s: %s.", clock.Stamp(s.Health.Since), refusalText(name, s))
 	case SignerUnreachable:
-		return unreachableWords(s.Health)
+		return unreachableText(s.Health)
 	case SignerUnproven:
 		return fmt.Sprintf("It was changed, and the identity domain has not been queried since: write signers/%s/check.", name)
 	case SignerOK:
 	}
-	return fmt.Sprintf("The signer works. The certificate expires on %s, and the engine creates the next one %s before.", clock.Stamp(s.CertificateEnds()), words(s.RenewBefore))
+	return fmt.Sprintf("The signer works. The certificate expires on %s, and the engine creates the next one %s before.", clock.Stamp(s.CertificateEnds()), formatDuration(s.RenewBefore))
 }
 
-func unreachableWords(h SignerHealth) string {
+func unreachableText(h SignerHealth) string {
 	text := "The identity domain has not answered since %s (%s): check url, ca_cert and the network between Vault and it."
 	if h.Throttled {
 		text = "The identity domain has throttled all token requests since %s (%s): find the other clients that use up its rate limit."
@@ -65,9 +65,9 @@ func NoTrialUser(name string) string {
 // Warning describes a failed request with the key in a phase.
 func (r KeyResult) Warning(phase KeyPhase) string {
 	if r.Refusal == oracle.NotRefused {
-		return "the identity domain could not be queried: " + AnswerWords(r.Answer)
+		return "the identity domain could not be queried: " + AnswerText(r.Answer)
 	}
-	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.User, phase, AnswerWords(r.Answer))
+	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.User, phase, AnswerText(r.Answer))
 }
 
 // DirectoryFailure returns the domain's answer to a failed import or removal of a certificate, with the repair that fits it.
@@ -83,11 +83,11 @@ func DirectoryFailure(directory string, answer oracle.Answer) string {
 	case answer.Delivery == oracle.Answered:
 		advice = "correct what the domain's answer names"
 	}
-	return fmt.Sprintf("(%s): %s", AnswerWords(answer), advice)
+	return fmt.Sprintf("(%s): %s", AnswerText(answer), advice)
 }
 
-// refusalWords name the place in Oracle's console to look at.
-func refusalWords(name string, s Signer) string {
+// refusalText describes the domain's refusal and the settings to check in Oracle's console.
+func refusalText(name string, s Signer) string {
 	said := ""
 	if s.Health.Detail != "" {
 		said = " (" + s.Health.Detail + ")"
@@ -101,25 +101,25 @@ func refusalWords(name string, s Signer) string {
 	case oracle.ClientRefused:
 		return "it refuses the application" + said + "; check that client_id is right, that the application is active, and that " + certificate + " is imported under its alias both in the application and in the trusted partner certificates"
 	case oracle.AssertionRefused:
-		return "it does not trust the assertion" + said + "; check that " + certificate + " is among the trusted partner certificates under its alias, that " + named(s) + " exists in this domain and is active, and that audience and Vault's clock are right"
+		return "it does not trust the assertion" + said + "; check that " + certificate + " is among the trusted partner certificates under its alias, that " + trialUserText(s) + " exists in this domain and is active, and that audience and Vault's clock are right"
 	case oracle.ScopeRefused:
 		return "it does not know the scope" + said + "; copy it again from Oracle Applications Cloud (Fusion) in this domain"
 	case oracle.OtherRefusal:
-		return "it gives no reason" + said + "; check that " + certificate + " is imported under its alias in both places, that the application and " + named(s) + " are active, and that client_id, scope and Vault's clock are right"
+		return "it gives no reason" + said + "; check that " + certificate + " is imported under its alias in both places, that the application and " + trialUserText(s) + " are active, and that client_id, scope and Vault's clock are right"
 	case oracle.NotRefused:
 	}
 	return "it gave no reason" + said
 }
 
-// named is the user for whom a token was asked.
-func named(s Signer) string {
+// trialUserText returns a phrase for the user of the last token request.
+func trialUserText(s Signer) string {
 	if s.Health.Named == "" {
 		return "the user"
 	}
 	return "the user " + s.Health.Named
 }
 
-func nextWords(name string, s Signer, next SigningKey, waits bool, now time.Time) string {
+func nextText(name string, s Signer, next SigningKey, waits bool, now time.Time) string {
 	switch {
 	case !waits:
 		return ""
@@ -128,16 +128,16 @@ func nextWords(name string, s Signer, next SigningKey, waits bool, now time.Time
 	case s.Directory != "" && next.DirectoryError != "":
 		return fmt.Sprintf(" The next certificate, %s, could not be imported by the directory %s %s, or import it by hand as signers/%s/certificate describes.", next.Alias, s.Directory, next.DirectoryError, name)
 	case next.Imported && s.Directory != "":
-		return fmt.Sprintf(" The next certificate, %s, was imported by the directory %s.", next.Alias, s.Directory) + trialWords(name, s, next)
+		return fmt.Sprintf(" The next certificate, %s, was imported by the directory %s.", next.Alias, s.Directory) + trialText(name, s, next)
 	case s.Directory != "":
 		return fmt.Sprintf(" The next certificate, %s, is being imported by the directory %s.", next.Alias, s.Directory)
 	}
 	left := max(0, DaysUntil(s.CertificateEnds(), now))
-	return fmt.Sprintf(" Import the next certificate, %s, within %d days, as signers/%s/certificate describes.", next.Alias, left, name) + trialWords(name, s, next)
+	return fmt.Sprintf(" Import the next certificate, %s, within %d days, as signers/%s/certificate describes.", next.Alias, left, name) + trialText(name, s, next)
 }
 
-// trialWords returns why the next key is not in use yet.
-func trialWords(name string, s Signer, next SigningKey) string {
+// trialText returns why the next key is not in use yet.
+func trialText(name string, s Signer, next SigningKey) string {
 	switch {
 	case s.Health.NeedsUser:
 		return " To test it, " + NoTrialUser(name) + "."
@@ -147,8 +147,8 @@ func trialWords(name string, s Signer, next SigningKey) string {
 	return ""
 }
 
-// retiredWords ask for the certificates that nothing needs any more.
-func retiredWords(s Signer) string {
+// retiredText asks the operator to remove the certificates of retired keys.
+func retiredText(s Signer) string {
 	text := ""
 	for _, k := range s.Keys {
 		switch {

@@ -236,11 +236,11 @@ func TestEveryFailureHasASentence(t *testing.T) {
 			}
 		}
 	}
-	if words := account.ErrorWords(account.Integration{}); words != "" {
+	if words := account.RotationErrorText(account.Integration{}); words != "" {
 		t.Errorf("nothing failed: %q", words)
 	}
 	failed := account.Integration{Directory: "idm", Rotation: account.RotationStatus{Error: account.NotDone, Detail: "HTTP 404: no such user."}}
-	if words := account.ErrorWords(failed); !strings.HasSuffix(words, " (HTTP 404: no such user)") {
+	if words := account.RotationErrorText(failed); !strings.HasSuffix(words, " (HTTP 404: no such user)") {
 		t.Errorf("with Oracle's words: %q", words)
 	}
 }

@@ -7,19 +7,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Observation is what a directory said about the account's user, and when.
+// An Observation is a directory's report about a user at one time.
 type Observation struct {
-	Directory      string    `json:"directory"` // the ID of the directory that said it
+	Directory      string    `json:"directory"` // the directory's ID
 	Observed       time.Time `json:"observed"`
 	LedgerRevision int64     `json:"generation"` // the ledger's revision before the lookup
 	ChargesBefore  int       `json:"charges_before"`
-	// IntegrationID and CredentialVersion name the stored password of which a date of setting speaks.
+	// IntegrationID and CredentialVersion identify the stored password that Status.PasswordSet refers to.
 	IntegrationID     string            `json:"integration_id,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`
 	Status            oracle.UserStatus `json:"view"`
 }
 
-// Evidence is what a directory said, unless a login was accepted or a password written since.
+// Evidence returns the last observed status and reports whether it is still valid. See Ledger.Revision.
 func (l Ledger) Evidence() (oracle.UserStatus, bool) {
 	if l.Observation == nil || l.Observation.LedgerRevision != l.Revision {
 		return oracle.UserStatus{}, false
@@ -27,7 +27,7 @@ func (l Ledger) Evidence() (oracle.UserStatus, bool) {
 	return l.Observation.Status, true
 }
 
-// PasswordRules is what the directory said last that a new password has to be; nil when that is not known.
+// PasswordRules returns the directory's last known rules for new passwords, or nil if they are unknown.
 func (l Ledger) PasswordRules() *oracle.PasswordRules {
 	if l.Observation == nil {
 		return nil
@@ -38,16 +38,16 @@ func (l Ledger) PasswordRules() *oracle.PasswordRules {
 // ObservedBy returns the ledger without the observations of other directories.
 func (l Ledger) ObservedBy(directory string) Ledger {
 	if l.Observation != nil && l.Observation.Directory != directory {
-		l.Observation, l.SeenLocked, l.SeenInactive, l.Lifted, l.Counts, l.Counted = nil, false, false, time.Time{}, false, false
+		l.Observation, l.SeenLocked, l.SeenInactive, l.Lifted, l.DirectorySeesLogins, l.DirectoryCountedRefusal = nil, false, false, time.Time{}, false, false
 	}
 	return l
 }
 
-// WantsSecondLook reports whether to query the directory again after a login. There is no need if the last observation still holds
+// NeedsSecondLookup reports whether to query the directory again after a login. There is no need if the last observation still holds
 // and it is already known whether the directory sees such logins.
-func (l Ledger) WantsSecondLook() bool {
-	view, fresh := l.Evidence()
-	return !fresh || len(l.Charges) > 0 || view.LoginAttempts != nil && !l.Counts
+func (l Ledger) NeedsSecondLookup() bool {
+	status, fresh := l.Evidence()
+	return !fresh || len(l.Charges) > 0 || status.LoginAttempts != nil && !l.DirectorySeesLogins
 }
 
 // Observed records a directory's observation. The charges drop to the directory's count if a locked user is now unlocked, or if the
@@ -55,20 +55,20 @@ func (l Ledger) WantsSecondLook() bool {
 // user gets a second try from the remaining budget. A password change alone proves nothing.
 func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
-		return l // something happened while the directory was asked, or may still happen
+		return l // a login or write overlapped the lookup, or a login is still in flight
 	}
-	l.Ping = l.Ping || l.anyPending() // by the charge alone it is known that a login was not answered
+	l.Ping = l.Ping || l.anyPending() // remember the unanswered login, whose charge may be dropped below
 	_, held := l.hold(p, now)
 	attempts := s.Status.LoginAttempts
-	counts := attempts != nil && l.Counts
+	counts := attempts != nil && l.DirectorySeesLogins
 	switch {
 	case s.Status.Locked == oracle.Yes:
 		l.SeenLocked, l.Lifted = true, time.Time{}
 	case s.Status.Locked == oracle.No && l.SeenLocked && l.triedAfterLock(p):
 		l.SeenLocked = false
-		if counts && l.Counted {
+		if counts && l.DirectoryCountedRefusal {
 			l.Charges = newest(l.Charges, *attempts)
-		} else if counts { // it does not count such a refusal, and its 0 says nothing of the login that lifted the lock
+		} else if counts { // the directory misses such refusals, so keep the charges since the lock ended
 			l.Charges = newest(l.Charges, max(*attempts, l.chargesSince(l.lockEnds())))
 		}
 	case s.Status.Locked == oracle.No && l.SeenLocked:
@@ -76,10 +76,10 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 		if counts {
 			l.Charges = newest(l.Charges, *attempts)
 		}
-	case s.Status.Locked == oracle.No && counts && *attempts == 0 && !held && (l.Counted || l.refusals() == 0):
+	case s.Status.Locked == oracle.No && counts && *attempts == 0 && !held && (l.DirectoryCountedRefusal || l.refusals() == 0):
 		l.Charges = nil
 	}
-	l.Counted = l.Counted && l.refusals() > 0
+	l.DirectoryCountedRefusal = l.DirectoryCountedRefusal && l.refusals() > 0
 	switch {
 	case s.Status.Active == oracle.No:
 		l.SeenInactive, l.Lifted = true, time.Time{}
@@ -91,7 +91,7 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	}
 	s.ChargesBefore = len(l.Charges)
 	if s.Status.Rules == (oracle.Rules{}) && l.Observation != nil {
-		s.Status.Rules = l.Observation.Status.Rules // a policy that could not be read just now is still in force
+		s.Status.Rules = l.Observation.Status.Rules // the rules could not be read this time, but still apply
 	}
 	l.Observation = &s
 	return l
@@ -106,16 +106,16 @@ func (l Ledger) NotAnswered() Ledger {
 	return l
 }
 
-// AfterLogin notes whether two looks around one login show that the directory saw it.
+// AfterLogin compares the lookups before and after a login, and records whether the directory saw that login.
 func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginResult) Ledger {
 	counted := before.LoginAttempts != nil && after.LoginAttempts != nil
 	switch login {
 	case oracle.LoginAccepted:
-		l.Counts = l.Counts || after.LastLogin.After(before.LastLogin) ||
+		l.DirectorySeesLogins = l.DirectorySeesLogins || after.LastLogin.After(before.LastLogin) ||
 			counted && *before.LoginAttempts > 0 && *after.LoginAttempts == 0
 	case oracle.LoginRefused:
 		if counted && *after.LoginAttempts > *before.LoginAttempts {
-			l.Counts, l.Counted = true, true
+			l.DirectorySeesLogins, l.DirectoryCountedRefusal = true, true
 		}
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
@@ -129,13 +129,13 @@ func newest(charges []Charge, n int) []Charge {
 	return slices.Clone(charges[len(charges)-n:])
 }
 
-// shown returns the denial that follows from the directory's observation.
-func (l Ledger) shown() Denial {
-	view, fresh := l.Evidence()
+// observedDenial returns the denial that follows from the directory's observation.
+func (l Ledger) observedDenial() Denial {
+	status, fresh := l.Evidence()
 	if !fresh {
 		return Allowed
 	}
-	if view.Locked == oracle.Yes {
+	if status.Locked == oracle.Yes {
 		return DenyLocked
 	}
 	if left, known := l.attemptsLeft(); known && left <= 1 {
@@ -144,28 +144,27 @@ func (l Ledger) shown() Denial {
 	return Allowed
 }
 
-// stopped says whether nothing logs in any more because one more refusal would lock. A login under way, which
-// may be accepted, stops nothing yet.
+// stopped reports whether logins are blocked because one more refusal would lock the account. It is false while a login is in
+// flight, because that login may succeed.
 func (l Ledger) stopped(now time.Time) bool {
-	return l.shown() == DenyLastAttempt && !now.Before(l.InFlightUntil(now))
+	return l.observedDenial() == DenyLastAttempt && !now.Before(l.InFlightUntil(now))
 }
 
-// unable says whether a directory shows why the engine's next login would be refused. Where logins are
-// accepted all the same, only a user who is not active is left alone: some pods let an expired password in.
+// unable reports whether the directory shows that the next login would be refused. Until a login has been refused, only an inactive
+// user counts, because some pods accept an expired password.
 func (l Ledger) unable() bool {
-	view, fresh := l.Evidence()
+	status, fresh := l.Evidence()
 	if !fresh {
 		return false
 	}
-	return view.Active == oracle.No || l.refusals() > 0 && troubled(view)
+	return status.Active == oracle.No || l.refusals() > 0 && hasProblem(status)
 }
 
-// afterAcceptance is what remains of an observation when a login was accepted: one that showed nothing to the
-// contrary holds on, for an accepted login leaves the count at 0 where it was (OCI SDK, ExtUserState
-// loginAttempts: 0 after success). Any other is older than the login, and no evidence.
+// afterAcceptance returns the observation to keep after an accepted login. A clean observation stays valid, because the login
+// leaves the failure count at 0 (OCI SDK, ExtUserState loginAttempts). Any other becomes outdated.
 func (l Ledger) afterAcceptance() *Observation {
-	view, fresh := l.Evidence()
-	if !fresh || !clean(view) {
+	status, fresh := l.Evidence()
+	if !fresh || !clean(status) {
 		return l.Observation
 	}
 	kept := *l.Observation
@@ -173,33 +172,32 @@ func (l Ledger) afterAcceptance() *Observation {
 	return &kept
 }
 
-// clean says whether a view shows nothing that an accepted login could contradict or change.
+// clean reports whether v shows neither a problem nor failed logins.
 func clean(v oracle.UserStatus) bool {
-	return !troubled(v) && (v.LoginAttempts == nil || *v.LoginAttempts == 0)
+	return !hasProblem(v) && (v.LoginAttempts == nil || *v.LoginAttempts == 0)
 }
 
-// troubled says whether a view shows anything for which a login may be refused.
-func troubled(v oracle.UserStatus) bool {
+// hasProblem reports whether v shows a reason for Oracle to refuse a login.
+func hasProblem(v oracle.UserStatus) bool {
 	return v.Found == oracle.No || v.Active == oracle.No || v.Locked == oracle.Yes || v.Expired == oracle.Yes || v.MustChange == oracle.Yes
 }
 
-// attemptsLeft is how many refused logins remain before the directory locks the account: the engine's own
-// since it was asked are taken off. Not known where it does not count, or never locks.
+// attemptsLeft returns how many more refused logins lock the account, allowing for the engine's logins since the lookup. known is
+// false if the directory does not count failures or never locks.
 func (l Ledger) attemptsLeft() (left int, known bool) {
-	view, fresh := l.Evidence()
-	if !fresh || view.LoginAttempts == nil || view.Rules.LockAfter == nil || *view.Rules.LockAfter == 0 {
+	status, fresh := l.Evidence()
+	if !fresh || status.LoginAttempts == nil || status.Rules.LockAfter == nil || *status.Rules.LockAfter == 0 {
 		return 0, false
 	}
 	since := max(0, len(l.Charges)-l.Observation.ChargesBefore)
-	return max(0, *view.Rules.LockAfter-*view.LoginAttempts-since), true
+	return max(0, *status.Rules.LockAfter-*status.LoginAttempts-since), true
 }
 
-// ForeignFailures is how many of the refused logins that the directory counts were certainly not the
-// engine's own.
+// ForeignFailures returns how many of the failed logins that the directory counts must have come from other clients.
 func (l Ledger) ForeignFailures() int {
-	view, fresh := l.Evidence()
-	if !fresh || view.LoginAttempts == nil {
+	status, fresh := l.Evidence()
+	if !fresh || status.LoginAttempts == nil {
 		return 0
 	}
-	return max(0, *view.LoginAttempts-l.Observation.ChargesBefore)
+	return max(0, *status.LoginAttempts-l.Observation.ChargesBefore)
 }

@@ -12,7 +12,7 @@ import (
 
 // blind is a ledger whose directory has not shown that it sees the pod's logins.
 func blind(l account.Ledger) account.Ledger {
-	l.Counts = false
+	l.DirectorySeesLogins = false
 	return l
 }
 
@@ -29,7 +29,7 @@ func TestSighted(t *testing.T) {
 	}
 	wasCounted := func(charges ...account.Charge) account.Ledger {
 		l := accounttest.See(accounttest.Spent(charges...), accounttest.Counted(len(charges)), accounttest.Start.Add(10*time.Second)) // past the margin of the last one
-		l.Counted = true                                                                                                              // as two looks around one showed
+		l.DirectoryCountedRefusal = true                                                                                              // as two looks around one showed
 		return l
 	}
 	noCount := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.LoginAttempts = nil })
@@ -161,14 +161,14 @@ func TestAnUnlockForgetsRefusedPasswords(t *testing.T) {
 func TestSeenByAnotherDirectory(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), accounttest.Start.Add(time.Minute))
-	l.Counted = true
-	if same := l.ObservedBy(accounttest.DirectoryID); same.Observation == nil || same.Lifted.IsZero() || !same.Counts || !same.Counted {
+	l.DirectoryCountedRefusal = true
+	if same := l.ObservedBy(accounttest.DirectoryID); same.Observation == nil || same.Lifted.IsZero() || !same.DirectorySeesLogins || !same.DirectoryCountedRefusal {
 		t.Errorf("seen by the same directory: %+v", same)
 	}
 	l = accounttest.See(accounttest.See(l, accounttest.LockedView(), accounttest.Start.Add(time.Hour)), accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.Active = oracle.No }), accounttest.Start.Add(time.Hour))
 	for _, other := range []string{"other", ""} {
 		got := l.ObservedBy(other)
-		if got.Observation != nil || got.SeenLocked || got.SeenInactive || !got.Lifted.IsZero() || got.Counts || got.Counted || accounttest.Kept(got) != "a" {
+		if got.Observation != nil || got.SeenLocked || got.SeenInactive || !got.Lifted.IsZero() || got.DirectorySeesLogins || got.DirectoryCountedRefusal || accounttest.Kept(got) != "a" {
 			t.Errorf("seen by %q: %+v", other, got)
 		}
 	}
@@ -185,17 +185,17 @@ func TestSeenByAnotherDirectory(t *testing.T) {
 func TestWhatWasCountedIsForgottenWithTheCharges(t *testing.T) {
 	t.Parallel()
 	l := accounttest.Spent(accounttest.EngineRefused)
-	if got := accounttest.See(l, accounttest.Counted(3), accounttest.Start); got.Counted {
+	if got := accounttest.See(l, accounttest.Counted(3), accounttest.Start); got.DirectoryCountedRefusal {
 		t.Error("a count shows that ours is in it")
 	}
-	l.Counted = true
-	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Hour)); !got.Counted {
+	l.DirectoryCountedRefusal = true
+	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Hour)); !got.DirectoryCountedRefusal {
 		t.Error("it is forgotten while the charge stands")
 	}
-	if got := accounttest.See(l, accounttest.Counted(0), accounttest.Start.Add(24*time.Hour)); got.Counted || len(got.Charges) != 0 {
+	if got := accounttest.See(l, accounttest.Counted(0), accounttest.Start.Add(24*time.Hour)); got.DirectoryCountedRefusal || len(got.Charges) != 0 {
 		t.Errorf("it outlives the charge: %+v", got)
 	}
-	if l.Accepted().Counted {
+	if l.Accepted().DirectoryCountedRefusal {
 		t.Error("it outlives an accepted login")
 	}
 }

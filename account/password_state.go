@@ -2,7 +2,7 @@ package account
 
 import "time"
 
-// PasswordState tells a reader of creds/ whether to send the password. The list is closed.
+// PasswordState tells a reader of creds/ whether to send the password.
 type PasswordState string
 
 // The password states.
@@ -32,7 +32,7 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	}
 	s.Ledger = s.Ledger.at(s.Policy, now)
 	record := s.Current()
-	if _, unable := directorySays(s, record, now); unable || record.Login == LoginRefused || s.Ledger.StoredRejected {
+	if _, unable := observedProblem(s, record, now); unable || record.Login == LoginRefused || s.Ledger.StoredRejected {
 		return PasswordRefused
 	}
 	return PasswordUsable

@@ -8,21 +8,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Passwords is every password of one Oracle user that may be the live one, stored together.
+// Passwords holds every password of one Oracle user that may be valid. They are stored together.
 type Passwords struct {
 	Username      string
-	LoginRevision int64        // new with everything that a login of this user depends on
-	Stored        secret.Value // the stored one
+	LoginRevision int64        // changes with every setting that affects this user's login
+	Stored        secret.Value // the password believed to be valid
 	// LoggedIn is set once the stored password has logged in. KnownUser is set once any stored password has, for this user and server.
 	// Rotation requires KnownUser; otherwise the author of an integration could take over any user.
 	LoggedIn  bool
 	KnownUser bool
-	// Previous is the last other password that logged in. Two unverified writes do not push it out.
+	// Previous is the last other password that logged in. Passwords that never logged in do not displace it.
 	Previous    secret.Value
-	PreviousSet time.Time // when it was set, as far as that was known
+	PreviousSet time.Time // when Previous was set, if known
 	Candidates  []Candidate
 	Own         bool      // the engine generated the stored password
-	Set         time.Time // when Password was set in Oracle, as far as somebody stated it
+	Set         time.Time // when Stored was set in Oracle, as stated or assumed
 	SetByUs     bool      // the engine set the password in Oracle
 }
 
@@ -32,54 +32,53 @@ type Candidate struct {
 	Deadline time.Time // of the request that set it
 	// Own marks a generated password that was never served. Only these are sent, so that an operator cannot choose the live password.
 	Own bool
-	// Acknowledged: Oracle said that it set it. It is kept until another password has logged in, and a day longer.
+	// Acknowledged is set if Oracle confirmed the change. The candidate is then kept until a day after another password has logged
+	// in.
 	Acknowledged bool
 }
 
 const (
-	// candidateLife is how long a request whose answer was lost may still be carried out: longer than any queue or
-	// batch window that was heard of.
+	// candidateLife is how long Oracle is assumed to be able to apply an unanswered request. It exceeds every known queue or batch
+	// window.
 	candidateLife = 24 * time.Hour
-	// maxCandidates bounds what is kept: with so many, no rotation begins.
+	// maxCandidates is the number of candidates at which no further rotation starts.
 	maxCandidates = 5
 )
 
-// replaced gives the user another password. The one before is kept: as the last that logged in, or, where no login
-// has verified it, as one that may be live all the same.
-//
-// verified is the instant before it logged in; zero: it has not.
-func (k Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
+// replaced makes password the stored one. The old password becomes Previous if it ever logged in, and a candidate otherwise.
+// verified is the time just before the new password logged in, or zero if it has not.
+func (p Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
 	loggedIn := !verified.IsZero()
-	before, set, wasProved, own := k.Stored, k.Set, k.LoggedIn, k.Own
-	k.Stored, k.LoggedIn, k.KnownUser = password, loggedIn, k.KnownUser || loggedIn
-	k.Set, k.SetByUs, k.Own, k.LoginRevision = now, true, true, revision
-	k = k.served(password)
+	before, set, wasProved, own := p.Stored, p.Set, p.LoggedIn, p.Own
+	p.Stored, p.LoggedIn, p.KnownUser = password, loggedIn, p.KnownUser || loggedIn
+	p.Set, p.SetByUs, p.Own, p.LoginRevision = now, true, true, revision
+	p = p.served(password)
 	if loggedIn {
-		k = k.Verified(verified)
+		p = p.Verified(verified)
 	}
-	if k.Previous.Equal(password) {
-		k.Previous, k.PreviousSet = secret.Value{}, time.Time{}
+	if p.Previous.Equal(password) {
+		p.Previous, p.PreviousSet = secret.Value{}, time.Time{}
 	}
 	switch {
 	case before.Equal(password):
 	case wasProved:
-		k.Previous, k.PreviousSet = before, set
+		p.Previous, p.PreviousSet = before, set
 	default:
-		k = k.kept(Candidate{Password: before, Deadline: now, Own: own, Acknowledged: own && !loggedIn})
+		p = p.kept(Candidate{Password: before, Deadline: now, Own: own, Acknowledged: own && !loggedIn})
 	}
-	return k
+	return p
 }
 
-// IsOwn says whether the engine drew a password that is kept.
-func (k Passwords) IsOwn(password secret.Value) bool {
-	return k.Own && k.Stored.Equal(password) ||
-		slices.ContainsFunc(k.Candidates, func(c Candidate) bool { return c.Own && c.Password.Equal(password) })
+// IsOwn reports whether password is a stored password or candidate that the engine generated.
+func (p Passwords) IsOwn(password secret.Value) bool {
+	return p.Own && p.Stored.Equal(password) ||
+		slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Own && c.Password.Equal(password) })
 }
 
-// full says whether so many passwords may be live that no further one is sent.
-func (k Passwords) full(now time.Time) bool {
+// full reports whether there are too many unexpired candidates to send another password.
+func (p Passwords) full(now time.Time) bool {
 	open := 0
-	for _, c := range k.Candidates {
+	for _, c := range p.Candidates {
 		if !c.over(now) {
 			open++
 		}
@@ -89,81 +88,79 @@ func (k Passwords) full(now time.Time) bool {
 
 // Verified records that the stored password logged in after the given time. It clears acknowledgements of other passwords and drops
 // candidates that had expired by then. Time alone drops none, because they may never have been tried.
-func (k Passwords) Verified(now time.Time) Passwords {
-	k.LoggedIn, k.KnownUser = true, true
-	k.Candidates = slices.DeleteFunc(slices.Clone(k.Candidates), func(c Candidate) bool { return c.over(now) })
-	for i, c := range k.Candidates {
+func (p Passwords) Verified(now time.Time) Passwords {
+	p.LoggedIn, p.KnownUser = true, true
+	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })
+	for i, c := range p.Candidates {
 		if c.Acknowledged {
-			k.Candidates[i].Acknowledged, k.Candidates[i].Deadline = false, now
+			p.Candidates[i].Acknowledged, p.Candidates[i].Deadline = false, now
 		}
 	}
-	return k
+	return p
 }
 
 // kept remembers a password that Oracle may still set, or said it set.
-func (k Passwords) kept(c Candidate) Passwords {
-	k.Candidates = without(k.Candidates, c.Password)
-	if !c.Password.Equal(k.Stored) && !c.Password.IsZero() {
-		k.Candidates = append(k.Candidates, c)
+func (p Passwords) kept(c Candidate) Passwords {
+	p.Candidates = without(p.Candidates, c.Password)
+	if !c.Password.Equal(p.Stored) && !c.Password.IsZero() {
+		p.Candidates = append(p.Candidates, c)
 	}
-	return k
+	return p
 }
 
-// stillSent is the passwords when a request that sets the stored password may still be carried out: after the next
-// rotation that would make it the live one again. It is tried then, and never sent: it was served already.
-func (k Passwords) stillSent(deadline time.Time) Passwords {
-	for _, c := range k.Candidates {
-		if c.Password.Equal(k.Stored) {
+// stillSent also keeps the stored password as a candidate, because a delayed request could set it again after the next rotation.
+// Such a candidate may be tried but is never resent, because applications have seen it.
+func (p Passwords) stillSent(deadline time.Time) Passwords {
+	for _, c := range p.Candidates {
+		if c.Password.Equal(p.Stored) {
 			deadline = clock.Later(deadline, c.Deadline)
 		}
 	}
-	k.Candidates = append(without(k.Candidates, k.Stored), Candidate{Password: k.Stored, Deadline: deadline})
-	return k
+	p.Candidates = append(without(p.Candidates, p.Stored), Candidate{Password: p.Stored, Deadline: deadline})
+	return p
 }
 
-// served is the passwords when a candidate becomes the stored password. The request by which it became a candidate may still
-// be carried out, and make it the live one again after others: it stays that long, and is never sent.
-func (k Passwords) served(password secret.Value) Passwords {
-	at := slices.IndexFunc(k.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
+// served applies stillSent if password, which has just become the stored one, was a candidate.
+func (p Passwords) served(password secret.Value) Passwords {
+	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
-		return k
+		return p
 	}
-	return k.stillSent(k.Candidates[at].Deadline)
+	return p.stillSent(p.Candidates[at].Deadline)
 }
 
-// Others gives the candidates that are not the stored password, the newest first.
-func (k Passwords) Others() []Candidate { return newestFirst(without(k.Candidates, k.Stored)) }
+// Others returns the candidates that are not the stored password, the newest first.
+func (p Passwords) Others() []Candidate { return newestFirst(without(p.Candidates, p.Stored)) }
 
 // Resendable returns the generated passwords that may be sent again, newest last.
-func (k Passwords) Resendable(now time.Time) []Candidate {
-	return slices.DeleteFunc(without(k.Candidates, k.Stored), func(c Candidate) bool { return !c.Own || c.over(now) })
+func (p Passwords) Resendable(now time.Time) []Candidate {
+	return slices.DeleteFunc(without(p.Candidates, p.Stored), func(c Candidate) bool { return !c.Own || c.over(now) })
 }
 
-// rebased corrects the deadlines that a clock wrote which was ahead.
-func (k Passwords) rebased(now time.Time) Passwords {
-	k.Candidates = slices.Clone(k.Candidates)
-	for i, c := range k.Candidates {
+// rebased corrects deadlines written by a clock that was ahead.
+func (p Passwords) rebased(now time.Time) Passwords {
+	p.Candidates = slices.Clone(p.Candidates)
+	for i, c := range p.Candidates {
 		if c.Deadline.After(now.Add(SetTime + clock.MaxStep)) {
-			k.Candidates[i].Deadline = now
+			p.Candidates[i].Deadline = now
 		}
 	}
-	return k
+	return p
 }
 
-func (k Passwords) ahead(now time.Time) bool {
-	return slices.ContainsFunc(k.Candidates, func(c Candidate) bool { return c.Deadline.After(now.Add(SetTime + clock.MaxStep)) })
+func (p Passwords) hasFutureTimestamps(now time.Time) bool {
+	return slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Deadline.After(now.Add(SetTime + clock.MaxStep)) })
 }
 
-// over says whether a candidate can no longer turn out to be live, once another password has logged in.
+// over reports whether the candidate has expired, so that it can be dropped once another password has logged in.
 func (c Candidate) over(now time.Time) bool {
 	return !c.Acknowledged && now.After(c.Deadline.Add(candidateLife))
 }
 
-// forever is later than anybody asks: until another password has logged in.
+// forever is the lifetime of an acknowledged candidate, which does not expire until another password logs in.
 const forever = 100 * 365 * Day
 
-// KeptUntil is when the last of the candidates can no longer be live, and, where there is no room for another, when
-// there is again.
+// KeptUntil returns when the last candidate expires and, if the list is full, when it has room again.
 func KeptUntil(candidates []Candidate) (last, full time.Time) {
 	for _, c := range candidates {
 		last = clock.Later(last, c.until())
@@ -185,9 +182,9 @@ func without(candidates []Candidate, password secret.Value) []Candidate {
 	return slices.DeleteFunc(slices.Clone(candidates), func(c Candidate) bool { return c.Password.Equal(password) })
 }
 
-// newestFirst gives candidates in the order in which they are tried.
+// newestFirst returns the candidates in the order in which they are tried.
 func newestFirst(candidates []Candidate) []Candidate {
-	turned := slices.Clone(candidates)
-	slices.Reverse(turned)
-	return turned
+	reversed := slices.Clone(candidates)
+	slices.Reverse(reversed)
+	return reversed
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Day is what the contract calls a day: exactly 24 hours.
+// Day is exactly 24 hours, regardless of daylight saving time.
 const Day = 24 * time.Hour
 
 // Bounds of a policy. Each keeps a setting from harming the account or the pod.
@@ -15,11 +15,11 @@ const (
 	// MinPeriod is the shortest period or window: one probe of each module a minute is what Oracle's own
 	// monitoring pages do, and Vault's schedules do not run more often either.
 	MinPeriod = time.Minute
-	// MaxPeriod keeps dates within what a time can hold; service accounts are often set to 9,999 days.
+	// MaxPeriod keeps dates from overflowing. It is generous because service accounts are often set to 9,999 days.
 	MaxPeriod = 36500 * Day
-	// MaxLoginBudget keeps engine and people together below Oracle's usual threshold of five.
+	// MaxLoginBudget keeps the sum of the engine's and the operators' budgets below Oracle's usual lock threshold of five.
 	MaxLoginBudget = 2
-	// MaxFailureThreshold is where waiting longer would only hide an outage.
+	// MaxFailureThreshold limits failure_threshold, because a higher value would only hide an outage.
 	MaxFailureThreshold = 1000
 )
 
@@ -27,27 +27,27 @@ const (
 type Policy struct {
 	CheckPeriod         time.Duration `json:"check_period"`     // zero when CheckSchedule is set
 	CheckSchedule       string        `json:"check_schedule"`   // five-field cron expression in UTC
-	PasswordMaxAge      time.Duration `json:"password_max_age"` // zero: the password never expires
+	PasswordMaxAge      time.Duration `json:"password_max_age"` // zero if passwords never expire
 	ExpiryWarning       time.Duration `json:"expiry_warning"`
 	FailureThreshold    int           `json:"failure_threshold"`     // transient failures in a row before unreachable
 	LoginFailureBudget  int           `json:"login_failure_budget"`  // refused or unanswered logins in a row that the engine itself may cause
 	OperatorLoginBudget int           `json:"operator_login_budget"` // refused logins that people may add within OperatorLoginWindow
 	OperatorLoginWindow time.Duration `json:"operator_login_window"`
-	HoldPeriod          time.Duration `json:"hold_period"`  // after a refused login; zero: the engine never tries again by itself
+	HoldPeriod          time.Duration `json:"hold_period"`  // the wait after a refused login; zero disables automatic retries
 	UnlockDelay         time.Duration `json:"unlock_delay"` // from an unlock to the next login
 
-	RotationPeriod           time.Duration `json:"rotation_period"`      // zero: none
-	RotationSchedule         string        `json:"rotation_schedule"`    // five-field cron expression in UTC; empty: none
-	RotationWindow           time.Duration `json:"rotation_window"`      // after a slot of RotationSchedule; zero: a missed slot never lapses
-	RotateBeforeExpiry       time.Duration `json:"rotate_before_expiry"` // zero: the expiry is no reason to rotate
+	RotationPeriod           time.Duration `json:"rotation_period"`      // zero if unused
+	RotationSchedule         string        `json:"rotation_schedule"`    // five-field cron expression in UTC, or empty
+	RotationWindow           time.Duration `json:"rotation_window"`      // how long a slot of RotationSchedule stays open; zero means no limit
+	RotateBeforeExpiry       time.Duration `json:"rotate_before_expiry"` // zero if unused
 	DisableAutomatedRotation bool          `json:"disable_automated_rotation"`
-	PasswordPolicy           string        `json:"password_policy"` // name of a Vault password policy; empty: the built-in generator
+	PasswordPolicy           string        `json:"password_policy"` // a Vault password policy, or empty for the built-in generator
 	PasswordLength           int           `json:"password_length"` // of the built-in generator, in characters
 
 	Modified time.Time `json:"modified"` // when the policy last changed; zero for the built-in default
 }
 
-// DefaultPolicy is Oracle's default of 90 days, checked every hour.
+// DefaultPolicy returns the built-in policy, which assumes Oracle's default password age of 90 days and checks every hour.
 func DefaultPolicy() Policy {
 	return Policy{
 		CheckPeriod:         time.Hour,
@@ -63,7 +63,7 @@ func DefaultPolicy() Policy {
 	}
 }
 
-// Validate says what is wrong with the policy, in a sentence for the person who wrote it.
+// Validate returns an error for the policy's author if a field is invalid.
 func (p Policy) Validate() error {
 	if p.CheckSchedule != "" {
 		if p.CheckPeriod != 0 {
@@ -123,24 +123,23 @@ func within(field string, d, lowest time.Duration) error {
 
 // Bounds of a policy's rotation fields.
 const (
-	// MinRotationWindow is that of Vault's own engines: a failover and a few retries fit into it.
+	// MinRotationWindow matches Vault's own engines. It leaves time for a failover and a few retries.
 	MinRotationWindow = time.Hour
-	// MinPasswordLength is where a generated password of four kinds of character is beyond guessing.
+	// MinPasswordLength is enough to make a generated password with four character classes unguessable.
 	MinPasswordLength = 16
-	// MaxPasswordLength is where more would gain nothing.
+	// MaxPasswordLength limits password_length, because longer passwords add no security.
 	MaxPasswordLength = 64
 	// DefaultPasswordLength is three times what Oracle's strictest built-in password policy asks for.
 	DefaultPasswordLength = 24
 )
 
-// passwordPolicyName is what names of Vault password policies look like. Vault itself takes nearly anything; what is
-// refused here would never be found, or be read as a path.
+// passwordPolicyName matches names of Vault password policies. Vault accepts more, but other names would not be found or would be
+// read as paths.
 var passwordPolicyName = regexp.MustCompile(`^\w[\w.-]*(/\w[\w.-]*)*$`)
 
 // maxPasswordPolicyName bounds the name, in characters.
 const maxPasswordPolicyName = 128
 
-// validateRotation says what is wrong with the fields that rotation depends on.
 func (p Policy) validateRotation() error {
 	if err := p.validateRotationSchedule(); err != nil {
 		return err
@@ -197,7 +196,7 @@ func (p Policy) validateBeforeExpiry() error {
 	return nil
 }
 
-// orZero adds what 0 stands for to the bounds of a field that may be left out.
+// orZero adds the meaning of 0 to the range error of an optional field.
 func orZero(err error, meaning string) error {
 	if err == nil {
 		return nil
@@ -205,8 +204,7 @@ func orZero(err error, meaning string) error {
 	return fmt.Errorf("%w, or 0 %s", err, meaning)
 }
 
-// RotationKey names the rotation schedule, so that a stored time shows whether it was computed from this one. It is
-// empty when nothing is rotated by schedule.
+// RotationKey returns a string that identifies the rotation schedule, or "" if there is none.
 func (p Policy) RotationKey() string {
 	if p.DisableAutomatedRotation {
 		return ""

@@ -7,10 +7,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Phase is where a rotation stands. The list is closed.
+// Phase is the stage that a rotation has reached.
 type Phase string
 
-// The phases. What is not said here, nothing is stored for.
+// The phases.
 const (
 	PhaseIdle       Phase = "idle"       // no rotation is running
 	PhasePrepared   Phase = "prepared"   // the new password is stored, but was not sent to Oracle
@@ -24,44 +24,44 @@ func Phases() []Phase {
 	return []Phase{PhaseIdle, PhasePrepared, PhaseSent, PhaseUnverified, PhaseUnresolved}
 }
 
-// setMargin is added to the deadline of a request that sets a password before anybody settles what it came to:
-// the time for a request that left in the last instant to be carried out.
+// setMargin is added to the deadline of a password change before the rotation is settled. It lets Oracle apply a request sent at
+// the last moment.
 const setMargin = 5 * time.Second
 
-// Progress is a rotation under way; its zero value is none. It is stored as it is, but for the password.
+// Progress is the state of a running rotation. The zero value means that none is running. The password is encoded separately.
 type Progress struct {
 	Phase    Phase        `json:"phase"`
 	Password secret.Value `json:"-"`                 // the new one; zero once Served
-	Served   bool         `json:"served,omitempty"`  // unverified, and the stored one already, on Oracle's word
-	Deadline time.Time    `json:"deadline,omitzero"` // of the last request that sets it: nothing of that leaves later
-	// UserID and SetBefore are what the directory said right before: its own name of the user, and when the
-	// password was last set; zero: it does not say.
+	Served   bool         `json:"served,omitempty"`  // applications already read the new password, although no login has verified it
+	Deadline time.Time    `json:"deadline,omitzero"` // the last password change is not sent after this time
+	// UserID and SetBefore are the directory's ID of the user and the time of the last password change, as looked up before the
+	// first request. They are zero if the directory did not report them.
 	UserID    string    `json:"user_id,omitempty"`
 	SetBefore time.Time `json:"set_before,omitzero"`
 	Sends     int       `json:"sends,omitempty"` // requests that set this password
-	Lost      bool      `json:"lost,omitempty"`  // one of them was not answered, so that it may still be carried out
-	Drawn     int       `json:"drawn,omitempty"` // passwords drawn so far, this one included
+	Lost      bool      `json:"lost,omitempty"`  // a request got no answer, so Oracle may still apply it
+	Drawn     int       `json:"drawn,omitempty"` // passwords generated so far, including this one
 	// Refusals counts refused verifications of a password that Oracle said it set, and RefusedAt dates the last.
 	Refusals  int       `json:"refusals,omitempty"`
 	RefusedAt time.Time `json:"refused_at,omitzero"`
 	Began     time.Time `json:"begun"`
-	// Wait is what is stored of looks that could not settle it.
+	// Wait is the backoff after failed attempts to settle the rotation.
 	Wait  Retry     `json:"wait,omitzero"`
 	By    Initiator `json:"by"`
 	Actor string    `json:"actor"`
 }
 
-// InPhase is where the rotation stands.
-func (t Progress) InPhase() Phase {
-	if t.Phase == "" {
+// InPhase returns the phase, which is PhaseIdle for the zero value.
+func (p Progress) InPhase() Phase {
+	if p.Phase == "" {
 		return PhaseIdle
 	}
-	return t.Phase
+	return p.Phase
 }
 
-// open says whether the stored password may no longer be the live one, so that no check logs in with it.
-func (t Progress) open() bool {
-	switch t.InPhase() {
+// open reports whether the rotation may have replaced the stored password, in which case checks must not log in with it.
+func (p Progress) open() bool {
+	switch p.InPhase() {
 	case PhaseSent, PhaseUnverified, PhaseUnresolved:
 		return true
 	case PhaseIdle, PhasePrepared:
@@ -69,22 +69,22 @@ func (t Progress) open() bool {
 	return false
 }
 
-// SettlesAt is from when on what was sent may be settled.
-func (t Progress) SettlesAt() time.Time { return t.Deadline.Add(setMargin) }
+// SettlesAt returns the earliest time to find out the result of an unanswered password change.
+func (p Progress) SettlesAt() time.Time { return p.Deadline.Add(setMargin) }
 
-// ahead says whether a clock that was ahead wrote any of the times.
-func (t Progress) ahead(now time.Time) bool {
+// hasFutureTimestamps reports whether the progress holds times written by a clock that was ahead.
+func (p Progress) hasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
-	return t.Began.After(latest) || t.RefusedAt.After(latest) || t.Deadline.After(latest.Add(SetTime))
+	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.Deadline.After(latest.Add(SetTime))
 }
 
-// rebased corrects what a clock wrote that was ahead: it happened at the latest now. A request may just have been sent.
-func (t Progress) rebased(now time.Time) Progress {
-	t.Began, t.RefusedAt = clock.Earlier(t.Began, now), clock.Earlier(t.RefusedAt, now)
-	t.Deadline = clock.Earlier(t.Deadline, now.Add(SetTime))
-	return t
+// rebased moves future times back to now. The deadline allows for a request that was just sent.
+func (p Progress) rebased(now time.Time) Progress {
+	p.Began, p.RefusedAt = clock.Earlier(p.Began, now), clock.Earlier(p.RefusedAt, now)
+	p.Deadline = clock.Earlier(p.Deadline, now.Add(SetTime))
+	return p
 }
 
-// SetTime is how long a request that sets a password may take, from storing it to the last instant at which it
-// leaves: as long as a login, with the ping and the turn that its directory may have to wait for.
+// SetTime is the time allowed between storing a password change and sending it. It covers a login, a ping and the wait for the
+// directory.
 const SetTime = 40 * time.Second

@@ -9,10 +9,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// State is what an integration is shown as. The list is closed; the first that applies is shown.
+// State is the overall condition of an integration. If several states apply, the first one is reported.
 type State string
 
-// The states, the gravest first.
+// The states, most severe first.
 const (
 	StateUnresolved  State = "unresolved"  // it is unclear which password is valid after a rotation, and a person has to name it
 	StateLocked      State = "locked"      // the directory shows that the account is locked
@@ -38,7 +38,7 @@ func States() []State {
 	}
 }
 
-// Severity is how much a state matters. The list is closed.
+// Severity is how much a state matters.
 type Severity string
 
 // The severities.
@@ -49,7 +49,7 @@ const (
 	SeverityOK       Severity = "ok"       // nothing to do
 )
 
-// Confidence is where a verdict comes from. The list is closed.
+// Confidence is where a verdict comes from.
 type Confidence string
 
 // The confidences.
@@ -59,7 +59,7 @@ const (
 	NoConfidence Confidence = "none"      // nothing is known
 )
 
-// Reason is why a state is shown: what people alert on. The list is closed; messages are for people.
+// Reason is the machine-readable cause of a state. Alerts should match reasons, not messages.
 type Reason string
 
 // The reasons.
@@ -115,113 +115,114 @@ const (
 	ReasonCertificateExpired  Reason = "certificate_expired"   // the signer's certificate has expired
 )
 
-// reasonRow is what a reason is shown with.
+// A reasonRow defines the state, severity and message of a reason.
 type reasonRow struct {
 	reason   Reason
 	state    State
 	severity Severity
-	words    func(telling) string // what is the case, and what to do next
+	text     func(messageInput) string // describes the situation and the next step
 }
 
-// telling is what the words of a reason may speak of.
-type telling struct {
+// messageInput holds the facts from which a status message is built.
+type messageInput struct {
 	Snapshot
 	record  Record
 	verdict Verdict
 	now     time.Time
-	byToken bool // it is access by tokens that is spoken of
+	byToken bool // the message is about token access
 }
 
-// reasonRows is the one list of reasons: a new one is a constant above, with its meaning, a row here, and a rule in verdict.go
-// that finds it.
+// reasonRows lists all reasons. A new reason needs a documented constant above, a row here and a rule in verdict.go.
 var reasonRows []reasonRow
 
-// Not where the variable stands: some words give a verdict themselves, which looks its reason up here, and Go refuses the cycle.
+// An initializer would form a cycle, because some message functions compute a verdict, which reads reasonRows.
 func init() { reasonRows = append(passwordReasons(), tokenReasons()...) }
 
 func passwordReasons() []reasonRow {
 	return []reasonRow{
 		{ReasonLoggedIn, StateOK, SeverityOK, plain("The login works, and every selected module answers.")},
 		{ReasonNoRows, StateOK, SeverityOK, plain("The login works, but no selected module returns a row. If applications miss data, give the user data access (data security) in Fusion.")},
-		{ReasonNeverChecked, StateUnchecked, SeverityUnknown, func(t telling) string {
+		{ReasonNeverChecked, StateUnchecked, SeverityUnknown, func(t messageInput) string {
 			if t.byToken {
 				return fmt.Sprintf("Access by tokens has not been verified yet. The next scheduled check does it, or write check/%s to do it now.", t.Integration.Name)
 			}
 			return neverChecked(t.Snapshot, t.now)
 		}},
-		{ReasonExpiring, StateExpiring, SeverityWarning, func(t telling) string {
-			return fmt.Sprintf("The login works, but by its age the password expires on %s. %s", clock.Stamp(t.verdict.Expiry), renewWords(t.Snapshot, t.now))
+		{ReasonExpiring, StateExpiring, SeverityWarning, func(t messageInput) string {
+			return fmt.Sprintf("The login works, but by its age the password expires on %s. %s", clock.Stamp(t.verdict.Expiry), renewText(t.Snapshot, t.now))
 		}},
-		{ReasonPastExpiry, StateExpiring, SeverityCritical, func(t telling) string {
+		{ReasonPastExpiry, StateExpiring, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The login still works, although by its age the password expired on %s, and Oracle may replace it any day. %sSet a new one for %s in Fusion now, then write it to %s, or correct password_set_time or the policy's password_max_age.", clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot))
 		}},
-		{ReasonRefusedPastAge, StateExpired, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. %sSet a new one for %s in Fusion, then write it to %s. If the stored one is right again, write reconcile/%s action=release.%s", refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot), reconciled(t.Snapshot), holdWords(t.Snapshot, t.now))
+		{ReasonRefusedPastAge, StateExpired, SeverityCritical, func(t messageInput) string {
+			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. %sSet a new one for %s in Fusion, then write it to %s. If the stored one is right again, write reconcile/%s action=release.%s", refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot), reconcileArgs(t.Snapshot), holdText(t.Snapshot, t.now))
 		}},
-		{ReasonRefused, StateRejected, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. The password may be wrong, the account %s may be locked, expired or disabled, or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. If you only had to unlock the account, write reconcile/%s action=release (%s). %sIf you know it, write the right password to %s.%s", refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnWords(t.Snapshot), reconciled(t.Snapshot), lagWords, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdWords(t.Snapshot, t.now))
+		{ReasonRefused, StateRejected, SeverityCritical, func(t messageInput) string {
+			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. The password may be wrong, the account %s may be locked, expired or disabled, or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. If you only had to unlock the account, write reconcile/%s action=release (%s). %sIf you know it, write the right password to %s.%s", refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnText(t.Snapshot), reconcileArgs(t.Snapshot), lagText, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdText(t.Snapshot, t.now))
 		}},
-		{ReasonModuleForbidden, StateLimited, SeverityWarning, func(t telling) string {
+		{ReasonModuleForbidden, StateLimited, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but the user has no privilege for %s: grant %s a role that has it, such as Financial Integration Specialist.", modulesIn(t.record, oracle.NoPrivilege), t.Integration.Username)
 		}},
-		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, func(t telling) string {
+		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but every selected module answers 403: grant %s its roles. If location-based access is on, add Vault's outgoing address in Fusion.", t.Integration.Username)
 		}},
-		{ReasonModuleMissing, StateLimited, SeverityWarning, func(t telling) string {
+		{ReasonModuleMissing, StateLimited, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but this pod has no REST resource for %s: deselect the module, or set probes to a resource that the pod has.", modulesIn(t.record, oracle.Missing))
 		}},
-		{ReasonModuleError, StateLimited, SeverityWarning, func(t telling) string {
+		{ReasonModuleError, StateLimited, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but %s gave no usable answer. The next check tries again.", modulesIn(t.record, oracle.ModuleInError))
 		}},
-		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, telling.notAsked},
+		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it: correct allowed_hosts in config, or server_url.")},
-		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.", reconciled(t.Snapshot))
+		{ReasonLoginUnanswered, StateUnreachable, SeverityCritical, func(t messageInput) string {
+			return fmt.Sprintf("Oracle did not answer the last logins and may have counted them as failed, so the engine waits for a person. When the pod is up, write reconcile/%s action=release, which logs in once.", reconcileArgs(t.Snapshot))
 		}},
-		{ReasonNoConnection, StateUnreachable, SeverityCritical, telling.notAsked},
-		{ReasonTLSFailure, StateUnreachable, SeverityCritical, telling.notAsked},
-		{ReasonTimeout, StateUnreachable, SeverityCritical, telling.notAsked},
-		{ReasonThrottled, StateUnreachable, SeverityCritical, telling.notAsked},
-		{ReasonUnavailable, StateUnreachable, SeverityCritical, telling.notAsked},
-		{ReasonUnexpected, StateUnreachable, SeverityCritical, telling.notAsked},
-		{ReasonPaused, StatePaused, SeverityOK, func(t telling) string {
+		{ReasonNoConnection, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonTLSFailure, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonTimeout, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonThrottled, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonUnavailable, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonUnexpected, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) string {
 			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 		}},
-		{ReasonDisabled, StateDisabled, SeverityCritical, func(t telling) string {
+		{ReasonDisabled, StateDisabled, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The integration is disabled in Vault, so applications get no credential. To undo that, patch integrations/%s disabled=false.", t.Integration.Name)
 		}},
-		{ReasonLocked, StateLocked, SeverityCritical, telling.directorySays},
-		{ReasonInactive, StateDisabled, SeverityCritical, telling.directorySays},
-		{ReasonMustChange, StateMustChange, SeverityCritical, telling.directorySays},
-		{ReasonExpired, StateExpired, SeverityCritical, telling.directorySays},
-		{ReasonUnlockedWaiting, StateRejected, SeverityCritical, telling.directorySays},
-		{ReasonNoSuchUser, StateRejected, SeverityCritical, telling.directorySays},
-		{ReasonSetElsewhere, StateRejected, SeverityCritical, telling.directorySays},
-		{ReasonWrongPassword, StateRejected, SeverityCritical, telling.directorySays},
-		{ReasonForeignFailures, StateOK, SeverityWarning, telling.directorySays},
-		{ReasonUnresolved, StateUnresolved, SeverityCritical, telling.rotationSays},
-		{ReasonUnverified, StateUnverified, SeverityWarning, telling.rotationSays},
-		{ReasonUnsettled, StateUnverified, SeverityCritical, telling.rotationSays},
-		{ReasonRotationStopped, StateOK, SeverityWarning, telling.rotationSays},
-		{ReasonStandby, StateOK, SeverityWarning, telling.rotationSays},
-		{ReasonConfiguration, StateOK, SeverityWarning, func(t telling) string { return strings.Join(t.ConfigurationWarnings(t.now), " ") }},
-		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t telling) string {
-			return fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, so the engine neither checks nor rotates. Write reconcile/%s action=release, which logs in with the stored password.", len(t.Ledger.Charges), reconciled(t.Snapshot))
+		{ReasonLocked, StateLocked, SeverityCritical, messageInput.observedMessage},
+		{ReasonInactive, StateDisabled, SeverityCritical, messageInput.observedMessage},
+		{ReasonMustChange, StateMustChange, SeverityCritical, messageInput.observedMessage},
+		{ReasonExpired, StateExpired, SeverityCritical, messageInput.observedMessage},
+		{ReasonUnlockedWaiting, StateRejected, SeverityCritical, messageInput.observedMessage},
+		{ReasonNoSuchUser, StateRejected, SeverityCritical, messageInput.observedMessage},
+		{ReasonSetElsewhere, StateRejected, SeverityCritical, messageInput.observedMessage},
+		{ReasonWrongPassword, StateRejected, SeverityCritical, messageInput.observedMessage},
+		{ReasonForeignFailures, StateOK, SeverityWarning, messageInput.observedMessage},
+		{ReasonUnresolved, StateUnresolved, SeverityCritical, messageInput.rotationMessage},
+		{ReasonUnverified, StateUnverified, SeverityWarning, messageInput.rotationMessage},
+		{ReasonUnsettled, StateUnverified, SeverityCritical, messageInput.rotationMessage},
+		{ReasonRotationStopped, StateOK, SeverityWarning, messageInput.rotationMessage},
+		{ReasonStandby, StateOK, SeverityWarning, messageInput.rotationMessage},
+		{ReasonConfiguration, StateOK, SeverityWarning, func(t messageInput) string { return strings.Join(t.ConfigurationWarnings(t.now), " ") }},
+		{ReasonLoginsHeld, StateOK, SeverityWarning, func(t messageInput) string {
+			return fmt.Sprintf("The last login with the stored password worked, but %d later ones failed or got no answer, so the engine neither checks nor rotates. Write reconcile/%s action=release, which logs in with the stored password.", len(t.Ledger.Charges), reconcileArgs(t.Snapshot))
 		}},
 	}
 }
 
-// plain are words that are the same for every integration.
-func plain(text string) func(telling) string { return func(telling) string { return text } }
+// plain returns a message function for a fixed text.
+func plain(text string) func(messageInput) string { return func(messageInput) string { return text } }
 
-func (t telling) directorySays() string {
-	return sighted(t.Snapshot, t.record, t.verdict.Reason, t.now)
+func (t messageInput) observedMessage() string {
+	return observedText(t.Snapshot, t.record, t.verdict.Reason, t.now)
 }
 
-func (t telling) rotationSays() string { return rotationWords(t.Snapshot, t.verdict.Reason, t.now) }
+func (t messageInput) rotationMessage() string {
+	return rotationText(t.Snapshot, t.verdict.Reason, t.now)
+}
 
-func (t telling) notAsked() string {
-	return notAsked(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail) + waitsWords(t.Snapshot, t.now)
+func (t messageInput) notAsked() string {
+	return notAsked(t.verdict.Reason, t.Integration.ServerURL, t.record.CauseDetail) + waitsText(t.Snapshot, t.now)
 }
 
 // Reasons lists every reason.
@@ -233,23 +234,22 @@ func Reasons() []Reason {
 	return all
 }
 
-// row gives what a reason is shown with.
 func (r Reason) row() reasonRow {
 	for _, row := range reasonRows {
 		if row.reason == r {
 			return row
 		}
 	}
-	return reasonRow{words: func(telling) string { return "" }}
+	return reasonRow{text: func(messageInput) string { return "" }}
 }
 
-// ShownAs gives the one state and severity that a reason is shown with, so that who alerts on a reason knows both.
+// ShownAs returns the state and the usual severity of a reason. See Verdict.Raised for the exception.
 func (r Reason) ShownAs() (State, Severity) {
 	row := r.row()
 	return row.state, row.severity
 }
 
-// reasonOf names why a pod could not be asked.
+// reasonOf returns the reason for a request that got no usable answer.
 func reasonOf(o oracle.Outcome) Reason {
 	switch o {
 	case oracle.NoConnection:

@@ -2,51 +2,52 @@ package account
 
 import (
 	"fmt"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// tokenReasons are those of access by signed tokens, with their words.
+// tokenReasons returns the rows for the reasons that concern token access.
 func tokenReasons() []reasonRow {
 	return []reasonRow{
-		{ReasonPasswordsEnded, StateRejected, SeverityWarning, telling.endedWords},
-		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t telling) string {
+		{ReasonPasswordsEnded, StateRejected, SeverityWarning, messageInput.endedText},
+		{ReasonTokenTrouble, StateOK, SeverityWarning, func(t messageInput) string {
 			return "The login works by password, but not by token: " + TokenVerdict(t.Snapshot, t.now).Message
 		}},
-		{ReasonPasswordTrouble, StateOK, SeverityWarning, func(t telling) string {
+		{ReasonPasswordTrouble, StateOK, SeverityWarning, func(t messageInput) string {
 			v := passwordVerdict(t.Snapshot, t.now)
 			v.Expiry = t.Expiry()
 			return fmt.Sprintf("Tokens work. The password does not, but nobody has read it for 35 days: remove it with %s, or repair it. %s",
-				removalCommand(t.Snapshot), v.Reason.row().words(telling{t.Snapshot, t.record, v, t.now, false}))
+				removalCommand(t.Snapshot), v.Reason.row().text(messageInput{t.Snapshot, t.record, v, t.now, false}))
 		}},
-		{ReasonTokenRefused, StateRejected, SeverityCritical, func(t telling) string {
-			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. Check that the signer %s has the domain and the scope of this pod, and that the user is active in Fusion with the same spelling.%s", t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, tokenRetryWords(t.Snapshot, t.now))
+		{ReasonTokenRefused, StateRejected, SeverityCritical, func(t messageInput) string {
+			return fmt.Sprintf("The identity domain issued a token for %s, but the pod refused it on %s. Check that the signer %s has the domain and the scope of this pod, and that the user is active in Fusion with the same spelling.%s", t.Integration.Username, clock.Stamp(t.record.LastCheck), t.Token.Name, tokenRetryText(t.Snapshot, t.now))
 		}},
-		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t telling) string {
+		{ReasonTokenDenied, StateRejected, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The identity domain issues no token for %s (%s), although it does for other users. Check that the user is in that domain with the same spelling, active and not locked. The engine tries again an hour after each refusal.", t.Integration.Username, t.record.CauseDetail)
 		}},
-		{ReasonNotSigned, StateRejected, SeverityCritical, func(t telling) string {
+		{ReasonNotSigned, StateRejected, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The signer %s cannot be used for this integration: %v.", t.Token.Name, t.Token.NotServed)
 		}},
-		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t telling) string { return signerDisabledMessage(t.Token.Name) }},
-		{ReasonSigner, StateUnreachable, SeverityCritical, telling.signerWords},
-		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t telling) string {
+		{ReasonSignerDisabled, StateRejected, SeverityCritical, func(t messageInput) string { return signerDisabledMessage(t.Token.Name) }},
+		{ReasonSigner, StateUnreachable, SeverityCritical, messageInput.signerText},
+		{ReasonCertificateExpiring, StateExpiring, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The certificate of the signer %s expires on %s, and the identity domain does not trust the next one yet: import it as signers/%s/certificate describes.", t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
 		}},
-		{ReasonCertificateExpired, StateExpired, SeverityCritical, func(t telling) string {
+		{ReasonCertificateExpired, StateExpired, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The certificate of the signer %s expired on %s, so the identity domain issues no tokens: import the next one as signers/%s/certificate describes.", t.Token.Name, clock.Stamp(t.Token.Signer.CertificateEnds()), t.Token.Name)
 		}},
 	}
 }
 
-// signerWords says what is wrong with the signer, which is one trouble for all that use it.
-func (t telling) signerWords() string {
+// signerText refers to the signer's status, because the problem affects all of its integrations.
+func (t messageInput) signerText() string {
 	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. All integrations with this signer have the same problem.", t.Token.Name, t.Token.Name)
 }
 
-// endedWords returns the message for the end of password logins. Before the date, a changed password is the likelier cause.
-func (t telling) endedWords() string {
+// endedText returns the message for the end of password logins. Before the date, a changed password is the likelier cause.
+func (t messageInput) endedText() string {
 	name := t.Integration.Name
 	move := fmt.Sprintf("et applications read token/%s, then remove the password with %s.", name, removalCommand(t.Snapshot))
 	repair := fmt.Sprintf("%sWrite the right password to %s.", rotateAdvice(t.Snapshot), passwordPath(t.Snapshot))
@@ -66,8 +67,8 @@ func (s Snapshot) newPasswordRefused() bool {
 	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
 }
 
-// tokenWayOut offers tokens if no password works, whatever the reason seems to be.
-func tokenWayOut(s Snapshot, v Verdict) string {
+// tokenAdvice offers tokens if no password works, whatever the reason seems to be.
+func tokenAdvice(s Snapshot, v Verdict) string {
 	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !s.newPasswordRefused() || s.TokenRecord().Login != LoginAccepted {
 		return ""
 	}
@@ -84,4 +85,19 @@ func removalCommand(s Snapshot) string {
 		command += " directory=null"
 	}
 	return command
+}
+
+// tokenRetryText says when and how a refused token is tested again.
+func tokenRetryText(s Snapshot, now time.Time) string {
+	const held = " The engine stopped testing tokens, because refused ones may count towards a lock"
+	name := s.Integration.Name
+	switch denial := AllowToken(s.Ledger, now).Denial; {
+	case denial == DenyInARow:
+		return fmt.Sprintf("%s, and the last %d failed. When the cause is fixed, write reconcile/%s action=release count_reset=true.", held, maxInARow, name)
+	case denial == DenyLastAttempt:
+		return fmt.Sprintf("%s: %s.", held, Denied(Decision{Denial: denial}))
+	case s.TokenYields():
+		return fmt.Sprintf(" The engine tries again after the next login by password. To try now, write reconcile/%s action=release.", name)
+	}
+	return fmt.Sprintf(" The engine tries again after an hour, then at longer intervals. To try now, write check/%s.", name)
 }

@@ -6,80 +6,80 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Integration is one Oracle integration user on one pod, as far as checking it needs.
+// An Integration holds the non-secret settings of one Oracle user on one pod.
 type Integration struct {
 	Name string
-	// ID is new with every create, so that a result of a deleted integration never lands on its successor.
+	// ID is unique to each creation, so that results for a deleted integration never apply to a new one with the same name.
 	ID                string
 	CredentialVersion int
 	// BecameCurrent is when this user name and password were stored.
 	BecameCurrent time.Time
-	// LoginRevision is new whenever something changes that a login depends on: a result belongs to one revision.
+	// LoginRevision changes with every setting that affects the login. A check's result applies to one revision only.
 	LoginRevision int64
 	ServerURL     string
 	Username      string
 	Modules       []oracle.Module
 	Probes        map[oracle.Module]string
-	NoPassword    bool      // it has access by tokens alone
-	PasswordSet   time.Time // as somebody stated it, or assumed
-	// Directory names the directory that knows of the user; empty: none. DirectoryID is the one it names now.
+	NoPassword    bool      // the integration uses only tokens
+	PasswordSet   time.Time // as stated by an operator, or assumed
+	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
-	NotServed              error // why that directory does not serve this user any more; nil: it does
+	NotServed              error // why the directory no longer serves this user, or nil
 	DirectoryKind          oracle.DirectoryKind
 	PausedUntil            time.Time
 	PauseReason            string
 	Disabled               bool // applications get neither passwords nor tokens
 	NoAutoRotate           bool // the policy's rotation schedule does not apply
 	Rotation               RotationStatus
-	Modified               time.Time // when anything of it last changed
+	Modified               time.Time // when the entry last changed
 }
 
-// RotationStatus is where the rotation of an integration's password stands. It holds no secret.
+// RotationStatus is the rotation state of an integration, without its secrets.
 type RotationStatus struct {
 	Method    Method
 	Phase     Phase
-	Served    bool // unverified, and what applications read
+	Served    bool // applications read a new password that is not verified yet
 	Deadline  time.Time
 	Begun     time.Time
 	Refusals  int
 	RefusedAt time.Time
-	Retry     Retry     // of rotations that came to nothing
-	KeptWait  Retry     // of tries of kept passwords
-	Wait      Retry     // of looks that could not settle the one that is under way
+	Retry     Retry     // backoff after failed rotations
+	KeptWait  Retry     // backoff after unanswered logins with candidates
+	Wait      Retry     // backoff after failed attempts to settle the running rotation
 	Last      time.Time // the last promotion
 	Error     Failure
 	Detail    string
-	// KnownUser: a stored password has logged in since user name or server changed. LoggedIn: this one has.
+	// KnownUser and LoggedIn are copied from Passwords.
 	KnownUser, LoggedIn bool
 	Shared              bool // a directory logs in as this user, too
 	Pair                bool
 	Standby             bool // this is the standby account of a pair
 	Kept                int  // passwords that Oracle may still set, until KeptUntil
 	KeptUntil           time.Time
-	FullUntil           time.Time // until then so many are kept that no rotation begins; zero: there is room
-	Previous            bool      // there is one that logged in before
+	FullUntil           time.Time // when there is room for another candidate, or zero if there is room now
+	Previous            bool      // a previous password is stored
 }
 
-// turn is what of a rotation under way decides when it goes on.
-func (r RotationStatus) turn() Progress {
+// progress returns the fields of the running rotation that determine when it resumes.
+func (r RotationStatus) progress() Progress {
 	return Progress{Phase: r.Phase, Deadline: r.Deadline, Began: r.Begun, Refusals: r.Refusals, RefusedAt: r.RefusedAt}
 }
 
-// Open says whether the stored password may no longer be the live one, so that no check logs in with it.
-func (r RotationStatus) Open() bool { return r.turn().open() }
+// Open reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
+func (r RotationStatus) Open() bool { return r.progress().open() }
 
-// Subject names what a login of this integration verifies.
+// Subject returns the subject that a login with the stored password verifies.
 func (i Integration) Subject() Subject {
 	return Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
 }
 
-// Account names the Oracle user whose logins are counted together.
+// Account returns the ID of the integration's Oracle user.
 func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
 
-// Plans gives the probes of the selected modules.
+// Plans returns the probes of the selected modules.
 func (i Integration) Plans() []oracle.Plan { return i.plansOf(i.Modules) }
 
-// ExcessPlans gives the probes of the modules that were not selected.
+// ExcessPlans returns the probes of the modules that were not selected.
 func (i Integration) ExcessPlans() []oracle.Plan {
 	selected := map[oracle.Module]bool{}
 	for _, m := range i.Modules {
@@ -102,41 +102,40 @@ func (i Integration) plansOf(modules []oracle.Module) []oracle.Plan {
 	return plans
 }
 
-// LoginKnown is what the last settled login said. The list is closed.
+// LoginKnown is the result of the last login that Oracle accepted or refused.
 type LoginKnown string
 
-// What a login can have said.
+// The results of a login.
 const (
 	LoginNever    LoginKnown = ""
 	LoginAccepted LoginKnown = "accepted"
 	LoginRefused  LoginKnown = "refused"
 )
 
-// Record is what is remembered of an integration's checks. It holds no secret.
+// A Record holds the results of an integration's checks. It holds no secret.
 type Record struct {
-	Of Subject `json:"of"` // what the results speak of
+	Of Subject `json:"of"` // the credential that the results apply to
 
 	Login       LoginKnown       `json:"login,omitempty"`
 	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found
 	LastSuccess time.Time        `json:"last_success,omitzero"` // the last accepted login
 	Modules     []oracle.Finding `json:"modules,omitempty"`
-	// Excess lists modules that answer although they were not selected; only a check that asked for
-	// least privilege (ExcessAsked) knows.
+	// Excess lists the modules that are accessible but not selected. It is valid only if ExcessAsked is set by a least-privilege
+	// check.
 	Excess      []oracle.Module `json:"excess,omitempty"`
 	ExcessAsked bool            `json:"excess_asked,omitempty"`
-	// UserRefused: when the password was refused, the user's tokens were, too, so that the account was to blame.
+	// UserRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
 	UserRefused bool `json:"user_refused,omitempty"`
-	// ForeignFailures counts the refused logins that the directory knew of at the last check, and that were
-	// not the engine's own; nil where it does not count.
+	// ForeignFailures is the directory's count of failed logins by other clients at the last check, or nil if it has no count.
 	ForeignFailures *int `json:"foreign_failures,omitempty"`
-	// DirectorySilent: the integration has a directory, and it did not answer at the last check.
+	// DirectorySilent is set if the integration's directory did not answer at the last check.
 	DirectorySilent bool `json:"directory_silent,omitempty"`
 
-	// Failures counts checks in a row that could not ask; Cause is why the last one could not.
+	// Failures counts consecutive checks without a usable answer. Cause is the reason for the last one.
 	Failures    int       `json:"failures,omitempty"`
 	Cause       Reason    `json:"cause,omitempty"`
 	CauseDetail string    `json:"cause_detail,omitempty"`
-	RetryAt     time.Time `json:"retry_at,omitzero"`   // when to repeat a check that the pace of token requests put off
+	RetryAt     time.Time `json:"retry_at,omitzero"`   // when to repeat a check that the rate limit on token requests postponed
 	AtDomain    bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
 	// Slot is the next scheduled check, computed at SlotBase from the schedule named by SlotKey.

@@ -5,21 +5,21 @@ import (
 	"time"
 )
 
-// Replacement is a password that logged in once, and after which another one did.
+// A Replacement records a password that was valid until another one logged in.
 type Replacement struct {
 	Fingerprint Fingerprint `json:"fingerprint"`
 	Time        time.Time   `json:"time"`
-	// Rotated: since then a rotation has set another one, which nobody but the engine knows.
+	// Rotated is set if a rotation has since set another password.
 	Rotated bool `json:"rotated,omitempty"`
 }
 
 func (r Replacement) byRotation() bool { return r.Rotated }
 
-// maxReplaced bounds what is kept of one user. Half of it is for the first ones: a playbook that writes a password again
-// and again has mostly the one with which the integration was made.
+// maxReplaced limits the replacements kept per user. The oldest half is never dropped, because a playbook that repeats a write
+// usually sends the integration's first password.
 const maxReplaced = 16
 
-// VerifiedBy notes which password has logged in. Oracle knows one for each user, so that the one before is no longer it.
+// VerifiedBy records the password that logged in. A user has only one password, so the previous one is marked as replaced.
 func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
 	if fingerprint == "" || fingerprint == l.LoggedIn {
 		return l
@@ -40,9 +40,8 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	return l
 }
 
-// ReplacedOn says whether a rotation has replaced a password, and when. That stands until the password logs in again, or
-// somebody who knows of it insists: a person may have set it again in Oracle. Where only people changed passwords, they
-// know which one is right.
+// ReplacedOn reports whether a rotation replaced a password, and when. The mark is cleared if the password logs in again or an
+// operator insists on it, since it may have been set again in Oracle. Passwords that only operators replaced are not reported.
 func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool) {
 	for _, r := range l.Replaced {
 		if fingerprint != "" && r.Fingerprint == fingerprint && r.Rotated {
@@ -56,10 +55,9 @@ func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
 	return slices.DeleteFunc(slices.Clone(all), func(r Replacement) bool { return r.Fingerprint == fingerprint })
 }
 
-// CountReset is the ledger when a person says that Oracle counts from 0 again: the account was unlocked, or somebody
-// signed in with the right password. The engine's own logins stay, and what people were refused within their window, so that
-// saying it again and again, rightly or not, buys no more logins than that window does. Its tokens go: nothing else would let it
-// ask again for a user without a password.
+// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the engine's logins and
+// the operators' logins in the current window, so that repeating the statement gains no attempts. It drops refused tokens, because
+// a user without a password has no other way to recover.
 func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	since := now.Add(-p.OperatorLoginWindow)
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool {
@@ -69,8 +67,8 @@ func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	return l
 }
 
-// HeldFor is the ledger as far as one of several owners is concerned that log in as the same user: that another's stored
-// password was refused holds this one's not back.
+// HeldFor returns the ledger as it applies to one of several owners that share a user. A refusal of another owner's password starts
+// no hold for this one.
 func (l Ledger) HeldFor(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {

@@ -6,17 +6,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// StateAt brings what was last stored up to now: first the changes that time alone brought, each at its
-// own instant, then what changed otherwise. Whoever asks, and however late, gets the same answer.
-// The verdict comes without its message.
+// StateAt advances the stored state to now and returns it with the verdict, which has no message. Changes caused by time are
+// applied first, each at the time it occurred, so that the result does not depend on when StateAt is called.
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
-	shown := walk(s, now, func(ReportedState, time.Time) {})
+	reported := walk(s, now, func(ReportedState, time.Time) {})
 	verdict := judge(s, now)
-	return shown.moved(verdict, s.factsModified(now)), verdict
+	return reported.moved(verdict, s.factsModified(now)), verdict
 }
 
-// factsModified is when anything last changed on which a verdict depends, now at the latest: a setting, or what is known
-// of the accounts and is on no record.
+// factsModified returns when the settings or ledgers last changed, but no time after now.
 func (s Snapshot) factsModified(now time.Time) time.Time {
 	at := clock.Later(s.settingsModified(), s.Ledger.modified())
 	if s.Standby != nil {
@@ -25,7 +23,7 @@ func (s Snapshot) factsModified(now time.Time) time.Time {
 	return clock.Earlier(at, now)
 }
 
-// modified is when the last login of the account ended, or a directory last spoke of it.
+// modified returns the time of the latest charge or observation.
 func (l Ledger) modified() time.Time {
 	var at time.Time
 	if l.Observation != nil {
@@ -37,50 +35,51 @@ func (l Ledger) modified() time.Time {
 	return at
 }
 
-// settingsModified is when somebody last changed what a verdict depends on besides facts.
+// settingsModified returns when the policy, the mount's settings or the integration last changed.
 func (s Snapshot) settingsModified() time.Time {
 	return clock.Later(clock.Later(s.Policy.Modified, s.ConfigModified), s.Integration.Modified)
 }
 
-// walk brings what is shown up to now by the changes that time alone brought, and notes each.
+// walk applies the changes that time has caused up to now to the stored state, and calls note for each.
 func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
-	shown := s.Current().Reported
-	for !shown.ChangesAt.IsZero() && !shown.ChangesAt.After(now) {
-		at := shown.ChangesAt
-		shown = shown.moved(judge(s, at), at)
-		note(shown, at)
+	reported := s.Current().Reported
+	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
+		at := reported.ChangesAt
+		reported = reported.moved(judge(s, at), at)
+		note(reported, at)
 	}
-	return shown
+	return reported
 }
 
-// StateAfter is what is shown after something happened: up to now by the facts before it, at now by those after.
+// StateAfter returns the reported state after a change. before applies until now, and after applies from now on.
 func StateAfter(before, after Snapshot, now time.Time) ReportedState {
-	shown, _ := StateAt(before, now)
-	return shown.moved(judge(after, now), now)
+	reported, _ := StateAt(before, now)
+	return reported.moved(judge(after, now), now)
 }
 
-// FirstState is what is shown of an integration that was just created.
+// FirstState returns the reported state of a new integration.
 func FirstState(s Snapshot, now time.Time) ReportedState {
 	return ReportedState{}.moved(judge(s, now), now)
 }
 
-// Counted counts a person's act as an event even when it moved nothing that is shown.
-func (sh ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
-	if shown, _ := StateAt(before, now); sh.Seq == shown.Seq {
-		sh.Seq++
+// Counted advances the sequence number if the change has not, so that an event is recorded even though the status stays the same.
+func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
+	if reported, _ := StateAt(before, now); r.Seq == reported.Seq {
+		r.Seq++
 	}
-	return sh
+	return r
 }
 
-// moved is the shown state after a verdict; a change is counted, and dated at the given time.
-func (sh ReportedState) moved(v Verdict, at time.Time) ReportedState {
-	if v.State != sh.State || v.Reason != sh.Reason || v.Raised != sh.Raised {
-		if v.State != sh.State {
-			sh.Since = clock.Later(sh.Since, at)
+// moved returns the reported state after a verdict. A change advances the sequence number, and a new state starts at the given
+// time.
+func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
+	if v.State != r.State || v.Reason != r.Reason || v.Raised != r.Raised {
+		if v.State != r.State {
+			r.Since = clock.Later(r.Since, at)
 		}
-		sh.State, sh.Reason, sh.Raised = v.State, v.Reason, v.Raised
-		sh.Seq++
+		r.State, r.Reason, r.Raised = v.State, v.Reason, v.Raised
+		r.Seq++
 	}
-	sh.ChangesAt = v.ChangesAt
-	return sh
+	r.ChangesAt = v.ChangesAt
+	return r
 }

@@ -7,31 +7,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// How rotations that came to nothing are tried again.
+// Backoff for failed rotations.
 const (
-	// firstRetryDelay outlasts what ends by itself: a pod's restart behind its load balancer, a failover of Vault.
+	// firstRetryDelay outlasts brief outages, such as a pod's restart or a Vault failover.
 	firstRetryDelay = time.Minute
-	// maxRetryDelay bounds the doubling: whoever repairs a directory in the morning sees a rotation the same day.
+	// maxRetryDelay caps the backoff, so that a rotation follows on the day of a repair.
 	maxRetryDelay = 6 * time.Hour
-	// MaxRotationRetries is how many tries in a row may fail before the engine leaves the rest to a person. With the
-	// delays between them they take eight and a half hours: what is still broken then does not end by itself.
+	// MaxRotationRetries is the number of consecutive failures after which the engine waits for an operator. They span about eight
+	// and a half hours, and a problem that lasts so long is unlikely to go away.
 	MaxRotationRetries = 10
-	// MinRetryJitter and MaxRetryJitter bound the factor of each delay, so that the many integrations that one broken
-	// directory failed do not come back to it together.
+	// MinRetryJitter and MaxRetryJitter bound the random factor of each delay, so that a directory's integrations do not all retry
+	// at once.
 	MinRetryJitter = 0.75
 	MaxRetryJitter = 1.25
 )
 
-// Retry is what is stored of tries in a row that failed. Its zero value is that of a rotation that never failed;
-// whatever ends the row (a rotation that succeeded, a person's act) stores that.
+// Retry is the backoff state after consecutive failures. A success or an operator's action resets it to the zero value.
 type Retry struct {
 	Failures  int       `json:"failures,omitempty"`  // in a row
 	NotBefore time.Time `json:"not_before,omitzero"` // when the next try may begin
-	Stopped   bool      `json:"stopped,omitempty"`   // too many failed: by itself the engine tries no more
+	Stopped   bool      `json:"stopped,omitempty"`   // automatic retries have ended
 }
 
-// Failed is the row after one more try that failed. Jitter is a factor that the caller draws, from MinRetryJitter
-// to MaxRetryJitter; any other counts as 1.
+// Failed returns the state after one more failure. jitter is a random factor from MinRetryJitter to MaxRetryJitter; other values
+// count as 1.
 func (r Retry) Failed(now time.Time, jitter float64) Retry {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1
@@ -46,8 +45,8 @@ func (r Retry) Failed(now time.Time, jitter float64) Retry {
 	return r
 }
 
-// Due is when the next try may begin, now at the earliest; not ok when the engine has stopped trying. A delay that
-// is longer than any was stored by a clock that was ahead, and is over.
+// Due returns the time of the next attempt, which is never before now. ok is false if retries have stopped. An impossibly long
+// delay was written by a wrong clock and is ignored.
 func (r Retry) Due(now time.Time) (at time.Time, ok bool) {
 	if r.Stopped {
 		return time.Time{}, false

@@ -7,61 +7,60 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Rules is the password policy by which the integration's password ages.
+// Rules holds the expiry and lockout rules that apply to an integration's password.
 type Rules struct {
-	MaxAge        time.Duration // zero: never expires
+	MaxAge        time.Duration // zero if the password never expires
 	Warning       time.Duration
-	LockAfter     *int // refused logins in a row, which only a directory knows; nil: not known; 0: never
+	LockAfter     *int // the directory's lock threshold; nil if unknown, 0 if it never locks
 	FromDirectory bool // MaxAge or Warning is the directory's
 }
 
-// Rules gives the policy in force: what the directory shows replaces what the integration's policy assumes.
+// Rules returns the rules in force. The directory's values override the policy's.
 func (s Snapshot) Rules() Rules {
 	rules := Rules{MaxAge: s.Policy.PasswordMaxAge, Warning: s.Policy.ExpiryWarning}
-	view, _, _ := s.UserStatus()
-	if age := view.Rules.MaxAge; age != nil {
+	status, _, _ := s.UserStatus()
+	if age := status.Rules.MaxAge; age != nil {
 		rules.MaxAge, rules.FromDirectory = *age, true
 	}
-	if view.CannotExpire == oracle.Yes {
+	if status.CannotExpire == oracle.Yes {
 		rules.MaxAge, rules.FromDirectory = 0, true
 	}
-	if warning := view.Rules.Warning; warning != nil {
+	if warning := status.Rules.Warning; warning != nil {
 		rules.Warning, rules.FromDirectory = *warning, true
 	}
-	if rules.MaxAge > 0 && rules.Warning >= rules.MaxAge { // the policy's own, for a shorter life than it assumes
+	if rules.MaxAge > 0 && rules.Warning >= rules.MaxAge { // the password's life is shorter than the policy assumes
 		rules.Warning = rules.MaxAge / 2
 	}
-	if limit := view.Rules.LockAfter; limit != nil {
+	if limit := status.Rules.LockAfter; limit != nil {
 		rules.LockAfter = limit
 	}
 	return rules
 }
 
-// PasswordSet is when the stored password was set in Oracle. A directory knows better than people, as long
-// as it spoke of this very password.
+// PasswordSet returns when the stored password was set in Oracle. It prefers the directory's date if that refers to this password.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
-	view, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.Evidence()
 	observation := s.Ledger.Observation
-	if !fresh || view.PasswordSet.IsZero() || observation.IntegrationID != s.Integration.ID ||
+	if !fresh || status.PasswordSet.IsZero() || observation.IntegrationID != s.Integration.ID ||
 		observation.CredentialVersion != s.Integration.CredentialVersion || s.setElsewhere() {
 		return s.Integration.PasswordSet, false
 	}
-	return view.PasswordSet, true
+	return status.PasswordSet, true
 }
 
-// setElsewhere says whether the directory shows a password that was set after the stored one was known to
-// be right: then the stored one is not the one it speaks of.
+// setElsewhere reports whether the stored password is refused and the directory shows a password change after it was last known to
+// be valid.
 func (s Snapshot) setElsewhere() bool {
-	view, _, found := s.UserStatus()
+	status, _, found := s.UserStatus()
 	r := s.Current()
-	if !found || r.Login != LoginRefused || view.PasswordSet.IsZero() {
+	if !found || r.Login != LoginRefused || status.PasswordSet.IsZero() {
 		return false
 	}
 	known := clock.Later(r.LastSuccess, s.Integration.BecameCurrent)
-	return view.PasswordSet.After(known.Add(clock.MaxStep))
+	return status.PasswordSet.After(known.Add(clock.MaxStep))
 }
 
-// Expiry is when Oracle ends the stored password; zero when it never does.
+// Expiry returns when the stored password expires, or zero if it never does.
 func (s Snapshot) Expiry() time.Time {
 	set, _ := s.PasswordSet()
 	if age := s.Rules().MaxAge; age > 0 && !set.IsZero() {
@@ -70,7 +69,7 @@ func (s Snapshot) Expiry() time.Time {
 	return time.Time{}
 }
 
-// WarnFrom is when the password begins to count as expiring; zero when it never does.
+// WarnFrom returns when the password starts to count as expiring, or zero if it never does.
 func (s Snapshot) WarnFrom() time.Time {
 	expiry := s.Expiry()
 	if expiry.IsZero() {
@@ -79,20 +78,20 @@ func (s Snapshot) WarnFrom() time.Time {
 	return expiry.Add(-s.Rules().Warning)
 }
 
-// PasswordRules is what a directory says that a new password has to be; nil when it tells of no policy at all.
-func PasswordRules(view oracle.UserStatus) *oracle.PasswordRules {
-	if view.Rules == (oracle.Rules{}) || view.Rules.Password != nil {
-		return view.Rules.Password
+// PasswordRules returns the directory's rules for new passwords, or nil if it reported no policy.
+func PasswordRules(status oracle.UserStatus) *oracle.PasswordRules {
+	if status.Rules == (oracle.Rules{}) || status.Rules.Password != nil {
+		return status.Rules.Password
 	}
-	return &oracle.PasswordRules{} // a policy that asks nothing of it
+	return &oracle.PasswordRules{} // the policy has no such rules
 }
 
-// ChangedRules says whether a directory shows other rules for new passwords than it did before.
-func ChangedRules(before Ledger, view oracle.UserStatus) bool {
+// ChangedRules reports whether the directory's rules for new passwords differ from the last known ones.
+func ChangedRules(before Ledger, status oracle.UserStatus) bool {
 	var known oracle.PasswordRules
 	if last := before.PasswordRules(); last != nil {
 		known = *last
 	}
-	rules := PasswordRules(view)
+	rules := PasswordRules(status)
 	return rules != nil && *rules != known
 }

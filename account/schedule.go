@@ -17,19 +17,17 @@ import (
 )
 
 const (
-	// spreadShare is the part of a period or of the gap between two cron slots over which integrations
-	// are spread.
-	spreadShare = 10
-	// maxCronSpread keeps a spread check close to the minute that people wrote down.
+	// spreadDivisor divides a period, or the gap between two cron slots, to give the interval over which integrations are spread.
+	spreadDivisor = 10
+	// maxCronSpread keeps a check close to the time in the cron expression.
 	maxCronSpread = 15 * time.Minute
 	// maxCron bounds a cron expression; the longest useful one lists every minute of an hour.
 	maxCron = 256
 )
 
-// errCron is what every refused expression says: the rule, with an example.
 var errCron = errors.New("must be a cron expression of five fields in UTC (minute hour day month weekday), such as 0 6 * * 1-5, without TZ=")
 
-// errCronNever is said of an expression like 0 0 30 2 *.
+// errCronNever reports an expression such as 0 0 30 2 *.
 var errCronNever = errors.New("matches no date, so correct the cron expression")
 
 // ParseCron reads a five-field cron expression in UTC.
@@ -51,7 +49,7 @@ func ParseCron(text string) (cron.Schedule, error) {
 	return schedule, nil
 }
 
-// ScheduleKey names the schedule, so that a stored time shows whether it was computed from this one.
+// ScheduleKey returns a string that identifies the check schedule. It is stored with a slot to detect a change of schedule.
 func (p Policy) ScheduleKey() string {
 	if p.CheckSchedule != "" {
 		return "cron " + p.CheckSchedule
@@ -59,25 +57,24 @@ func (p Policy) ScheduleKey() string {
 	return "period " + p.CheckPeriod.String()
 }
 
-// NextSlot is when an integration that was last scheduled at base is checked next. Integrations are
-// spread by their name alone, so that the same question always has the same answer: with a period earlier
-// by up to a tenth of it, with cron later by up to a tenth of the gap to the following slot.
+// NextSlot returns an integration's first scheduled check after base. Checks are spread deterministically by name: up to a tenth of
+// a period earlier, or up to a tenth of the gap between cron slots later.
 func (p Policy) NextSlot(name string, base time.Time) time.Time {
 	if p.CheckSchedule == "" {
-		return base.Add(p.CheckPeriod - spread(name, p.CheckPeriod/spreadShare)).UTC()
+		return base.Add(p.CheckPeriod - spread(name, p.CheckPeriod/spreadDivisor)).UTC()
 	}
 	schedule, err := ParseCron(p.CheckSchedule)
 	if err != nil {
-		return time.Time{} // cannot be stored: Validate refuses it
+		return time.Time{} // Validate refuses such a policy
 	}
-	// A slot that has passed may still lie ahead for this name, by its spread.
+	// The spread may move a slot that has passed into the future.
 	slot := schedule.Next(base.Add(-maxCronSpread).UTC())
 	for !slot.IsZero() {
 		following := schedule.Next(slot)
 		if following.IsZero() {
 			following = slot
 		}
-		if at := slot.Add(spread(name, min(following.Sub(slot)/spreadShare, maxCronSpread))); at.After(base) {
+		if at := slot.Add(spread(name, min(following.Sub(slot)/spreadDivisor, maxCronSpread))); at.After(base) {
 			return at
 		}
 		slot = schedule.Next(slot)
@@ -95,11 +92,10 @@ func spread(name string, width time.Duration) time.Duration {
 	return time.Duration(h.Sum64() % uint64(width)) //nolint:gosec // G115: the remainder is below width
 }
 
-// sunday is the number that crontab gives Sunday besides 0, and the parser does not know.
+// sunday is crontab's second number for Sunday, which the parser does not accept.
 const sunday = 7
 
-// PlainCron is a cron expression of five fields in the form that every parser reads: where its weekdays reach the 7 for Sunday,
-// as in 7, 5-7 or sat-sun, they are listed. Anything else comes back as it is.
+// PlainCron rewrites weekdays that use 7 for Sunday, such as 7, 5-7 or sat-sun, as lists that every cron parser accepts.
 func PlainCron(text string) string {
 	fields := strings.Fields(text)
 	if len(fields) != 5 {
@@ -151,16 +147,16 @@ func weekday(text string) (day int, known bool) {
 	return day, err == nil && day >= 0 && day <= sunday
 }
 
-// Bounds of what is computed and told.
+// Limits of schedules and TTLs.
 const (
-	// lastYear is the last of which RFC 3339 can tell; what would come later never comes.
+	// lastYear is the last year that RFC 3339 can represent. Later times count as never.
 	lastYear = 9999
 	// cronHorizon is less than the five years that the cron parser searches for a slot.
 	cronHorizon = 4 // years
 	// longestCronGap is more than any gap between two slots: from 29 February 2096 to that of 2104.
 	longestCronGap = 9 * 366 * Day
-	// MinCredentialTTL and MaxCredentialTTL bound how long readers are told to keep a credential. Asked more often they
-	// would only load Vault; asked less often they would miss a rotation by a person for longer than an hour.
+	// MinCredentialTTL and MaxCredentialTTL bound how long readers are told to cache a credential. A shorter time would only load
+	// Vault, and a longer one would hide a manual rotation for more than an hour.
 	MinCredentialTTL = time.Minute
 	MaxCredentialTTL = time.Hour
 )
@@ -168,34 +164,31 @@ const (
 // RotationBasis is what the next rotation depends on besides the policy.
 type RotationBasis struct {
 	Name string
-	// Last is when the stored user name and password became current: by a rotation on schedule or by a person's, by a
-	// write, or by an import. Zero: there is none yet, and nothing is rotated by schedule.
+	// Last is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
 	Last time.Time
-	// Rotated: Last was a rotation, so that the stored password was set then, whatever a directory shows.
+	// Rotated is set if Last is the time of a rotation, which overrides an earlier date from a directory.
 	Rotated bool
-	// Set is when the stored password was set in Oracle; zero: at Last.
+	// Set is when the stored password was set in Oracle. Zero means Last.
 	Set time.Time
-	// Expiry is when Oracle ends the stored password; zero: never.
+	// Expiry is when the stored password expires, or zero if it never does.
 	Expiry time.Time
-	// StandbyExpiry is when the standby password of a pair expires; zero: never, or there is none.
+	// StandbyExpiry is when the standby password of a pair expires, or zero.
 	StandbyExpiry time.Time
-	// NotBefore is the end of a pause, or of the delay after a try that failed; zero: neither.
+	// NotBefore is the end of a pause or backoff, or zero.
 	NotBefore time.Time
 }
 
-// NextRotation is the first instant at which the schedule wants another password; zero: never by schedule. One in the
-// past was missed and is due.
+// NextRotation returns the time of the next scheduled rotation, or zero if there is none. A past time means that it is overdue.
 //
-// Of the policy's reasons the earliest counts. A rotation by a person counts as one, so that the next slot is one
-// that comes after it. Integrations are spread by their name: earlier by up to a tenth of the period or of
-// rotate_before_expiry, later by up to a tenth of the gap between two slots of a cron schedule.
+// The earliest of the policy's triggers applies, counted from the last rotation, even a manual one. Rotations are spread by name:
+// up to a tenth of the period or of rotate_before_expiry earlier, or up to a tenth of the gap between cron slots later.
 func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 	if p.DisableAutomatedRotation || b.Last.IsZero() {
 		return time.Time{}
 	}
 	notEarlier := clock.Later(b.Last, b.NotBefore)
 	if b.Last.After(now.Add(clock.MaxStep)) {
-		// What a clock stored that was ahead is due at once: it is not known how long ago that was.
+		// A wrong clock wrote Last, so the password's age is unknown. Rotate at once.
 		notEarlier = clock.Later(now, b.NotBefore)
 		b.Last = now.Add(-MaxPeriod)
 		if !b.Expiry.IsZero() {
@@ -217,22 +210,15 @@ func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 	return next
 }
 
-// RotationDue says whether a rotation may begin now by schedule: inside the window of a slot, at once for anything
-// else that was missed.
-func (p Policy) RotationDue(b RotationBasis, now time.Time) bool {
-	next := p.NextRotation(b, now)
-	return !next.IsZero() && !next.After(now)
-}
-
 func (p Policy) byPeriod(b RotationBasis) time.Time {
 	if p.RotationPeriod == 0 {
 		return time.Time{}
 	}
-	return b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadShare))
+	return b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
 }
 
-// byCron is the first slot after the last rotation whose window is still open at the instant from which it may be
-// served; without a window no slot lapses. The spread is shorter than the shortest window, so that it stays inside.
+// byCron returns the first slot after the last rotation whose window is still open at from. Without a window, slots never lapse.
+// The spread is shorter than any window.
 func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
@@ -247,17 +233,17 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 		return slot
 	}
 	gap := slotAfter(schedule, slot).Sub(slot)
-	return slot.Add(spreadDays(b.Name, min(gap/spreadShare, maxCronSpread)))
+	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
 }
 
-// byExpiry is rotate_before_expiry before the expiry. Whatever a directory shows must not have a password rotated again
-// and again: of one that lives no longer than that it takes half the life, and one that the engine itself has set
-// begins its life then, also where the directory is slow to see it.
+// byExpiry returns the expiry minus rotate_before_expiry. Two rules keep a directory's dates from causing endless rotations: a
+// password with a shorter life is rotated halfway through it, and a rotated password's life starts at the rotation even if the
+// directory lags.
 func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
 	}
-	set, expiry, ahead := b.Set, b.Expiry, p.RotateBeforeExpiry
+	set, expiry, lead := b.Set, b.Expiry, p.RotateBeforeExpiry
 	if set.IsZero() {
 		set = b.Last
 	}
@@ -265,10 +251,10 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if b.Rotated && set.Before(b.Last) {
 		expiry = b.Last.Add(life)
 	}
-	if life-ahead < MinPeriod {
-		ahead = life / 2
+	if life-lead < MinPeriod {
+		lead = life / 2
 	}
-	return expiry.Add(-ahead - spreadDays(b.Name, min(ahead, life-ahead)/spreadShare)) // the spread stays within the life
+	return expiry.Add(-lead - spreadDays(b.Name, min(lead, life-lead)/spreadDivisor)) // the spread stays within the life
 }
 
 // byStandbyExpiry returns when the standby password of a pair has to be replaced. Applications may still use it after a
@@ -284,8 +270,8 @@ func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 	return clock.Later(b.StandbyExpiry.Add(-p.RotateBeforeExpiry), b.Last.Add(grace))
 }
 
-// spreadDays maps a name to a duration from 0 up to, but not including, width, as spread does for checks. The hash of
-// that one tells names with another last letter apart by hours, which is less than a rotation is spread over.
+// spreadDays is like spread, for the longer intervals of rotations. It uses SHA-256, because FNV puts names that differ in the last
+// letter only hours apart.
 func spreadDays(name string, width time.Duration) time.Duration {
 	if width <= 0 {
 		return 0
@@ -294,8 +280,7 @@ func spreadDays(name string, width time.Duration) time.Duration {
 	return time.Duration(binary.BigEndian.Uint64(sum[:]) % uint64(width)) //nolint:gosec // G115: the remainder is below width
 }
 
-// RotationGap is how far apart rotations by schedule are, around the given time; zero when none are scheduled. It
-// stays the same between two rotations as long as it is asked around the last one.
+// RotationGap returns the interval between the scheduled rotations around at, or zero if none are scheduled.
 func (p Policy) RotationGap(at time.Time) time.Duration {
 	switch {
 	case p.DisableAutomatedRotation:
@@ -314,8 +299,7 @@ func (p Policy) RotationGap(at time.Time) time.Duration {
 	return 0
 }
 
-// slotAfter is the first slot after a time. The parser gives up after five years, and in 2100 there is no
-// 29 February.
+// slotAfter returns the first slot after a time. The parser gives up after five years, and in 2100 there is no 29 February.
 func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
 	if slot := schedule.Next(at.UTC()); !slot.IsZero() {
 		return slot
@@ -323,8 +307,7 @@ func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
 	return schedule.Next(at.UTC().AddDate(cronHorizon, 0, 0))
 }
 
-// slotUpTo is the last slot at or before a time. A schedule only tells what comes next, and the slot that comes next
-// is later than a time only from the last slot before it on.
+// slotUpTo returns the last slot at or before at. It uses binary search, because cron.Schedule only looks forward.
 func slotUpTo(schedule cron.Schedule, at time.Time) time.Time {
 	from := at.Add(-longestCronGap).Truncate(time.Second)
 	past := sort.Search(int(longestCronGap/time.Second), func(n int) bool {
@@ -333,7 +316,7 @@ func slotUpTo(schedule cron.Schedule, at time.Time) time.Time {
 	return from.Add(time.Duration(past) * time.Second)
 }
 
-// CredentialTTL is how long readers are told to keep a credential: to its next rotation, within bounds.
+// CredentialTTL returns how long readers may cache a credential: until its next rotation, within the TTL limits.
 func CredentialTTL(next, now time.Time) time.Duration {
 	return min(max(next.Sub(now), MinCredentialTTL), MaxCredentialTTL)
 }

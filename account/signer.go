@@ -9,11 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Signer is a key that an identity domain trusts to name users, and who may be named with it. It is stored as it is; the
-// keys themselves are apart.
+// A Signer holds the settings and state for requesting users' tokens from an identity domain. It holds no private keys.
 type Signer struct {
-	// ID is new with every create. Revision counts the changes of what a token depends on: one of another revision is not
-	// used any more.
+	// ID is unique to each creation. Revision counts the changes that invalidate cached tokens.
 	ID       string `json:"id"`
 	Revision int64  `json:"revision"`
 
@@ -26,9 +24,9 @@ type Signer struct {
 	TokenTTL           time.Duration `json:"token_ttl"`
 	CertificateTTL     time.Duration `json:"certificate_ttl"`
 	RenewBefore        time.Duration `json:"renew_before"`
-	Directory          string        `json:"directory,omitempty"` // whose client imports certificates; empty: a person does
+	Directory          string        `json:"directory,omitempty"` // the directory that imports certificates, or empty if an operator does
 
-	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	Disabled            bool     `json:"disabled,omitempty"`             // applications get no tokens
 	// Pod is the address of the first pod that accepted a token. It outlives the integration that sent the token.
 	Pod string `json:"pod,omitempty"`
@@ -37,14 +35,14 @@ type Signer struct {
 	Health SignerHealth `json:"health,omitzero"`
 }
 
-// Why a signer does not name a user. Each says what to do next.
+// Errors returned by Signer.Permits.
 var (
 	ErrUserNotSigned = errors.New("the signer's allowed_usernames does not match this user: ask the signer's administrator to add it")
 	ErrHostNotSigned = errors.New("the signer's allowed_server_hosts does not match this host: ask the signer's administrator to add it")
 )
 
-// Permits says whether the signer may name a user of a pod. It is asked on every write of an integration and again before
-// every request for a token: the key can name any Fusion user.
+// Permits returns an error if the signer may not request tokens for a user on a pod. The key can impersonate any Fusion user, so
+// Permits runs on each write of an integration and before each token request.
 func (s Signer) Permits(username, serverURL string) error {
 	switch {
 	case !matchesAny(s.AllowedUsernames, username):
@@ -70,5 +68,5 @@ func (s Signer) PermitsAddress(serverURL string) error {
 		oracle.Host(s.Pod), oracle.Host(serverURL))
 }
 
-// Configured says whether everything is known that a token needs besides a trusted key.
+// Configured reports whether the client ID and scope are set.
 func (s Signer) Configured() bool { return s.ClientID != "" && s.Scope != "" }

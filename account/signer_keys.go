@@ -8,15 +8,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// SignerState is how a signer is. The list is closed.
+// SignerState is the state of a signer's access to its identity domain.
 type SignerState string
 
 // The states of a signer.
 const (
-	SignerUnproven    SignerState = "unproven"    // the domain has taken no key of it yet, or was not asked since a change
-	SignerOK          SignerState = "ok"          // the domain gives tokens
-	SignerRefused     SignerState = "refused"     // it refused the key or the application
-	SignerUnreachable SignerState = "unreachable" // it could not be asked
+	SignerUnproven    SignerState = "unproven"    // the identity domain has accepted none of its keys yet, or was not queried since a change
+	SignerOK          SignerState = "ok"          // the identity domain issues tokens
+	SignerRefused     SignerState = "refused"     // the identity domain refused the key or the application
+	SignerUnreachable SignerState = "unreachable" // the identity domain gave no usable answer
 )
 
 // SignerStates lists every state.
@@ -24,14 +24,14 @@ func SignerStates() []SignerState {
 	return []SignerState{SignerUnproven, SignerOK, SignerRefused, SignerUnreachable}
 }
 
-// SignerHealth is what is remembered of the domain's answers.
+// SignerHealth summarizes the domain's recent responses.
 type SignerHealth struct {
 	State       SignerState    `json:"state,omitempty"`
 	Since       time.Time      `json:"since,omitzero"`
 	LastSuccess time.Time      `json:"last_success,omitzero"`
 	Refusal     oracle.Refusal `json:"refusal,omitempty"`
 	Detail      string         `json:"detail,omitempty"`
-	Named       string         `json:"named,omitempty"` // whom the last trial asked a token for
+	Named       string         `json:"named,omitempty"` // the user of the last trial
 	// Throttled is set if the domain is unreachable because it keeps answering 429.
 	Throttled bool `json:"throttled,omitempty"`
 	// NextTrial postpones a trial that could not be finished. NeedsUser is set if that was for lack of a user to name.
@@ -39,29 +39,29 @@ type SignerHealth struct {
 	NeedsUser bool      `json:"needs_user,omitempty"`
 }
 
-// KeyPhase is where a signing key stands. The list is closed.
+// KeyPhase is the stage of a signing key's life cycle.
 type KeyPhase string
 
 // The phases.
 const (
 	KeyNext    KeyPhase = "next"    // the domain does not trust it yet
-	KeyCurrent KeyPhase = "current" // tokens are got with it
-	KeyRetired KeyPhase = "retired" // another one took its place; tokens that it got may still live
+	KeyCurrent KeyPhase = "current" // it signs token requests
+	KeyRetired KeyPhase = "retired" // it was replaced, but its tokens may still be valid
 )
 
-// SigningKey is what is known of a key beside the key itself.
+// SigningKey holds the metadata of a private key.
 type SigningKey struct {
-	Alias    string    `json:"alias"` // of its certificate, in Oracle, too
+	Alias    string    `json:"alias"` // the certificate's name, here and in Oracle
 	Phase    KeyPhase  `json:"phase"`
 	SHA256   string    `json:"sha256"` // of the certificate
 	NotAfter time.Time `json:"not_after"`
-	// Tried is when the domain last refused it. Imported: the engine has put its certificate into the domain itself, and
-	// ImportTried is when it last tried to.
+	// Tried is when the key last failed a trial. Imported is set once the engine has imported the certificate. ImportTried is the
+	// time of the last attempt to import or remove it.
 	Tried       time.Time `json:"tried,omitzero"`
 	Imported    bool      `json:"imported,omitempty"`
 	ImportTried time.Time `json:"import_tried,omitzero"`
-	// Over is from when on no token lives that a retired key got. Destroyed: it is no more, and its certificate is to leave the
-	// domain.
+	// Over is when a retired key's last token expires. Destroyed is set once the private key is deleted and only the certificate
+	// remains to be removed.
 	Over      time.Time `json:"over,omitzero"`
 	Destroyed bool      `json:"destroyed,omitempty"`
 	// TrialError is why its last trial failed, and DirectoryError why the last import or removal of its certificate did.
@@ -72,9 +72,9 @@ type SigningKey struct {
 }
 
 const (
-	// keyRetry is after how long a key that is not trusted yet is tried again, and a refused token by a fresh one.
+	// keyRetry is the delay before retrying an untrusted key or a refused token.
 	keyRetry = time.Hour
-	// longestToken is how long a token may live, whatever a signer asks for.
+	// longestToken is the maximum lifetime of a token, regardless of token_ttl.
 	longestToken = time.Hour
 	// confirmDelay is how long after a loss of trust the current key is tried once more, before it is replaced.
 	confirmDelay = 5 * time.Second
@@ -82,7 +82,7 @@ const (
 	maxCertificates = 3
 )
 
-// Key gives the key in a phase.
+// Key returns the oldest key in a phase.
 func (s Signer) Key(phase KeyPhase) (SigningKey, bool) {
 	at := slices.IndexFunc(s.Keys, func(k SigningKey) bool { return k.Phase == phase })
 	if at < 0 {
@@ -91,29 +91,29 @@ func (s Signer) Key(phase KeyPhase) (SigningKey, bool) {
 	return s.Keys[at], true
 }
 
-// SignerStep is what the engine does next for a signer. The list is closed.
+// SignerStep is what the engine does next for a signer.
 type SignerStep string
 
 // The steps.
 const (
-	SignerRests SignerStep = ""
-	MakeKey     SignerStep = "make_key"    // the certificate ends soon, or there is none
-	ImportKey   SignerStep = "import_key"  // into the domain, by the directory's client
-	TryKey      SignerStep = "try_key"     // does the domain trust the next one by now?
-	DestroyKey  SignerStep = "destroy_key" // no token of a retired one lives any more
+	SignerIdle SignerStep = ""
+	MakeKey    SignerStep = "make_key"    // the certificate expires soon, or there is none
+	ImportKey  SignerStep = "import_key"  // import the next certificate through the directory
+	TryKey     SignerStep = "try_key"     // test whether the domain trusts a key
+	DestroyKey SignerStep = "destroy_key" // delete a retired key and remove its certificate
 )
 
 // SignerSteps lists every step.
 func SignerSteps() []SignerStep { return []SignerStep{MakeKey, ImportKey, TryKey, DestroyKey} }
 
-// Next is what the engine does next for the signer, and when; nothing, and a zero time, when it waits for a person.
+// Next returns the signer's next step and its time. Both are zero if an operator must act first.
 func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
-	step, at := SignerRests, time.Time{}
+	step, at := SignerIdle, time.Time{}
 	first := func(what SignerStep, when time.Time) {
 		if what == TryKey && s.Health.NextTrial.Before(now.Add(keyRetry+clock.MaxStep)) {
 			when = clock.Later(when, s.Health.NextTrial)
 		}
-		if when = clock.Later(when, time.Unix(0, 0)); step == SignerRests || when.Before(at) {
+		if when = clock.Later(when, time.Unix(0, 0)); step == SignerIdle || when.Before(at) {
 			step, at = what, when
 		}
 	}
@@ -127,19 +127,19 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		if s.Directory != "" && s.LostTrust() { // as after an old snapshot was restored
 			first(s.regainTrust(current))
 		}
-	case s.Stale(next, now): // nobody imported it in all its life
+	case s.Stale(next, now): // it was not imported in time
 		first(MakeKey, time.Time{})
-	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // somebody may have taken it out again
+	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // a refused certificate may have been removed from the domain
 		first(ImportKey, afterTry(next.ImportTried, now))
 	}
-	if trusted && s.Health.State == "" && s.Configured() { // it was changed
+	if trusted && s.Health.State == "" && s.Configured() { // the settings have changed
 		first(TryKey, time.Time{})
 	}
 	switch {
 	case !s.Configured():
 	case waits:
 		first(TryKey, afterTry(next.Tried, now))
-	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // no integration may ask for it
+	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // there may be no integration whose check would notice a recovery
 		first(TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now))
 	}
 	for _, k := range s.Keys {
@@ -175,7 +175,7 @@ func (s Signer) DestroyAt(k SigningKey) time.Time {
 	return k.Over
 }
 
-// retiredDue is when a retired key is destroyed, and then when its certificate is taken out of the domain, or forgotten.
+// retiredDue returns the time of a retired key's next step: destroying it, then removing its certificate or forgetting it.
 func (s Signer) retiredDue(k SigningKey) time.Time {
 	switch {
 	case !k.Destroyed:
@@ -186,10 +186,10 @@ func (s Signer) retiredDue(k SigningKey) time.Time {
 	return k.Forgotten()
 }
 
-// retiredShown is for how long a person is asked to remove the certificate of a key that is no more.
+// retiredShown is how long the status asks operators to remove a destroyed key's certificate.
 const retiredShown = 30 * Day
 
-// Forgotten is when nothing is known any more of a retired key.
+// Forgotten returns when a retired key's metadata may be dropped.
 func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
 
 // MayForget reports whether a destroyed key may be dropped although its certificate may still be in the domain. One that the
@@ -198,12 +198,12 @@ func (s Signer) MayForget(k SigningKey, now time.Time) bool {
 	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
 }
 
-// Stale says whether a key that waits to be trusted ends too soon to be of use.
+// Stale reports whether the next key expires too soon to be useful.
 func (s Signer) Stale(next SigningKey, now time.Time) bool {
 	return !now.Before(next.NotAfter.Add(-s.RenewBefore))
 }
 
-// afterTry is when something is tried again. What a clock wrote that was ahead holds nothing up.
+// afterTry returns when to retry after an attempt at tried. It returns zero, meaning at once, if tried is zero or in the future.
 func afterTry(tried, now time.Time) time.Time {
 	if tried.IsZero() || tried.After(now.Add(clock.MaxStep)) {
 		return time.Time{}
@@ -211,8 +211,7 @@ func afterTry(tried, now time.Time) time.Time {
 	return tried.Add(keyRetry)
 }
 
-// Promoted is the signer when the domain has taken the next key: it is the current one, and the one before is kept until
-// its last token has ended.
+// Promoted returns the signer with the given key as the current one. The old key is retired and kept until its last token expires.
 func (s Signer) Promoted(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
@@ -227,8 +226,8 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 	return s
 }
 
-// Discarded is the signer without a key that was never trusted and may be known to others: nothing is got with it, and its certificate
-// is to leave the domain, where somebody may have imported it.
+// Discarded retires and destroys a next key that may have leaked. Its certificate is marked for removal, because it may have been
+// imported.
 func (s Signer) Discarded(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
@@ -239,8 +238,8 @@ func (s Signer) Discarded(alias string, now time.Time) Signer {
 	return s
 }
 
-// healthEveryHour keeps the date of the last success from costing a write with each token.
-const healthEveryHour = time.Hour
+// signerHealthInterval is how often the time of the last success is stored, to avoid a write per token.
+const signerHealthInterval = time.Hour
 
 // After returns the health after an answer that concerns the signer and not just one user, and reports whether the change is worth
 // storing.
@@ -252,18 +251,18 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 	case answer.Outcome == oracle.Rows:
 		next.LastSuccess = now
 	case refusal != oracle.NotRefused:
-		next.State, next.Detail = SignerRefused, AnswerWords(answer)
+		next.State, next.Detail = SignerRefused, AnswerText(answer)
 	default:
-		next.State, next.Detail = SignerUnreachable, AnswerWords(answer)
+		next.State, next.Detail = SignerUnreachable, AnswerText(answer)
 	}
 	if next.State != h.State || h.Since.After(now) {
 		next.Since = now
 	}
-	worth = next.State != h.State || next.Refusal != h.Refusal || next.LastSuccess.Sub(h.LastSuccess) >= healthEveryHour || now.Before(h.LastSuccess)
+	worth = next.State != h.State || next.Refusal != h.Refusal || next.LastSuccess.Sub(h.LastSuccess) >= signerHealthInterval || now.Before(h.LastSuccess)
 	return next, worth || h.NeedsUser || next.Throttled != h.Throttled
 }
 
-// State is how the signer is.
+// State returns the signer's state.
 func (s Signer) State() SignerState {
 	if _, trusted := s.Key(KeyCurrent); !trusted || s.Health.State == "" {
 		return SignerUnproven
@@ -271,16 +270,17 @@ func (s Signer) State() SignerState {
 	return s.Health.State
 }
 
-// CertificateEnds is when the certificate ends with which tokens are got; zero: there is none yet.
+// CertificateEnds returns when the current certificate expires, or zero if there is none.
 func (s Signer) CertificateEnds() time.Time {
 	current, _ := s.Key(KeyCurrent)
 	return current.NotAfter
 }
 
-// certificateGrace is how long after the next key was made its import is not called late: with a directory it takes a minute.
+// certificateGrace is the time allowed for importing the next certificate before the status warns. A directory needs about a
+// minute.
 const certificateGrace = Day
 
-// WarnFrom is from when on somebody should know that the certificate ends, because no next one is trusted yet.
+// WarnFrom returns when the status starts to warn that the current certificate expires.
 func (s Signer) WarnFrom() time.Time {
 	ends := s.CertificateEnds()
 	if ends.IsZero() {

@@ -32,7 +32,7 @@ func TestWhatASignerDoesNext(t *testing.T) {
 		"a next one, never tried":                    {[]account.SigningKey{current, next}, nil, account.TryKey, time.Time{}},
 		"a next one, refused a minute ago":           {[]account.SigningKey{current, tried}, nil, account.TryKey, now.Add(59 * time.Minute)},
 		"refused by a clock that was ahead":          {[]account.SigningKey{current, ahead}, nil, account.TryKey, time.Time{}},
-		"the first one, whose application is coming": {[]account.SigningKey{next}, bare, account.SignerRests, time.Time{}},
+		"the first one, whose application is coming": {[]account.SigningKey{next}, bare, account.SignerIdle, time.Time{}},
 		"a directory imports it first":               {[]account.SigningKey{current, next}, withDirectory, account.ImportKey, time.Time{}},
 		"refused, and no integration asks": {[]account.SigningKey{current}, func(s *account.Signer) {
 			s.Health = account.SignerHealth{State: account.SignerRefused, Since: now.Add(-time.Minute)}

@@ -42,7 +42,7 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
 		if result, asked := results[k.Alias]; asked && result.Answer.Outcome != oracle.Rows {
-			s.Keys[i].Tried, s.Keys[i].TrialError = now, AnswerWords(result.Answer)
+			s.Keys[i].Tried, s.Keys[i].TrialError = now, AnswerText(result.Answer)
 		}
 	}
 	return s
@@ -56,5 +56,5 @@ func (s Signer) WithoutUser(now time.Time) Signer {
 
 // WorkedRecently reports whether the signer got a token so recently that a refusal of its only user is more likely about that user.
 func (h SignerHealth) WorkedRecently(now time.Time) bool {
-	return h.State == SignerOK && now.Sub(h.LastSuccess) < 2*healthEveryHour
+	return h.State == SignerOK && now.Sub(h.LastSuccess) < 2*signerHealthInterval
 }

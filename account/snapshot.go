@@ -13,18 +13,18 @@ type Snapshot struct {
 	Policy      Policy
 	Record      Record
 	Ledger      Ledger
-	// Standby is the other account of a pair; nil: there is none.
+	// Standby is the other account of a pair, or nil.
 	Standby *Snapshot
-	// Token is access by signed tokens, beside a password or in place of one; nil: there is none.
+	// Token is nil if the integration has no signer.
 	Token       *TokenAccess
 	HostAllowed bool
 	// ConfigModified is when the mount's settings last changed.
 	ConfigModified time.Time
-	PasswordsEnd   time.Time // when Oracle ends password logins, as the settings have it; zero: never
+	PasswordsEnd   time.Time // the mount's password_end_date, or zero
 
 	Violations        []string // rules that the stored entry breaks, each a sentence with the next step
 	Usage             Usage
-	DirectoryPassword PasswordAge // of the own user of a fusion directory
+	DirectoryPassword PasswordAge // the age of a fusion directory's own password
 	// PodLogin is when any integration last logged in to this pod by password.
 	PodLogin time.Time
 	Mount    string // the mount's path with its slash, for commands in messages
@@ -38,22 +38,21 @@ const UsageWindow = 35 * Day
 
 func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
-// Current gives the record as far as it speaks of what is stored. A process that died between two writes
-// leaves a record of the password before, of which only the events' count and the schedule still hold; or
-// a refusal that the guard has counted and the record does not know.
+// Current returns the record that applies to the stored credential. It repairs the effects of a crash between two writes: a record
+// of the previous password keeps only its schedule and reported state, and a refusal that only the ledger has is added.
 func (s Snapshot) Current() Record {
 	r := s.own()
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)
 	}
-	// An accepted login clears the ledger, so that a refusal in it is later than any: no clock is asked.
+	// An accepted login clears the ledger, so any refusal in it is newer. No times need to be compared.
 	if at, refused := s.Ledger.refusalOf(s.Integration.Subject()); refused && r.Login != LoginRefused {
 		r.Login, r.LastCheck, r.Modules, r.Failures, r.Cause = LoginRefused, at, nil, 0, ""
 	}
 	return r
 }
 
-// Scheduled is the stored record after a check by token: the next check is scheduled, if this one was due.
+// Scheduled returns the record after a token check, with the next check scheduled if this one was due.
 func (s Snapshot) Scheduled(now time.Time) Record {
 	r := s.own()
 	if !s.NextSlot(now).After(now) {
@@ -62,7 +61,7 @@ func (s Snapshot) Scheduled(now time.Time) Record {
 	return r
 }
 
-// own is the stored record as far as it speaks of what is stored.
+// own returns the stored record, without its results if they belong to another credential.
 func (s Snapshot) own() Record {
 	r := s.Record
 	if r.Of != s.Integration.Subject() {
@@ -71,14 +70,14 @@ func (s Snapshot) own() Record {
 			r.Slot, r.SlotBase, r.SlotKey, r.Reported = s.Record.Slot, s.Record.SlotBase, s.Record.SlotKey, s.Record.Reported
 		}
 		if at := s.Integration.BecameCurrent; s.Integration.Rotation.LoggedIn && !at.IsZero() {
-			r.Slot, r.SlotBase, r.SlotKey = at, at, s.Policy.ScheduleKey() // it was verified; what the modules answer is due
+			r.Slot, r.SlotBase, r.SlotKey = at, at, s.Policy.ScheduleKey() // the login is verified, but the modules still need a check
 		}
 	}
 	return r
 }
 
-// NextSlot is the stored next check, or, when the policy's schedule is another one by now, the one that
-// the new schedule gives. What a clock stored that was ahead is due at once.
+// NextSlot returns the next scheduled check, recomputed if the policy's schedule has changed. A slot written by a clock that was
+// ahead is due at once.
 func (s Snapshot) NextSlot(now time.Time) time.Time {
 	r := s.Current()
 	base := r.SlotBase
@@ -94,7 +93,7 @@ func (s Snapshot) NextSlot(now time.Time) time.Time {
 	return s.Policy.NextSlot(s.Integration.Name, base)
 }
 
-// DueAt is when the next scheduled check runs, of the password or with a token. Zero: not before a person acts.
+// DueAt returns the time of the next password or token check, or zero if an operator must act first.
 func (s Snapshot) DueAt(now time.Time) time.Time {
 	password, token := s.PasswordDueAt(now), s.TokenDueAt(now)
 	if password.IsZero() || !token.IsZero() && token.Before(password) {
@@ -103,11 +102,11 @@ func (s Snapshot) DueAt(now time.Time) time.Time {
 	return password
 }
 
-// PasswordDueAt is when the password is checked next: at its slot, but not while it is paused. While the guard
-// holds back, a check only asks the directory; without one it waits. Once password logins seem to have ended, one is spent when a
-// lock would be over, and then none.
+// PasswordDueAt returns the time of the next password check, allowing for pauses, or zero if there is none. During a hold, a check
+// only queries the directory, or waits if there is no directory. If password logins seem to have ended, the password is tried once
+// more after any lock would have expired.
 func (s Snapshot) PasswordDueAt(now time.Time) time.Time {
-	if s.Integration.NoPassword || s.PasswordRests() {
+	if s.Integration.NoPassword || s.PasswordChecksSuspended() {
 		return time.Time{}
 	}
 	if s.PasswordLoginsEnded() {
@@ -121,18 +120,18 @@ func (s Snapshot) PasswordDueAt(now time.Time) time.Time {
 }
 
 func (s Snapshot) passwordDueAt(now time.Time) time.Time {
-	if s.Ledger.Ahead(now) {
-		return now // it has to be corrected before anything of it is believed
+	if s.Ledger.HasFutureTimestamps(now) {
+		return now // correct the future times before relying on them
 	}
 	s.Ledger = s.Ledger.at(s.Policy, now)
 	due := s.NextSlot(now)
 	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
-		due = s.soonAfterLogin(due) // a look-up alone would not end it
+		due = s.soonAfterLogin(due) // only useful if the check may log in
 		due = s.soonAfterOthers(due, now)
 	}
 	switch {
-	case decision.Denial == DenyUnlocked && s.Integration.Directory == "": // whoever released it waits for this try
+	case decision.Denial == DenyUnlocked && s.Integration.Directory == "": // the operator who released the hold is waiting for this login
 		due = decision.Until
 	case decision.Denial == DenyInFlight || decision.Denial != Allowed && s.Integration.Directory == "":
 		if decision.Until.IsZero() {
@@ -140,7 +139,7 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 		}
 		due = clock.Later(due, decision.Until)
 	case (decision.Denial == Allowed || decision.Denial == DenyUnlocked) && !s.Ledger.Lifted.IsZero():
-		// Its next try, at once; one that learned nothing is followed by the schedule again.
+		// Log in as soon as the unlock delay ends. If that check has no result, the schedule applies again.
 		if try := s.Ledger.Lifted.Add(s.Policy.UnlockDelay); s.Current().LastCheck.Before(try) {
 			due = clock.Earlier(due, try)
 		}
@@ -151,20 +150,20 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 	return clock.Later(due, s.Integration.PausedUntil)
 }
 
-// soonAfterLogin brings the next check forward where the stored password was verified and no check has got through since: to
-// a minute after the first that did not, then to twice as long. Until one does, less is shown than is known.
+// soonAfterLogin brings the next check forward if the password was verified but every check since has failed, because the status is
+// incomplete until one succeeds. The delay starts at a minute and doubles.
 func (s Snapshot) soonAfterLogin(slot time.Time) time.Time {
 	r := s.Current()
 	if !s.Integration.Rotation.LoggedIn || r.Login != LoginNever || r.Failures == 0 {
 		return slot
 	}
-	const doublings = 10 // by then it is later than any slot, or at the limit
+	const doublings = 10 // enough to reach maxRetryDelay
 	return clock.Earlier(slot, r.LastCheck.Add(min(firstRetryDelay<<min(r.Failures-1, doublings), maxRetryDelay)))
 }
 
-// soonAfterOthers brings the next check forward where logins with other passwords were refused, of either account of a
-// pair: accepted, it sets Oracle's count back. It comes at once after the second of them, which is as many as people may
-// cause at a time, or where a rotation waits for it.
+// soonAfterOthers brings the next check forward after Oracle refused other passwords for either account, because an accepted login
+// resets Oracle's count. The check is due at once after two refusals, which use up the operator budget, or if a rotation is
+// waiting.
 func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	accounts := []Snapshot{s}
 	if s.Standby != nil {
@@ -173,10 +172,10 @@ func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	for _, of := range accounts {
 		charges, r := of.Ledger.Charges, of.Current()
 		if len(charges) == 0 || r.Login != LoginAccepted || !r.LastCheck.Before(charges[len(charges)-1].Time) {
-			continue // nothing to set back, nothing to set it back with, or tried since
+			continue // no failures, no working password, or already checked
 		}
 		if of.Barred() || Allow(of.Ledger, of.Policy, ByEngine, now).Denial != Allowed {
-			continue // no check logs in
+			continue // a check would not be allowed to log in
 		}
 		if rotates := s.NextRotation(now); len(charges) > 1 || !rotates.IsZero() && !rotates.After(now) {
 			slot = clock.Earlier(slot, charges[len(charges)-1].Time)
@@ -185,14 +184,14 @@ func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	return slot
 }
 
-// UserStatus is what the directory last said of the user, whether or not it still is evidence.
-func (s Snapshot) UserStatus() (view oracle.UserStatus, observed time.Time, found bool) {
+// UserStatus returns the directory's last report about the user, even if it is outdated.
+func (s Snapshot) UserStatus() (status oracle.UserStatus, observed time.Time, found bool) {
 	if s.Ledger.Observation == nil {
 		return oracle.UserStatus{}, time.Time{}, false
 	}
 	return s.Ledger.Observation.Status, s.Ledger.Observation.Observed, true
 }
 
-// AttemptsLeft is how many refused logins remain before the directory locks the account; not known where it
-// does not count, or never locks.
+// AttemptsLeft returns how many more refused logins lock the account. known is false if the directory does not count failures or
+// never locks.
 func (s Snapshot) AttemptsLeft() (left int, known bool) { return s.Ledger.attemptsLeft() }

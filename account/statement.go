@@ -7,10 +7,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Statement is which password a person says is the live one. The list is closed.
+// A Statement is an operator's choice of the valid password.
 type Statement string
 
-// The statements, by the contract's names of the actions.
+// The statements. Their values are actions of the reconcile path.
 const (
 	UseCurrent  Statement = "use_current"
 	UsePending  Statement = "use_pending"
@@ -21,7 +21,7 @@ const (
 // Statements lists every statement.
 func Statements() []Statement { return []Statement{UseCurrent, UsePending, UsePrevious, Adopt} }
 
-// ReconcileOptions say what a person states.
+// ReconcileOptions holds the arguments of a reconcile request.
 type ReconcileOptions struct {
 	Statement Statement
 	Side      Side
@@ -29,23 +29,23 @@ type ReconcileOptions struct {
 	Actor     string
 }
 
-// DateOf is when a password was set of which a person says that it is the live one.
-func (h Credential) DateOf(o ReconcileOptions, password secret.Value, now time.Time) time.Time {
-	passwords := h.Side(o.Side)
+// DateOf returns the best estimate of when the password that an operator chose was set.
+func (c Credential) DateOf(o ReconcileOptions, password secret.Value, now time.Time) time.Time {
+	passwords := c.Side(o.Side)
 	if o.Statement == UsePrevious && !passwords.PreviousSet.IsZero() {
 		return passwords.PreviousSet
 	}
-	for _, c := range passwords.Candidates {
-		if c.Password.Equal(password) {
-			return clock.Earlier(c.Deadline, now)
+	for _, candidate := range passwords.Candidates {
+		if candidate.Password.Equal(password) {
+			return clock.Earlier(candidate.Deadline, now)
 		}
 	}
 	return now
 }
 
-// Stateable gives the password that a statement speaks of; zero when there is none.
-func (h Credential) Stateable(o ReconcileOptions) secret.Value {
-	passwords := h.Side(o.Side)
+// PasswordFor returns the password that a statement refers to, or zero if there is none.
+func (c Credential) PasswordFor(o ReconcileOptions) secret.Value {
+	passwords := c.Side(o.Side)
 	switch o.Statement {
 	case UseCurrent:
 		return passwords.Stored
@@ -55,11 +55,11 @@ func (h Credential) Stateable(o ReconcileOptions) secret.Value {
 		return o.Password
 	case UsePending:
 	}
-	ofTurn := passwords == h.Rotating()
+	rotating := passwords == c.Rotating()
 	switch {
-	case ofTurn && !h.Progress.Password.IsZero() && h.Progress.Phase != PhasePrepared: // of that nothing was sent
-		return h.Progress.Password
-	case ofTurn && h.Progress.Served:
+	case rotating && !c.Progress.Password.IsZero() && c.Progress.Phase != PhasePrepared: // a prepared password was never sent
+		return c.Progress.Password
+	case rotating && c.Progress.Served:
 		return passwords.Stored
 	}
 	if kept := passwords.Others(); len(kept) > 0 {

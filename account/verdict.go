@@ -6,26 +6,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Verdict is what is really the case, as far as it is known.
+// A Verdict is the engine's assessment of an integration.
 type Verdict struct {
 	State      State
 	Severity   Severity
 	Reason     Reason
 	Confidence Confidence
 	Message    string
-	Expiry     time.Time // zero: never, or not known
+	Expiry     time.Time // zero if there is none or it is unknown
 	// Raised makes a reason critical that is otherwise a warning, because applications read a password that does not work.
 	Raised  bool
-	byToken bool // the verdict is that of access by tokens
+	byToken bool // the verdict is about token access
 	// ChangesAt is when the verdict changes by time alone; zero if never.
 	ChangesAt time.Time
 }
 
-// rule is one row of the table of states: it answers only when it applies.
+// A rule returns a verdict and reports whether it applies.
 type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
 
-// Judge is the one function that says what state an integration is in. Status, report, events and the
-// sweep all ask it.
+// Judge returns the verdict for an integration. Status, reports, events and the sweep all rely on it.
 func Judge(s Snapshot, now time.Time) Verdict {
 	verdict, record := judge(s, now), s.Current()
 	if verdict.byToken {
@@ -35,7 +34,7 @@ func Judge(s Snapshot, now time.Time) Verdict {
 	return verdict
 }
 
-// judge is Judge without the sentence for people, which most who ask do not read.
+// judge is like Judge but leaves out the message, which most callers do not need.
 func judge(s Snapshot, now time.Time) Verdict {
 	s.Ledger = s.Ledger.at(s.Policy, now)
 	verdict := judgeToken
@@ -45,17 +44,17 @@ func judge(s Snapshot, now time.Time) Verdict {
 	} else {
 		verdict = judgePassword
 	}
-	v := verdict(s, now).shown()
+	v := verdict(s, now).classified()
 	if v.Severity == SeverityOK && len(s.ConfigurationWarnings(now)) > 0 {
 		v.Reason = ReasonConfiguration
-		v = v.shown()
+		v = v.classified()
 	}
 	if s.Integration.Disabled {
-		v = Verdict{Reason: ReasonDisabled, Confidence: Confirmed}.shown()
+		v = Verdict{Reason: ReasonDisabled, Confidence: Confirmed}.classified()
 	}
 	// A pause is for maintenance, so it also hides an unreachable pod.
 	if now.Before(s.Integration.PausedUntil) && (v.Severity != SeverityCritical || v.State == StateUnreachable && v.Reason != ReasonSigner) {
-		v = Verdict{Reason: ReasonPaused, Confidence: v.Confidence}.shown()
+		v = Verdict{Reason: ReasonPaused, Confidence: v.Confidence}.classified()
 	}
 	v.Expiry = expiry
 	v.ChangesAt = changesAt(s, v, now)
@@ -64,24 +63,24 @@ func judge(s Snapshot, now time.Time) Verdict {
 
 // judgePassword returns the verdict of an integration that has a password.
 func judgePassword(s Snapshot, now time.Time) Verdict {
-	return withToken(s, withStandby(s, passwordVerdict(s, now), now).shown(), now)
+	return withToken(s, withStandby(s, passwordVerdict(s, now), now).classified(), now)
 }
 
 // passwordVerdict returns the verdict of the served password alone. The first rule that applies wins.
 func passwordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.Current()
 	verdict := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence}
-	for _, applies := range []rule{unresolvedRotation, passwordsEnded, directorySays, loginRefused, unverifiedRotation, couldNotAsk, moduleWithheld, nearExpiry, loggedIn} {
+	for _, applies := range []rule{unresolvedRotation, passwordsEnded, observedProblem, loginRefused, unverifiedRotation, couldNotAsk, moduleWithheld, nearExpiry, loggedIn} {
 		if v, found := applies(s, r, now); found {
 			verdict = v
 			break
 		}
 	}
-	return withWarnings(s, r, verdict.shown(), now).shown()
+	return withWarnings(s, r, verdict.classified(), now).classified()
 }
 
-// shown is the verdict with what its reason is shown with.
-func (v Verdict) shown() Verdict {
+// classified returns the verdict with the state and severity that follow from its reason.
+func (v Verdict) classified() Verdict {
 	v.State, v.Severity = v.Reason.ShownAs()
 	if v.Raised {
 		v.Severity = SeverityCritical
@@ -89,20 +88,20 @@ func (v Verdict) shown() Verdict {
 	return v
 }
 
-// withWarnings makes somebody else's refused logins a warning of their own. Where one more refusal would lock, nothing
-// logs in any more, so that what the last login said is no longer verified.
+// withWarnings turns an ok verdict into a warning if logins are held, rotation has stopped or another client's logins fail. While
+// logins are blocked, the verdict is only inferred.
 func withWarnings(s Snapshot, r Record, v Verdict, now time.Time) Verdict {
 	stopped := s.Ledger.stopped(now)
 	switch {
 	case v.State != StateOK:
 		return v
-	case !stopped && others(r) == 0 && s.heldForGood(now):
+	case !stopped && foreignFailures(r) == 0 && s.heldIndefinitely(now):
 		v.Reason, v.Confidence = ReasonLoginsHeld, Inferred
 		return v
-	case !stopped && others(r) == 0 && s.Integration.Rotation.Retry.Stopped && s.rotates():
+	case !stopped && foreignFailures(r) == 0 && s.Integration.Rotation.Retry.Stopped && s.rotates():
 		v.Reason = ReasonRotationStopped
 		return v
-	case !stopped && others(r) == 0:
+	case !stopped && foreignFailures(r) == 0:
 		return v
 	}
 	v.Reason = ReasonForeignFailures
@@ -112,7 +111,7 @@ func withWarnings(s Snapshot, r Record, v Verdict, now time.Time) Verdict {
 	return v
 }
 
-// withStandby makes trouble of a pair's other account a warning of its own: applications do not feel it yet.
+// withStandby reports a problem of the standby account as a warning, because it does not affect applications yet.
 func withStandby(s Snapshot, v Verdict, now time.Time) Verdict {
 	if s.Standby == nil || v.Severity != SeverityOK {
 		return v
@@ -126,19 +125,18 @@ func withStandby(s Snapshot, v Verdict, now time.Time) Verdict {
 	return v
 }
 
-// unresolvedRotation: no password is known to be the live one.
+// unresolvedRotation applies if it is unknown which password is valid.
 func unresolvedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	return Verdict{Reason: ReasonUnresolved, Confidence: Confirmed},
 		s.Integration.Rotation.Phase == PhaseUnresolved
 }
 
-// passwordsEnded: the same user's token works, so that neither account nor password is to blame. Where it works no more, that is
-// what is wrong.
+// passwordsEnded applies if password logins seem to have ended. If tokens have stopped working too, it reports that instead.
 func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
 	if !s.PasswordLoginsEnded() {
 		return Verdict{}, false
 	}
-	if token := judgeToken(s, now).shown(); token.Severity == SeverityCritical {
+	if token := judgeToken(s, now).classified(); token.Severity == SeverityCritical {
 		return token, true
 	}
 	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: inUse(s.Usage.Password, now)}, true
@@ -160,22 +158,21 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	return v, r.Phase == PhaseUnverified
 }
 
-// directorySays: what a directory shows of the account is what is the case, as long as no login was
-// accepted and no password written since.
-func directorySays(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
-	view, fresh := s.Ledger.Evidence()
+// observedProblem applies if a valid observation shows a problem with the account.
+func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
+	status, fresh := s.Ledger.Evidence()
 	if !fresh {
 		return Verdict{}, false
 	}
 	said := Verdict{Confidence: Confirmed}
 	switch {
-	case view.Locked == oracle.Yes:
+	case status.Locked == oracle.Yes:
 		said.Reason = ReasonLocked
-	case view.Active == oracle.No:
+	case status.Active == oracle.No:
 		said.Reason = ReasonInactive
-	case view.MustChange == oracle.Yes:
+	case status.MustChange == oracle.Yes:
 		said.Reason = ReasonMustChange
-	case view.Expired == oracle.Yes:
+	case status.Expired == oracle.Yes:
 		said.Reason = ReasonExpired
 	default:
 		return Verdict{}, false
@@ -183,45 +180,43 @@ func directorySays(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	return said, true
 }
 
-// loginRefused: over Basic authentication Oracle answers wrong, locked, expired and disabled alike, so that
-// without a directory only the password's age can suggest more.
+// loginRefused applies after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
+// and a locked or disabled account, so without a directory only the password's age suggests a cause.
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	waits := !s.Ledger.Lifted.IsZero() && !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
 	refused := Verdict{Reason: ReasonRefused, Confidence: Confirmed}
 	switch {
-	case r.Login != LoginRefused && waits: // nothing has been refused yet, but it would be
+	case r.Login != LoginRefused && waits: // no login was refused yet, but the next one would be
 		refused.Reason, refused.Confidence = ReasonUnlockedWaiting, Inferred
 		return refused, true
 	case r.Login != LoginRefused:
 		return Verdict{}, false
 	}
-	view, fresh := s.Ledger.Evidence()
+	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
 	switch {
 	case waits:
 		refused.Reason = ReasonUnlockedWaiting
-	case fresh && view.Found == oracle.No:
+	case fresh && status.Found == oracle.No:
 		refused.Reason = ReasonNoSuchUser
 	case fresh && s.setElsewhere():
 		refused.Reason, refused.Confidence = ReasonSetElsewhere, Inferred
-	case fresh && blamesPassword(view):
+	case fresh && blamesPassword(status):
 		refused.Reason, refused.Confidence = ReasonWrongPassword, Inferred
-	case fresh && view.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry): // refused for something else than its age
+	case fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry): // the directory rules out expiry
 	case !expiry.IsZero() && !now.Before(expiry):
 		refused.Reason, refused.Confidence = ReasonRefusedPastAge, Inferred
 	}
 	return refused, true
 }
 
-// blamesPassword says whether a view leaves nothing but a wrong password: the directory counted the refusal
-// and shows nothing else that is wrong.
+// blamesPassword reports whether the directory counted a refusal and shows no other problem, which suggests a wrong password.
 func blamesPassword(v oracle.UserStatus) bool {
 	return v.LoginAttempts != nil && *v.LoginAttempts > 0 && v.Found == oracle.Yes && v.Active == oracle.Yes &&
 		v.Locked == oracle.No && v.Expired == oracle.No && v.MustChange == oracle.No
 }
 
-// couldNotAsk: one lost request is weather, several in a row are a state; what retrying cannot help is one
-// at once.
+// couldNotAsk reports the pod as unreachable after failure_threshold failures, or at once if retrying cannot help.
 func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	unreachable := Verdict{Confidence: Confirmed}
 	switch {
@@ -229,7 +224,7 @@ func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 		unreachable.Reason = ReasonHostNotAllowed
 	case s.Ledger.spentUnanswered(s.Policy, now):
 		unreachable.Reason = ReasonLoginUnanswered
-	case r.Cause == ReasonHostNotAllowed: // it is allowed again; the next check shows how things are
+	case r.Cause == ReasonHostNotAllowed: // the host is allowed again, so wait for the next check
 		return Verdict{}, false
 	case r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Failures >= s.Policy.FailureThreshold):
 		unreachable.Reason = r.Cause
@@ -292,9 +287,9 @@ func countResults(r Record, result oracle.ModuleResult) int {
 	return n
 }
 
-// changesAt is the first instant after now at which time alone changes a verdict.
+// changesAt returns the next time at which the verdict may change without a check or write, or zero.
 func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
-	// A login whose process died counts as unanswered from the end of its time on.
+	// A login whose process crashed counts as unanswered once its deadline has passed.
 	instants := []time.Time{s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom}
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))

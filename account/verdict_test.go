@@ -403,7 +403,7 @@ func underWay(since time.Duration) accounttest.Change {
 func withRefusals(n int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		s.Record.Login, s.Record.LastSuccess, s.Record.Modules = account.LoginRefused, time.Time{}, nil
-		s.Integration.BecameCurrent, s.Ledger.Counts = accounttest.Start, true
+		s.Integration.BecameCurrent, s.Ledger.DirectorySeesLogins = accounttest.Start, true
 		for i := range n {
 			at := accounttest.Start.Add(time.Duration(i-n+2) * time.Hour)
 			c := account.Charge{ID: string(rune('a' + i)), By: account.ByEngine, For: s.Integration.Subject(), Time: at, Deadline: at.Add(30 * time.Second)}

@@ -60,9 +60,6 @@ func (p plan) check(t *testing.T) {
 		if outside {
 			t.Fatalf("%q: %v, want from %v to %v", name, next, p.first, p.end)
 		}
-		if due := p.policy.RotationDue(p.basis, p.now); due != (!next.IsZero() && !next.After(p.now)) {
-			t.Fatalf("%q: due %v at %v, with the next at %v", name, due, p.now, next)
-		}
 		if next.Location() != time.UTC {
 			t.Errorf("%q: next is in %v", name, next.Location())
 		}

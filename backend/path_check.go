@@ -71,7 +71,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != account.Allowed {
 		answer.AddWarning("no login was sent: " + account.Denied(decision))
-	} else if why := account.LearnedNothing(snapshot, time.Now()); why != "" {
+	} else if why := account.NoResultWarning(snapshot, time.Now()); why != "" {
 		answer.AddWarning(why)
 	}
 	return answer, nil

@@ -199,7 +199,7 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	r := s.Integration.Rotation
 	data["rotation_phase"] = string(r.Phase)
 	if r.Error != account.NoFailure {
-		data["last_rotation_error"] = string(r.Error) + ": " + account.ErrorWords(s.Integration)
+		data["last_rotation_error"] = string(r.Error) + ": " + account.RotationErrorText(s.Integration)
 	}
 	var warnings []string
 	if r.Method == account.MethodSelf {

@@ -120,7 +120,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 // restsPassword reports whether the token check's result makes the engine skip the password.
 func (e *Engine) restsPassword(name string, by account.Initiator) bool {
 	snapshot, found := e.cache.Snapshot(name)
-	return found && by != account.ByPerson && snapshot.PasswordRests()
+	return found && by != account.ByPerson && snapshot.PasswordChecksSuspended()
 }
 
 // checkPair checks both accounts of a pair at once. The decision is that of the account that applications read.
@@ -190,7 +190,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
 		LoggedIn: verification.LoggedIn(), Decide: func(s account.Snapshot) account.Record {
 			if !spent {
-				return account.Looked(s, verification, now)
+				return account.RecordAfterLookup(s, verification, now)
 			}
 			return account.Checked(s, verification, options.LeastPrivilege, now)
 		},

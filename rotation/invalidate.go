@@ -78,7 +78,7 @@ func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential) (Outc
 	case err != nil:
 		return Outcome{Error: account.NotDone, Detail: err.Error()}, nil
 	case setting.Result != oracle.SetAccepted:
-		return Outcome{Error: account.NotDone, Detail: account.AnswerWords(setting.Answer)}, nil
+		return Outcome{Error: account.NotDone, Detail: account.AnswerText(setting.Answer)}, nil
 	}
 	return Outcome{}, nil
 }

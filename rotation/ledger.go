@@ -15,7 +15,7 @@ func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, e
 		return account.Ledger{}, fmt.Errorf("read the login ledger: %w", err)
 	}
 	now := clock.Now()
-	if ledger.Ahead(now) {
+	if ledger.HasFutureTimestamps(now) {
 		ledger = ledger.Rebased(now)
 		if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 			return account.Ledger{}, fmt.Errorf("correct the login ledger: %w", err)

@@ -111,7 +111,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 		if err := a.takePermit(ctx); err != nil {
 			return notNow(), nil //nolint:nilerr // nothing was asked
 		}
-		if verification.Ledger, verification.Looked, err = v.firstLook(ctx, user, a, stored); err != nil {
+		if verification.Ledger, verification.DirectoryAnswered, err = v.firstLook(ctx, user, a, stored); err != nil {
 			return account.Verification{}, err
 		}
 		verification.Asked = true
@@ -131,7 +131,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 	} else if err != nil {
 		return account.Verification{}, err
 	}
-	if verification.Looked && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.WantsSecondLook() {
+	if verification.DirectoryAnswered && verification.Findings.Cause.Delivery == oracle.Answered && verification.Ledger.NeedsSecondLookup() {
 		v.secondLook(ctx, user, a, &verification, func(l account.Ledger, after oracle.UserStatus) account.Ledger {
 			if !fresh {
 				return l
@@ -268,7 +268,7 @@ func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, 
 		return oracle.Findings{}, account.Decision{}, err
 	}
 	flies := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a directory says nothing of a login that may still arrive
-	if ledger = a.applicable(ledger); a.Look != nil && !flies && ledger.TokenNeedsLook() {
+	if ledger = a.applicable(ledger); a.Look != nil && !flies && ledger.TokenNeedsLookup() {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err
 		}

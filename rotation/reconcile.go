@@ -28,7 +28,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 			result.Decision = account.Decision{Denial: account.DenyRotating, Until: at}
 			return Outcome{}, nil
 		}
-		password := cred.Stateable(o)
+		password := cred.PasswordFor(o)
 		if password.IsZero() {
 			result.Missing = true
 			return Outcome{}, nil

@@ -97,7 +97,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 	if cred.Account(*cred.Side(side)) != user {
 		return Outcome{}, ErrOtherAccount
 	}
-	if now := clock.Now(); cred.Ahead(now) {
+	if now := clock.Now(); cred.HasFutureTimestamps(now) {
 		if cred, err = r.save(ctx, cred, cred.Rebased(now), store.Step{}); err != nil {
 			return Outcome{}, err
 		}

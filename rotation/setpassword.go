@@ -28,7 +28,7 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 	case err != nil:
 		return Seen{}, Outcome{Error: directoryError(err), Detail: err.Error(), Fault: err}, nil
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome == oracle.Forbidden:
-		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerWords(look.Answer)}, nil
+		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
 	return found(look)
 }
@@ -36,7 +36,7 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 func found(look timedLookUp) (Seen, Outcome, error) {
 	switch {
 	case !look.Answered():
-		return Seen{}, Outcome{Error: account.DirectorySilent, Detail: account.AnswerWords(look.Answer)}, nil
+		return Seen{}, Outcome{Error: account.DirectorySilent, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Status.Found != oracle.Yes || look.Status.ID == "":
 		return Seen{}, Outcome{Error: account.NoSuchUser}, nil
 	}
@@ -78,7 +78,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	case look.Login == oracle.LoginRefused:
 		return Seen{}, Outcome{Error: account.CurrentRefused}, nil
 	case look.Answer.Outcome == oracle.Forbidden:
-		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerWords(look.Answer)}, nil
+		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome == "": // a ping that was not answered
 		look.Answer = verification.Findings.Cause
 	}

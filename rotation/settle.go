@@ -175,7 +175,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 	}
-	outcome = Outcome{Error: account.OutcomeUnknown, Detail: account.AnswerWords(result.Findings.Cause)}
+	outcome = Outcome{Error: account.OutcomeUnknown, Detail: account.AnswerText(result.Findings.Cause)}
 	if account.Allow(result.Ledger, cred.Policy, by, clock.Now()).Denial.NeedsPerson() {
 		outcome, err = r.unresolved(ctx, cred, outcome)
 		return outcome, false, err
@@ -242,7 +242,7 @@ func (r *Rotator) tryKept(ctx context.Context, cred account.Credential, side acc
 	case oracle.LoginRefused:
 		return Outcome{}, true, nil
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
-		_, err = r.save(ctx, cred, cred.KeptLater(r.source.Jitter(), now), store.Step{})
+		_, err = r.save(ctx, cred, cred.CandidatesPostponed(r.source.Jitter(), now), store.Step{})
 		return Outcome{}, false, err
 	}
 	_, err = r.save(ctx, cred, cred.Stated(side, candidate.Password, candidate.Own, clock.Earlier(candidate.Deadline, now), result.Began, now), store.Step{

@@ -51,12 +51,12 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 		return nil, verified.err
 	case verified.refusal != oracle.NotRefused:
 		return nil, usererror.New(usererror.TokenDenied, "nothing was stored, because the identity domain issues no token for %s (%s): check that the user is in that domain, active and with the same spelling, and read signers/%s",
-			m.Entry.Username, account.AnswerWords(f.Cause), m.Entry.Signer)
+			m.Entry.Username, account.AnswerText(f.Cause), m.Entry.Signer)
 	case f.Login == oracle.LoginRefused:
 		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
 			m.Entry.Username, oracle.Host(m.Entry.ServerURL), m.Entry.Signer)
 	case f.Login != oracle.LoginAccepted:
-		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerWords(f.Cause))
+		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause))
 	}
 	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) > 0 {
 		return nil, usererror.New(usererror.NoPrivilege, "nothing was stored: the token works, but the user has no privilege for %s: grant a role that has it, or deselect the module", strings.Join(forbidden, ", "))

@@ -119,7 +119,7 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 			return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401). They may be right, because the account was unlocked recently and Oracle's API may refuse it until %s; "+
 				"%s in a row now: if the password is right, store it with verify_connection=false, and the engine verifies it later", clock.Stamp(until), refusedLogins(hold.Refused))
 		}
-		if words := account.DirectoryWords(verification.Ledger); words != "" {
+		if words := account.DirectoryText(verification.Ledger); words != "" {
 			return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401):%s %s in a row now", words, refusedLogins(hold.Refused))
 		}
 		return usererror.New(usererror.LoginRefused, "nothing was stored, because Oracle refused this user name and password (HTTP 401) and gave no reason: they may be wrong, the account may be locked, expired or disabled, or a sign-on policy may ask for a second factor; "+

@@ -14,7 +14,7 @@ var Start = time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC)
 // Spent is a ledger after logins that ended so, an hour apart, the last at start. A directory has shown that it
 // sees them.
 func Spent(logins ...account.Charge) account.Ledger {
-	l := account.Ledger{Counts: true}
+	l := account.Ledger{DirectorySeesLogins: true}
 	for i, c := range logins {
 		at := Start.Add(time.Duration(i-len(logins)+1) * time.Hour)
 		state := c.State

@@ -35,7 +35,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 	failure := ""
 	if !done {
 		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
-		m.vault.Logger().Warn("a certificate could not be imported into the identity domain", "signer", name, "alias", key.Alias, "error", account.AnswerWords(answer))
+		m.vault.Logger().Warn("a certificate could not be imported into the identity domain", "signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}
 	late, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -69,7 +69,7 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 			if answer.Outcome == oracle.Rows {
 				continue
 			}
-			result.Why = account.AnswerWords(answer)
+			result.Why = account.AnswerText(answer)
 			asks = answer.Delivery == oracle.Answered // stop if the domain does not answer
 		}
 		result.Left = append(result.Left, key.Alias)

@@ -26,7 +26,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 		}
 		now := time.Now().UTC()
 		step, at := signer.ToAccount().Next(now)
-		if step == account.SignerRests || at.After(now) {
+		if step == account.SignerIdle || at.After(now) {
 			return nil
 		}
 		limited, cancel := m.jobs.LoginContext(ctx) // for each step, so that a slow one does not fail the next
@@ -50,7 +50,7 @@ func (m *Manager) doSigner(ctx context.Context, name string, step account.Signer
 		return m.destroyKeys(ctx, name, now)
 	case account.ImportKey:
 		return m.importKey(ctx, name, now)
-	case account.SignerRests:
+	case account.SignerIdle:
 	}
 	return nil
 }
@@ -125,7 +125,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 			answer := m.removeCertificate(ctx, signer, k)
 			if removed = answer.Outcome == oracle.Rows; !removed {
 				failures[k.Alias] = account.DirectoryFailure(signer.Signer.Directory, answer)
-				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerWords(answer))
+				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
 		}
 		if removed || signer.Signer.MayForget(k.SigningKey, now) {

@@ -35,7 +35,7 @@ func DomainGaveNone(err error) bool {
 }
 
 func (e NoTokenError) Error() string {
-	words := account.AnswerWords(e.Answer)
+	words := account.AnswerText(e.Answer)
 	if e.Refusal == oracle.NotRefused {
 		return "the identity domain could not be queried for a token (" + words + "): try again in " + max(askPause, e.Answer.RetryAfter).Round(time.Second).String()
 	}

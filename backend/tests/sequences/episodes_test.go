@@ -178,7 +178,7 @@ func (w *world) bySecondTry(name string, l account.Ledger, p account.Policy) (ti
 	end, comes := holdEnds(l, p)
 	s := w.truth(name)
 	blocked := s.FailedInARow >= w.stage.Pod.Switches().LockThreshold-1
-	soon := l.Counted && w.lag() > 0 // the second try may come an hour after the first, and within the lag
+	soon := l.DirectoryCountedRefusal && w.lag() > 0 // the second try may come an hour after the first, and within the lag
 	if !comes || blocked || soon || w.untriedKept(name) >= p.LoginFailureBudget-ownOf(l) || w.strange[name] || l.SeenLocked || l.SeenInactive || !l.Lifted.IsZero() || l.NewPassword || w.lag() > time.Until(end) {
 		return 0, false
 	}
@@ -188,7 +188,7 @@ func (w *world) bySecondTry(name string, l account.Ledger, p account.Policy) (ti
 // byEvidence is when a directory that counts has shown that nothing stands against a login.
 func (w *world) byEvidence(name string, l account.Ledger, p account.Policy) (time.Duration, bool) {
 	stored, _ := w.gl()
-	if stored.Directory == "" || !l.Counts || !l.Counted && refusedIn(l) > 0 || w.truth(name).FailedInARow > 0 || w.lag() > 0 || !w.directoryAnswers() {
+	if stored.Directory == "" || !l.DirectorySeesLogins || !l.DirectoryCountedRefusal && refusedIn(l) > 0 || w.truth(name).FailedInARow > 0 || w.lag() > 0 || !w.directoryAnswers() {
 		return 0, false
 	}
 	if p.HoldPeriod == 0 && refusedIn(l) > 0 || w.untriedKept(name) > 0 && ownOf(l) < p.LoginFailureBudget {

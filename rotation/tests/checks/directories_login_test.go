@@ -104,7 +104,7 @@ func TestADirectoryIsPinged(t *testing.T) {
 			time.Sleep(time.Hour)
 		}
 		logins, _ := directory.asked()
-		if logins != 2 || b.pod.pinged != 2 || len(notes) != 3 || notes[1].Detail != account.AnswerWords(silence) || notes[2].State != account.DirectoryOK || len(b.ownLedger().Charges) != 0 {
+		if logins != 2 || b.pod.pinged != 2 || len(notes) != 3 || notes[1].Detail != account.AnswerText(silence) || notes[2].State != account.DirectoryOK || len(b.ownLedger().Charges) != 0 {
 			t.Errorf("%d logins, %d pings, noted %+v", logins, b.pod.pinged, notes)
 		}
 	})

@@ -100,7 +100,7 @@ func TestForeignFailuresOfASilentDirectory(t *testing.T) {
 	s := accounttest.Snapshot()
 	accounttest.WithForeign(2)(&s)
 	accounttest.WithView(accounttest.Counted(2))(&s)
-	if r := account.Looked(s, account.Verification{Ledger: s.Ledger.NotAnswered(), Asked: true}, accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
+	if r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger.NotAnswered(), Asked: true}, accounttest.Start.Add(accounttest.Shortly)); r.ForeignFailures != nil || !r.DirectorySilent {
 		t.Errorf("recorded as %+v", r)
 	}
 }

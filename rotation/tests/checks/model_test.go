@@ -128,7 +128,7 @@ func (m *model) recovers(dice *rand.Rand) {
 		a.Unlock()
 		time.Sleep(a.Lag)
 		m.runs(2 * time.Hour)
-		trusted := m.ledger().Counts && (m.ledger().Counted || account.HoldOf(m.ledger(), m.Snapshot("gl").Policy, time.Now()).Refused == 0)
+		trusted := m.ledger().DirectorySeesLogins && (m.ledger().DirectoryCountedRefusal || account.HoldOf(m.ledger(), m.Snapshot("gl").Policy, time.Now()).Refused == 0)
 		time.Sleep(time.Second)
 		a.Try(a.Password, "")
 		m.say("somebody else logged in")

@@ -51,7 +51,7 @@ func TestTwoLooksAroundALogin(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				one := recentBehind("gl")
-				one.Ledger.Counts = tt.counts
+				one.Ledger.DirectorySeesLogins = tt.counts
 				directory, pod := newDirectory(tt.before), &fakePod{findings: []oracle.Findings{tt.login}}
 				directory.byToken = true
 				pod.onSurvey = func() { directory.sees(tt.after) }
@@ -59,11 +59,11 @@ func TestTwoLooksAroundALogin(t *testing.T) {
 				if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 					t.Fatal(err)
 				}
-				if counted := b.db.ledger(one).Counted; counted != (name == "refused, and the count rose" || name == "known, and refused") {
+				if counted := b.db.ledger(one).DirectoryCountedRefusal; counted != (name == "refused, and the count rose" || name == "known, and refused") {
 					t.Errorf("it counted the refused one: %v", counted)
 				}
-				if l := b.db.ledger(one); l.Counts != tt.sees || directory.tokens != tt.looks {
-					t.Errorf("it sees logins: %v, asked %d times", l.Counts, directory.tokens)
+				if l := b.db.ledger(one); l.DirectorySeesLogins != tt.sees || directory.tokens != tt.looks {
+					t.Errorf("it sees logins: %v, asked %d times", l.DirectorySeesLogins, directory.tokens)
 				}
 			})
 		})
@@ -86,7 +86,7 @@ func TestALookThatAnotherProcessOvertook(t *testing.T) {
 		if _, err := b.check(t, "gl", account.ByEngine); err != nil {
 			t.Fatal(err)
 		}
-		if l := b.db.ledger(one); l.Counts || l.Revision != 8 || b.pod.surveys != 1 {
+		if l := b.db.ledger(one); l.DirectorySeesLogins || l.Revision != 8 || b.pod.surveys != 1 {
 			t.Errorf("after %d logins %+v", b.pod.surveys, l)
 		}
 	})
@@ -145,7 +145,7 @@ func TestLookedKeepsARefusal(t *testing.T) {
 		s := accounttest.Snapshot()
 		accounttest.WithLogin(tt.login)(&s)
 		accounttest.WithView(tt.view)(&s)
-		r := account.Looked(s, account.Verification{Ledger: s.Ledger, Looked: true}, accounttest.Start.Add(3*time.Hour))
+		r := account.RecordAfterLookup(s, account.Verification{Ledger: s.Ledger, DirectoryAnswered: true}, accounttest.Start.Add(3*time.Hour))
 		if r.Login != tt.want || r.DirectorySilent || !r.LastSuccess.Equal(s.Record.LastSuccess) {
 			t.Errorf("%s: %+v", name, r)
 		}

@@ -42,7 +42,7 @@ func TestMayBegin(t *testing.T) {
 	now := accounttest.Start.Add(time.Hour)
 	directory, self := credential(account.MethodDirectory), credential(account.MethodSelf)
 	shown := func(attempts int) account.Ledger {
-		return accounttest.See(account.Ledger{Counts: true}, accounttest.Counted(attempts), now)
+		return accounttest.See(account.Ledger{DirectorySeesLogins: true}, accounttest.Counted(attempts), now)
 	}
 	withPending := account.Ledger{}.Charged(account.Charge{ID: "x", By: account.ByEngine, Time: now, Deadline: now.Add(30 * time.Second)})
 	longAgo := account.Ledger{}.Charged(account.Charge{ID: "x", By: account.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start.Add(30 * time.Second)})

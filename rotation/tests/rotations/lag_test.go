@@ -87,12 +87,12 @@ func TestARefusalThatWasTheEnvironmentsFault(t *testing.T) {
 	p := account.DefaultPolicy()
 	seenIt := func(attempts int, limit *int) account.Ledger {
 		l := accounttest.Spent(accounttest.EngineRefused)
-		l.Counted = true
+		l.DirectoryCountedRefusal = true
 		return accounttest.See(l, accounttest.With(accounttest.Counted(attempts), func(v *oracle.UserStatus) { v.Rules.LockAfter = limit }), accounttest.Start.Add(time.Minute))
 	}
 	five, three, never := 5, 3, 0
 	uncountedIt := seenIt(1, &five)
-	uncountedIt.Counted = false
+	uncountedIt.DirectoryCountedRefusal = false
 	short := p
 	short.HoldPeriod = 10 * time.Minute
 	noSecond := p

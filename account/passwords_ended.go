@@ -1,0 +1,55 @@
+package account
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// PasswordLoginsEnded reports whether Oracle refuses the password of a user whose token works, and nothing shows another
+// cause. Evidence takes precedence over password_end_date.
+func (s Snapshot) PasswordLoginsEnded() bool {
+	if s.Token == nil || s.Integration.NoPassword {
+		return false
+	}
+	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
+	token := s.TokenRecord()
+	worked := token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)) ||
+		token.LastSuccess.After(at) // a later refusal of the token does not undo this evidence
+	past := !s.PasswordsEnd.IsZero() && !token.LastSuccess.Before(s.PasswordsEnd)
+	if !refused || !worked || s.Ledger.explained(past || s.Ledger.budgetSpent(s.Policy) || s.Ledger.inARowSpent(time.Time{})) || s.setElsewhere() || s.othersLoggedIn() {
+		return false
+	}
+	return past || !s.own().UserRefused && !s.expired(at)
+}
+
+// othersLoggedIn reports whether another user has logged in to the pod by password since this password was first refused.
+func (s Snapshot) othersLoggedIn() bool {
+	return slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool {
+		return c.State == ChargeRefused && c.For == s.Integration.Subject() && s.PodLogin.After(c.Time)
+	})
+}
+
+// explained reports whether a directory shows why the password is refused, or a retry after an unlock is still to come.
+func (l Ledger) explained(noRetry bool) bool {
+	status, fresh := l.Evidence()
+	return fresh && hasProblem(status) || !noRetry && !l.Lifted.IsZero()
+}
+
+// triedAgainAt returns when to retry the password after password logins seem to have ended. A lock has the same symptoms, but has
+// expired by then.
+func (s Snapshot) triedAgainAt() time.Time {
+	at, _ := s.Ledger.refusalOf(s.Integration.Subject())
+	return at.Add(longestLock + clock.MaxStep + s.Policy.UnlockDelay)
+}
+
+// PasswordChecksSuspended reports whether password checks are suspended because password logins seem to have ended and tokens are now refused
+// too. The account may be locked for as long as that lasts.
+func (s Snapshot) PasswordChecksSuspended() bool { return s.PasswordLoginsEnded() && s.userRefused() }
+
+// userRefused reports whether the domain denies the user a token or the pod refuses it.
+func (s Snapshot) userRefused() bool {
+	r := s.TokenRecord()
+	return s.Token != nil && (r.Login == LoginRefused || r.Cause == ReasonTokenDenied)
+}

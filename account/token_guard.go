@@ -1,0 +1,141 @@
+package account
+
+import (
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// TokenYields reports whether the engine tests no token until the password has logged in. While the pod refuses both, more
+// tokens would use up the logins with which the password recovers.
+func (s Snapshot) TokenYields() bool {
+	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool { return c.TokenSince })
+	return s.Access() == AccessBoth && s.Ledger.refusedTokens() > 0 && !tokensOutlivedPassword
+}
+
+// TokenDueAt returns the time of the next token check: the next slot, or an hour after a failure. If the pod refuses tokens, the
+// delays grow, because refusals may count towards a lock.
+func (s Snapshot) TokenDueAt(now time.Time) time.Time {
+	if s.Token == nil {
+		return time.Time{}
+	}
+	due := s.NextSlot(now)
+	switch r := s.TokenRecord(); {
+	case s.Token.Record.Of != s.TokenSubject():
+		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the pair has swapped
+			due = now
+		}
+	case !r.RetryAt.IsZero():
+		due = clock.Earlier(due, r.RetryAt)
+	case s.signerRecovered():
+		due = clock.Earlier(due, s.Token.Signer.Health.Since)
+	case s.TokenYields():
+	case r.Login == LoginRefused:
+		decision := AllowToken(s.Ledger, now)
+		if decision.Denial == Allowed || decision.Denial == DenyInFlight {
+			due = clock.Later(s.freshTokenAt(r), decision.Until)
+		} else if s.Integration.Directory != "" { // the directory may allow another token
+			due = clock.Later(due, s.freshTokenAt(r))
+		} // otherwise scheduled checks send no token to the pod
+	case r.Cause == ReasonTokenDenied || r.Failures > 0:
+		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
+	}
+	return clock.Later(due, s.Integration.PausedUntil)
+}
+
+// freshTokenAt returns when to send another token to a pod that refused the last one: after 1, 5 and then 25 hours. The delay drops
+// to an hour if the signer has recovered since.
+func (s Snapshot) freshTokenAt(r Record) time.Time {
+	const longer, longest = 5, 3
+	pause := keyRetry
+	for range min(s.Ledger.refusedTokens(), longest) - 1 {
+		pause *= longer
+	}
+	at := r.LastCheck.Add(pause)
+	if health := s.Token.Signer.Health; health.State == SignerOK && health.Since.After(r.LastCheck) {
+		at = clock.Earlier(at, clock.Later(health.Since, r.LastCheck.Add(keyRetry)))
+	}
+	return at
+}
+
+// AllowToken decides whether a fresh access token may be sent to the pod. It is unknown whether Oracle counts refused tokens
+// towards a lock, so they are charged like logins. A hold on the password does not apply, because a token shows whether the
+// password is at fault. Refusals before the last accepted token do not count.
+func AllowToken(l Ledger, now time.Time) Decision {
+	if end := l.InFlightUntil(now); now.Before(end) {
+		return Decision{Denial: DenyInFlight, Until: end}
+	}
+	if l.observedDenial() == DenyLastAttempt {
+		return Decision{Denial: DenyLastAttempt}
+	}
+	if l.refusedSinceToken() >= maxInARow && !l.sparesToken() {
+		return Decision{Denial: DenyInARow}
+	}
+	return Decision{By: ByEngine}
+}
+
+// TokenNeedsLookup reports whether another token is allowed only if a new directory lookup permits it.
+func (l Ledger) TokenNeedsLookup() bool {
+	return l.observedDenial() == DenyLastAttempt || l.refusedSinceToken() >= maxInARow
+}
+
+// refusedSinceToken counts the logins and tokens in a row that were refused or lost since the pod accepted a token, or since the end
+// of the last lock.
+func (l Ledger) refusedSinceToken() int {
+	n, unlocked := 0, l.lockEnds()
+	for _, c := range l.Charges {
+		if !c.TokenSince && !c.Time.Before(unlocked) {
+			n++
+		}
+	}
+	return n
+}
+
+// sparesToken reports whether a directory that sees the user's logins shows enough attempts left to risk a refused token.
+func (l Ledger) sparesToken() bool {
+	left, known := l.attemptsLeft()
+	return known && l.DirectorySeesLogins && left > sparedAttempts
+}
+
+// TokenSettled returns the ledger after a token check. An accepted token clears the token charges and allows further tokens.
+// Password charges stay, because Oracle may still count them.
+func (l Ledger) TokenSettled(charge Charge, login oracle.LoginResult, now time.Time) Ledger {
+	l = l.Refunded(charge.ID)
+	switch login {
+	case oracle.LoginRefused:
+		charge.State, charge.Time, charge.Deadline = ChargeRefused, now, clock.Earlier(charge.Deadline, now)
+		l.Charges = append(l.Charges, charge)
+		if l.refusedTokens() > maxInARow { // a directory allowed the extra token; keep the list bounded
+			first := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.Token })
+			l.Charges = slices.Delete(l.Charges, first, first+1)
+		}
+	case oracle.LoginAccepted:
+		l = l.withoutTokens()
+		for i := range l.Charges {
+			l.Charges[i].TokenSince = true
+		}
+	case oracle.LoginUnanswered, oracle.LoginUnproved:
+	}
+	return l
+}
+
+func (l Ledger) refusedTokens() int {
+	n := 0
+	for _, c := range l.Charges {
+		if c.Token && c.State == ChargeRefused {
+			n++
+		}
+	}
+	return n
+}
+
+func (l Ledger) withoutTokens() Ledger {
+	for _, c := range l.Charges {
+		if c.Token {
+			l = l.Refunded(c.ID)
+		}
+	}
+	return l
+}

@@ -1,0 +1,94 @@
+package account
+
+import (
+	"slices"
+	"time"
+)
+
+// TokenVerdict returns the verdict for token access, which uses the same states as password access.
+func TokenVerdict(s Snapshot, now time.Time) Verdict {
+	v := judgeToken(s, now).classified()
+	v.Message = v.Reason.row().text(messageInput{s, s.TokenRecord(), v, now, true})
+	return v
+}
+
+// judgeToken is like TokenVerdict, but leaves out the state, severity and message.
+func judgeToken(s Snapshot, now time.Time) Verdict {
+	if s.Token == nil {
+		return Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence}
+	}
+	r, signer := s.TokenRecord(), s.Token.Signer
+	ends := signer.CertificateEnds()
+	verdict := Verdict{Confidence: Confirmed, Expiry: ends, byToken: true}
+	switch {
+	case s.Integration.Disabled:
+		verdict.Reason = ReasonDisabled
+	case signer.Disabled:
+		verdict.Reason = ReasonSignerDisabled
+	case s.Token.NotServed != nil:
+		verdict.Reason = ReasonNotSigned
+	case !ends.IsZero() && !now.Before(ends):
+		verdict.Reason = ReasonCertificateExpired
+	case signer.State() == SignerRefused || ends.IsZero(),
+		signer.State() == SignerUnreachable && r.AtDomain:
+		verdict.Reason = ReasonSigner
+	case r.Login == LoginRefused:
+		verdict.Reason = ReasonTokenRefused
+	case r.Cause == ReasonTokenDenied:
+		verdict.Reason = ReasonTokenDenied
+	case !s.HostAllowed:
+		verdict.Reason = ReasonHostNotAllowed
+	case r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Failures >= s.Policy.FailureThreshold):
+		verdict.Reason = r.Cause
+	default:
+		verdict = tokenWorks(s, r, now, verdict)
+	}
+	return verdict
+}
+
+// tokenWorks completes the verdict if neither the signer nor the pod prevents token access.
+func tokenWorks(s Snapshot, r Record, now time.Time, verdict Verdict) Verdict {
+	if limited, found := moduleWithheld(s, r, now); found {
+		verdict.Reason = limited.Reason
+		return verdict
+	}
+	if from := s.Token.Signer.WarnFrom(); r.Login == LoginAccepted && !from.IsZero() && !now.Before(from) {
+		verdict.Reason = ReasonCertificateExpiring
+		return verdict
+	}
+	if well, found := loggedIn(s, r, now); found {
+		verdict.Reason = well.Reason
+		return verdict
+	}
+	verdict.Reason, verdict.Confidence = ReasonNeverChecked, NoConfidence
+	return verdict
+}
+
+// withToken combines the verdict of the password with that of tokens. Trouble with the kind of access that applications use
+// decides the state. Trouble with the other kind is a warning.
+func withToken(s Snapshot, v Verdict, now time.Time) Verdict {
+	if s.Token == nil {
+		return v
+	}
+	token, used := judgeToken(s, now).classified(), inUse(s.Usage.Token, now)
+	switch {
+	case v.Severity == SeverityCritical:
+		aboutPassword := slices.Contains([]State{StateRejected, StateExpired, StateExpiring, StateMustChange}, v.State)
+		if aboutPassword && used && !inUse(s.Usage.Password, now) && token.Severity != SeverityCritical && s.TokenRecord().Login == LoginAccepted {
+			return Verdict{Reason: ReasonPasswordTrouble, Confidence: v.Confidence}
+		}
+	case used && (token.Severity == SeverityCritical || token.Severity == SeverityWarning && v.Severity == SeverityOK):
+		return token
+	case v.Severity == SeverityOK && token.Severity == SeverityCritical:
+		v.Reason = ReasonTokenTrouble
+	}
+	return v
+}
+
+// tokenChangesAt returns the times at which the token verdict changes without a check.
+func (s Snapshot) tokenChangesAt() []time.Time {
+	if s.Token == nil {
+		return nil
+	}
+	return []time.Time{s.Token.Signer.WarnFrom(), s.Token.Signer.CertificateEnds()}
+}
