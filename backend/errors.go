@@ -24,7 +24,7 @@ func errorResponse(err error) (*logical.Response, error) {
 		return nil, logical.CodedError(user.Code.Status(), user.Text)
 	case errors.As(err, new(tokens.PacedError)): // Vault's clients retry a 503
 		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
-	case tokens.DomainGaveNone(err): // Vault uses 502 for the failure of an upstream service
+	case tokens.IsNoToken(err): // Vault uses 502 for the failure of an upstream service
 		return nil, logical.CodedError(http.StatusBadGateway, err.Error())
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, logical.CodedError(http.StatusServiceUnavailable,

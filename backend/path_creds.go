@@ -160,7 +160,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 	if entry.Method() == account.MethodNone {
 		return
 	}
-	snapshot, err := b.cache.SnapshotSoon(ctx, name, entry)
+	snapshot, err := b.cache.PartialSnapshot(ctx, name, entry)
 	maps.Copy(data, rotationFields(snapshot.Policy, snapshot.RotationBasis(), time.Now()))
 	if err != nil {
 		data["ttl"] = seconds(account.MinCredentialTTL)

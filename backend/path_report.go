@@ -70,7 +70,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 		return nil, usererror.BadRequest("limit must be from 1 to %d", maxReportLimit)
 	}
 	now := time.Now()
-	b.engine.BringUpToDate(now)
+	b.engine.MarkStateChanges(now)
 	all, err := b.cache.Changed(get(req.fields, "since", ""))
 	if err != nil {
 		return nil, err

@@ -73,7 +73,7 @@ func (b *backend) syncManager(ctx context.Context, req request) *logical.Respons
 // after concurrent writes the manager has the latest schedule.
 func (b *backend) syncJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
 	registers = true
-	err = b.engine.PolicyInTurn(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
+	err = b.engine.WithPolicyLock(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
 		if job := jobOf(mountPoint, name, p); job != nil {
 			_, err := b.System().RegisterRotationJob(ctx, job)
 			return err

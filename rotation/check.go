@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// Surveyor logs in and asks the modules.
+// A Surveyor logs in to a pod and probes its modules.
 type Surveyor interface {
 	Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings
 }
@@ -28,7 +28,7 @@ type Checker struct {
 	directories *DirectoryClient
 
 	mu      sync.Mutex
-	running map[string]int // checks by name: of a pair, two
+	running map[string]int // running checks by integration; a pair can have two
 }
 
 // NewChecker returns a Checker.
@@ -57,10 +57,10 @@ func (c *Checker) begin(name string) (end func()) {
 	}
 }
 
-// ErrOtherAccount ends a check whose integration was given to another user or pod while it waited.
+// ErrOtherAccount is returned if the entry's user or pod changed while the caller waited for the account's lock.
 var ErrOtherAccount = usererror.New(usererror.Conflict, "somebody else changed the user at the same time: read the status, then try again")
 
-// errRotating ends a check of a password that may not be the live one.
+// errRotating cancels the check of a password that a rotation may have replaced.
 var errRotating = errors.New("a rotation is running")
 
 // CheckOptions configure a check.
@@ -87,7 +87,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 		options.Permit = nil // keep the permit until all requests are done
 	}
 	if byToken {
-		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.restsPassword(name, options.By) {
+		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.skipsPassword(name, options.By) {
 			return account.Decision{}, err
 		}
 	}
@@ -109,7 +109,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 		return true
 	case snapshot.Integration.NoPassword:
 		return false
-	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // somebody asked
+	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // a requested check, not a scheduled one
 		return true
 	}
 	now := time.Now()
@@ -117,13 +117,13 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	return !due.IsZero() && !due.After(now)
 }
 
-// restsPassword reports whether the token check's result makes the engine skip the password.
-func (e *Engine) restsPassword(name string, by account.Initiator) bool {
+// skipsPassword reports whether the token check's result makes the engine skip the password.
+func (e *Engine) skipsPassword(name string, by account.Initiator) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	return found && by != account.ByPerson && snapshot.PasswordChecksSuspended()
 }
 
-// checkPair checks both accounts of a pair at once. The decision is that of the account that applications read.
+// checkPair checks both accounts of a pair concurrently, and returns the decision for the current one.
 func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	standby := options
 	standby.Side = account.SideStandby
@@ -141,21 +141,21 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
 	decision, err := e.checker.Check(limited, name, options)
-	if err != nil || decision.Denial == account.DenyRotating || !e.keptMayBeLive(name, options.Side) {
+	if err != nil || decision.Denial == account.DenyRotating || !e.hasCandidateToTry(name, options.Side) {
 		return decision, err
 	}
-	if options.Permit != nil && options.Permit.Take(limited) != nil { // the guard held the check back before it took one
+	if options.Permit != nil && options.Permit.Take(limited) != nil { // a check that the guard denied has no permit yet
 		return decision, nil
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-	if _, err := e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.keptMayBeLive(name, options.Side) }); err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
+	if _, err := e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) }); err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
 		return decision, err
 	}
 	return decision, nil
 }
 
-// keptMayBeLive reports whether the stored password was refused while there is one that Oracle may have set late.
-func (e *Engine) keptMayBeLive(name string, side account.Side) bool {
+// hasCandidateToTry reports whether the stored password was refused and there is a candidate that Oracle may have set late.
+func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	entry, _ := e.cache.EntryOf(name)
 	kept := entry.Kept()
@@ -182,11 +182,11 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	now := time.Now()
 	spent := verification.Decision.Denial == account.Allowed
 	if !spent && !verification.Asked {
-		return verification.Decision, nil // nothing was learned
+		return verification.Decision, nil // no request was sent
 	}
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	err = c.store.SaveRecord(late, seen, verification.Ledger, account.Change{
+	err = c.store.SaveRecord(saveCtx, seen, verification.Ledger, account.Change{
 		At: now, Kind: options.Kind, Actor: options.Actor, Always: spent && options.Kind == account.EventRelease,
 		LoggedIn: verification.LoggedIn(), Decide: func(s account.Snapshot) account.Record {
 			if !spent {

@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// directoryDue returns what a directory needs next, and when. Checks of integrations test most directories, but not a held
-// one, or one that only renews certificates.
+// directoryDue returns a directory's next action and its time. An identity domain needs its own check only if its login failed or
+// it renews certificates; otherwise the checks of its integrations cover it.
 func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {
@@ -39,7 +39,7 @@ func (e *Engine) directoryTimes(name string, now time.Time) (sweep.Times, bool) 
 	return sweep.Times{Host: known.Entry.URL, Due: due}, found
 }
 
-// sweepDirectory does what is due for a directory.
+// sweepDirectory runs a directory's due check or rotation.
 func (e *Engine) sweepDirectory(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
 	if err := permit.Take(ctx); err != nil {
 		result.Reason = string(account.DenyInFlight)

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// LookUps asks directories.
+// LookUps looks up users in directories.
 type LookUps interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp
 	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool)
@@ -67,7 +67,7 @@ var errAnotherDirectory = errors.New("the directory was replaced by another one 
 // errDirectoryRotating prevents logins with a directory password that may have been replaced.
 var errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with its reconcile path")
 
-// errDirectoryHeld: the guard lets the directory spend no login of its own.
+// errDirectoryHeld means that the guard denied the directory's own login.
 var errDirectoryHeld = errors.New("the lockout guard holds the directory's own login: read the directory for the next step")
 
 // isPermission reports whether err means that the directory may not serve the user. A retry would not help.
@@ -80,8 +80,8 @@ func isPermission(err error) bool {
 	return false
 }
 
-// lookUp asks a directory about one of its permitted users. The permission is read again each time: it may
-// have been withdrawn since the integration was written.
+// lookUp queries the directory about an integration's user. It checks the permission each time, because that may have been
+// withdrawn since the integration was written.
 func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
 	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
@@ -89,7 +89,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 	}
 	if look, answered := c.lookUps.LookUpByToken(ctx, target, i.Username); answered {
 		at := clock.Now()
-		c.note(ctx, d, look)
+		c.saveHealth(ctx, d, look)
 		return timedLookUp{look, at}, nil
 	}
 	answered, noted := make(chan answer, 1), make(chan struct{})
@@ -98,17 +98,17 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		defer close(noted)
 		detached, cancel := c.detach(own)
 		defer cancel()
-		look, _, err := c.verify(detached, d.Account(), account.ByEngine, i.Username, func(late context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-			if err := ctx.Err(); err != nil { // nobody waits for the answer any more
+		look, _, err := c.verify(detached, d.Account(), account.ByEngine, i.Username, func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
+			if err := ctx.Err(); err != nil { // the caller has given up
 				return d, target, policy, err
 			}
 			var err error
-			d, target, policy, err = c.permitted(late, i) // its own password may have changed while this waited
+			d, target, policy, err = c.permitted(loginCtx, i) // the directory's password may have changed during the wait
 			return d, target, policy, err
 		})
 		answered <- answer{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
-			c.note(detached, d, look.LookUp)
+			c.saveHealth(detached, d, look.LookUp)
 		}
 	}()
 	select {
@@ -145,11 +145,11 @@ type answer struct {
 	err  error
 }
 
-// note stores a directory's health. A failure is only logged, because the answer is still valid.
-func (c *DirectoryClient) note(ctx context.Context, d account.Directory, look oracle.LookUp) {
-	late, cancel := jobs.SaveContext(ctx) // a look-up that hung took all of ctx
+// saveHealth stores a directory's health. A failure is only logged, because the answer is still valid.
+func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookUp) {
+	saveCtx, cancel := jobs.SaveContext(ctx) // the lookup may have used up ctx
 	defer cancel()
-	if err := c.store.SaveHealth(late, d, look, clock.Now()); err != nil {
+	if err := c.store.SaveHealth(saveCtx, d, look, clock.Now()); err != nil {
 		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
 	}
 }
@@ -170,7 +170,7 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 	case decision.Denial != account.Allowed:
 		return oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.NotSent, Detail: errDirectoryHeld.Error()}
 	}
-	c.note(ctx, d, look.LookUp)
+	c.saveHealth(ctx, d, look.LookUp)
 	return look.Answer
 }
 
@@ -191,7 +191,7 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 	verification, err := c.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
 		d, target, policy, err := load(ctx)
 		subject := account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
-		if d.Written { // a refusal says nothing of the stored one
+		if d.Written { // a refusal is no evidence against the stored secret
 			subject = account.Subject{}
 		}
 		return Attempt{
@@ -205,7 +205,7 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 		}, err
 	})
 	if err == nil && verification.Decision.Denial == account.Allowed && look.Answer.Outcome == "" {
-		look.Answer = verification.Findings.Cause // a ping that was not answered
+		look.Answer = verification.Findings.Cause // the ping failed, so no login was sent
 	}
 	return look, verification.Decision, err
 }

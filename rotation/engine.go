@@ -54,8 +54,8 @@ type Engine struct {
 	locks        keylock.Locks[string] // serializes rechecks, and calls to Vault's rotation manager
 	close        func()
 
-	placing sync.Mutex
-	placed  int64 // the cache's load count when all entries were last scheduled
+	scheduleMu    sync.Mutex
+	scheduledLoad int64 // the cache's load count when all entries were last scheduled
 }
 
 // NewEngine returns an Engine that is idle until Start. If client or jitter is nil, it uses a real client or random jitter.
@@ -136,7 +136,7 @@ func (e *Engine) Stop(context.Context) {
 // Forget invalidates a storage key that another node wrote.
 func (e *Engine) Forget(_ context.Context, key string) { e.store.Forget(key) }
 
-// Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
+// Cache returns the in-memory copy of the mount.
 func (e *Engine) Cache() *store.Cache { return e.cache }
 
 // Writer returns the operations that write and delete integrations and directories.
@@ -163,15 +163,15 @@ func (e *Engine) Reconcile(ctx context.Context, owner account.Owner, o account.R
 	return e.rotator.Reconcile(ctx, owner, o)
 }
 
-// Resume continues an unfinished rotation, and waits for it as long as a request may.
+// Resume continues an unfinished rotation and waits up to rotateWait for the result.
 func (e *Engine) Resume(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Resume(ctx, owner, o) })
 }
 
-// rotateWait is how long a request waits for its rotation; with reading the status it stays within requestLimit.
+// rotateWait is how long a request waits for its rotation. It leaves time to read the status before the request times out.
 const rotateWait = 40 * time.Second
 
-// RotateNow rotates for a person, and waits for it as long as a request may.
+// RotateNow starts a requested rotation and waits up to rotateWait for the result.
 func (e *Engine) RotateNow(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Rotate(ctx, owner, o) })
 }
@@ -207,9 +207,9 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 	}
 }
 
-// PolicyInTurn takes the lock named turn, and calls do with the current policy.
-func (e *Engine) PolicyInTurn(ctx context.Context, turn, name string, do func(account.Policy) error) error {
-	unlock, err := e.locks.Lock(ctx, turn)
+// WithPolicyLock locks key and calls do with the current version of the named policy.
+func (e *Engine) WithPolicyLock(ctx context.Context, key, name string, do func(account.Policy) error) error {
+	unlock, err := e.locks.Lock(ctx, key)
 	if err != nil {
 		return err
 	}

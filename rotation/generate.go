@@ -61,7 +61,7 @@ func (p *passwordSource) passwordRules(cred account.Credential, username string)
 	return rules
 }
 
-// Jitter implements rotation.PasswordSource.
+// Jitter implements PasswordSource.
 func (p *passwordSource) Jitter() float64 { return p.jitter() }
 
 func randomJitter() float64 {

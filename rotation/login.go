@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// Pinger asks whether a server answers at all, without a password.
+// A Pinger tests whether a server answers, without sending a password.
 type Pinger interface {
 	Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer
 }
@@ -47,18 +47,18 @@ type Attempt struct {
 	Rotation          bool                // a rotation set the password, or may have
 	Owner             string              // set if several owners may share the user
 	Policy            account.Policy
-	Login             func(ctx context.Context) oracle.Findings // spends the login
+	Login             func(ctx context.Context) oracle.Findings // sends the login
 	Permit            sweep.Permit                              // optional; held while requests are sent
-	Directory         string                                    // the ID of the directory that Look asks; empty: none
-	Look              Look                                      // nil: no directory
-	// PasswordSet: the engine has just set the password, or may have; what the directory said before is no evidence.
+	Directory         string                                    // the ID of the directory that Look queries, or empty
+	Look              Look                                      // nil without a directory
+	// PasswordSet means that the engine may just have changed the password, so earlier observations are outdated.
 	PasswordSet bool
 	// Stored is the time of this attempt's last write, which proves that the node was still active.
 	// It is zero if nothing was written.
 	Stored time.Time
-	// Released: a person says that the account is in order, as after an unlock, and no other password may be the live one.
+	// Released means that an operator reported the account as repaired, and only the stored password can be valid.
 	Released bool
-	// Change: the login itself sets a password, with one that was verified right before.
+	// Change means that the request changes the password, logging in with one that was just verified.
 	Change bool
 	// BeforeSend, if not nil, is called after the charge is stored. It cancels the login by returning an error
 	// if another process has taken over. That process writes before it reads the ledger, so one
@@ -119,9 +119,9 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 		verification.Decision = a.allow(ctx, verification.Ledger, by)
 	}
 	switch {
-	case verification.Decision.Denial == account.Allowed: // the charge stores what the directory said
+	case verification.Decision.Denial == account.Allowed: // the observation is stored together with the charge
 	case verification.Asked:
-		return verification, v.note(ctx, user, verification.Ledger)
+		return verification, v.saveObservation(ctx, user, verification.Ledger)
 	default:
 		return verification, nil
 	}
@@ -158,7 +158,7 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: account.Decision{By: account.ByEngine}})
 }
 
-// allow asks the guard, and whether enough time is left for a login.
+// allow returns the guard's decision. It also denies known bad passwords, and a login for which too little time is left.
 func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.Initiator) account.Decision {
 	now := clock.Now()
 	if until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy, now); known && a.NotIfRejected {
@@ -234,9 +234,9 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 
 // settle reads the ledger again and stores the result of a login in it.
 func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	stored, err := v.store.LoadLedger(late, user)
+	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger to settle a charge: %w", err)
 	}
@@ -249,7 +249,7 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	case f.Login == oracle.LoginAccepted && !overtaken:
 		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now)
 	}
-	if err := v.store.StoreLedger(late, user, ledger); err != nil {
+	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("settle the login's charge: %w", err)
 	}
 	return ledger, nil
@@ -267,12 +267,12 @@ func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, 
 	if err != nil {
 		return oracle.Findings{}, account.Decision{}, err
 	}
-	flies := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a directory says nothing of a login that may still arrive
-	if ledger = a.applicable(ledger); a.Look != nil && !flies && ledger.TokenNeedsLookup() {
+	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a lookup is ignored while a login is in flight
+	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err
 		}
-		if err := v.note(ctx, user, ledger); err != nil {
+		if err := v.saveObservation(ctx, user, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err
 		}
 	}
@@ -286,8 +286,8 @@ func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, 
 		return oracle.Findings{}, account.Decision{}, fmt.Errorf("charge the token before it is sent: %w", err)
 	}
 	findings := survey(ctx)
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	err = v.amend(late, user, func(l account.Ledger) account.Ledger { return l.TokenSettled(charge, findings.Login, clock.Now()) })
+	err = v.amend(saveCtx, user, func(l account.Ledger) account.Ledger { return l.TokenSettled(charge, findings.Login, clock.Now()) })
 	return findings, account.Decision{}, err
 }

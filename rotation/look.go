@@ -11,13 +11,13 @@ import (
 )
 
 const (
-	// lookLimit bounds asking a directory, so that one that hangs leaves time for the login.
-	lookLimit = 8 * time.Second
-	// justStored is how long a write proves that this node is active. A failover takes at least as long.
-	justStored = 5 * time.Second
+	// lookupTimeout limits a lookup, so that a hanging directory leaves time for the login.
+	lookupTimeout = 8 * time.Second
+	// activeNodeWindow is how long a write proves that this node is active. A failover takes at least as long.
+	activeNodeWindow = 5 * time.Second
 )
 
-// Look asks a directory about the attempt's user, and says whether it answered.
+// A Look queries a directory about the attempt's user, and reports whether it answered.
 type Look func(ctx context.Context) (Seen, bool)
 
 // Seen is a user's status in a directory, with the time of the answer. A suspended process may store it much later.
@@ -36,13 +36,13 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 	if err != nil {
 		return err
 	}
-	return v.note(ctx, user, ledger)
+	return v.saveObservation(ctx, user, ledger)
 }
 
 // firstLook queries the directory before a login, and returns the updated ledger without storing it. It writes to storage first,
 // so that a node that is no longer active sends no request.
 func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
-	if clock.Now().Sub(a.Stored) > justStored {
+	if clock.Now().Sub(a.Stored) > activeNodeWindow {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
 			return stored, false, fmt.Errorf("note on the login ledger that the directory is asked: %w", err)
 		}
@@ -52,15 +52,15 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 
 // secondLook queries the directory after a login. If that fails, the login's result stands.
 func (v *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger) {
-	a.PasswordSet = false // noted with the charge
+	a.PasswordSet = false // already stored with the charge
 	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
-	if err == nil && v.note(ctx, user, after) == nil {
+	if err == nil && v.saveObservation(ctx, user, after) == nil {
 		verification.Ledger = after
 	}
 }
 
-// note stores a ledger after a look-up.
-func (v *Verifier) note(ctx context.Context, user account.ID, ledger account.Ledger) error {
+// saveObservation stores a ledger after a look-up.
+func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger account.Ledger) error {
 	if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
 	}
@@ -70,7 +70,7 @@ func (v *Verifier) note(ctx context.Context, user account.ID, ledger account.Led
 // look queries the directory and applies the answer to a freshly read ledger. Without an answer, the last observation stops
 // counting. If saw is not nil, it records whether the directory noticed the preceding login.
 func (v *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger) (ledger account.Ledger, answered bool, err error) {
-	limited, cancel := context.WithTimeout(ctx, lookLimit)
+	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	found, answered := a.Look(limited)
 	stored, err := v.store.LoadLedger(ctx, user)

@@ -45,7 +45,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		if err != nil || verified.Decision.Denial != account.Allowed || verified.Findings.Login != oracle.LoginAccepted {
 			return Outcome{}, err
 		}
-		return Outcome{}, r.takeOver(ctx, cred, o, password, &verified)
+		return Outcome{}, r.saveReconciled(ctx, cred, o, password, &verified)
 	})
 	if outcome.Denial != account.Allowed { // the wait for the account's lock timed out
 		result.Decision = account.Decision{Denial: outcome.Denial, Until: outcome.Until}
@@ -53,8 +53,8 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 	return result, err
 }
 
-// takeOver stores the password that Reconcile verified. If it is the rotation's new password, the rotation counts as successful.
-func (r *Rotator) takeOver(ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification) error {
+// saveReconciled stores the password that Reconcile verified. If it is the rotation's new password, the rotation counts as successful.
+func (r *Rotator) saveReconciled(ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification) error {
 	step := store.Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(cred.Side(o.Side).Stored)}
 	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared
 	newOne := password.Equal(cred.Progress.Password) || cred.Progress.Served && password.Equal(cred.Rotating().Stored)

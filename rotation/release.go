@@ -18,11 +18,11 @@ import (
 // ReleaseOptions configure ReleasePod.
 type ReleaseOptions struct {
 	Actor      string
-	CountReset bool // the person states that Oracle counts from 0 again
+	CountReset bool // the operator states that Oracle has reset its failure counts
 }
 
-// ReleasePod tests each held account of a pod with one login of a person. It returns the integrations that were released, and
-// those that are still held when the request has to end.
+// ReleasePod tests each held account of a pod with one login from the operator budget. It returns the integrations that were
+// released, and those that are still held when it stops waiting.
 func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (released, held []string, err error) {
 	if err := e.cache.Load(ctx); err != nil {
 		return nil, nil, err

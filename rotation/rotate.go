@@ -17,7 +17,7 @@ import (
 // maxDrawn limits the passwords generated in one rotation. If Oracle's rules refuse three, more are unlikely to pass.
 const maxDrawn = 3
 
-// RotateOptions say for whom a password is rotated.
+// RotateOptions configure a rotation.
 type RotateOptions struct {
 	By    account.Initiator
 	Actor string
@@ -105,7 +105,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err != nil {
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil)
 	}
-	if cred.Method == account.MethodSelf { // to look itself up, it logged in
+	if cred.Method == account.MethodSelf { // the lookup logged in with the stored password
 		cred = cred.Cloned()
 		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
 	}
@@ -173,7 +173,7 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 	if cred.Progress.Sends > 1 {
 		return r.byLogin(ctx, cred)
 	}
-	cred.Progress.Sends = 0 // it is certain that nothing set it, so there is nothing to keep
+	cred.Progress.Sends = 0 // the password was never set, so it does not become a candidate
 	if outcome.Error == account.PolicyRefused && cred.Progress.Drawn < maxDrawn {
 		o := RotateOptions{By: cred.Progress.By, Actor: cred.Progress.Actor}
 		return r.prepare(ctx, cred, o, cred.Progress.Drawn)
@@ -183,9 +183,9 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 
 // unanswered handles a request that may have set the password. The rotation resumes once Oracle has had time to process it.
 func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	err := r.verifier.amend(late, cred.Account(*cred.Rotating()), func(l account.Ledger) account.Ledger {
+	err := r.verifier.amend(saveCtx, cred.Account(*cred.Rotating()), func(l account.Ledger) account.Ledger {
 		l.Ping = l.Ping || setting.Answer.Delivery == oracle.Unanswered
 		return l.PasswordSet()
 	})
@@ -226,7 +226,7 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 	if err != nil || !p.twice || result.Decision.Denial != account.Allowed || result.Findings.Login != oracle.LoginRefused {
 		return result, err
 	}
-	p.by = account.BySettling // leaves people a login for the repair
+	p.by = account.BySettling // keep an operator login for the repair
 	if account.Allow(result.Ledger, cred.Policy, p.by, clock.Now()).Denial != account.Allowed || !jobs.Sleep(ctx, propagationDelay) {
 		return result, nil
 	}
@@ -278,12 +278,12 @@ func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, 
 	outcome.Error = account.NotProved
 	now := clock.Now()
 	next := cred.Unverified(false, now).Waits(r.source.Jitter(), now)
-	told := store.Step{}
+	step := store.Step{}
 	if cred.Progress.InPhase() != account.PhaseUnverified {
-		told = r.step(cred, nil, false)
+		step = r.step(cred, nil, false)
 	}
-	told.At = now
-	_, err := r.save(ctx, cred, next, told)
+	step.At = now
+	_, err := r.save(ctx, cred, next, step)
 	return outcome, err
 }
 
@@ -313,10 +313,10 @@ func (r *Rotator) fail(ctx context.Context, cred, next account.Credential, outco
 	return outcome, err
 }
 
-// refusedSince reports whether a login with a password was refused since then, and none accepted after it.
+// refusedSince reports whether Oracle refused password at or after since, and has accepted no login afterwards.
 func (r *Rotator) refusedSince(ctx context.Context, cred account.Credential, k account.Passwords, password secret.Value, since time.Time) (bool, error) {
 	user := cred.Account(k)
-	mark, err := r.store.Fingerprint(ctx, user, password)
+	fingerprint, err := r.store.Fingerprint(ctx, user, password)
 	if err != nil {
 		return false, err
 	}
@@ -324,5 +324,5 @@ func (r *Rotator) refusedSince(ctx context.Context, cred account.Credential, k a
 	if err != nil {
 		return false, fmt.Errorf("read the login ledger: %w", err)
 	}
-	return ledger.RejectedSince(mark, since), nil
+	return ledger.RejectedSince(fingerprint, since), nil
 }

@@ -21,9 +21,9 @@ var ErrRunning = usererror.New(usererror.RotationOpen, "a rotation of this name 
 
 // PasswordSource supplies a rotation with passwords and jitter.
 type PasswordSource interface {
-	// Draw makes a password by the owner's policy.
+	// Draw generates a password according to the owner's policy.
 	Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error)
-	// Jitter is a factor for the delay before a retry, from 0.75 to 1.25.
+	// Jitter returns a factor from 0.75 to 1.25 for the delay before a retry.
 	Jitter() float64
 }
 
@@ -51,7 +51,7 @@ func NewRotator(s *store.Store, verifier *Verifier, surveyor Surveyor, directori
 type Outcome struct {
 	Error  account.Failure // why the rotation failed or did not start
 	Denial account.Denial  // why the guard denied the login
-	Until  time.Time       // when to ask again, where that is known
+	Until  time.Time       // when to retry, if known
 	Detail string
 	Fault  error // the cause of Error, if no request was sent
 }
@@ -63,7 +63,8 @@ func (r *Rotator) Running(owner account.Owner) bool {
 	return r.running[owner]
 }
 
-// with calls work while it excludes other rotations of the owner, and other logins of the account on that side.
+// with calls work with the owner's credential, while it excludes other rotations of the owner and other logins of the account on
+// the given side.
 func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Side, work func(cred account.Credential) (Outcome, error)) (Outcome, error) {
 	r.mu.Lock()
 	if r.running[owner] {
@@ -107,43 +108,43 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 
 // save stores a step and returns the updated credential, even if ctx has ended.
 func (r *Rotator) save(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error) {
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	if step.At.IsZero() {
 		step.At = clock.Now()
 	}
-	stored, err := r.store.SaveCredential(late, seen, next, step)
+	stored, err := r.store.SaveCredential(saveCtx, seen, next, step)
 	if err != nil {
 		return stored, fmt.Errorf("store a step of the rotation of %s %q: %w", seen.Owner.Kind, seen.Owner.Name, err)
 	}
 	return stored, nil
 }
 
-// verification is one login of a rotation to make.
+// A verification holds the parameters of one login during a rotation.
 type verification struct {
 	passwords account.Passwords
 	password  secret.Value
 	by        account.Initiator
-	subject   account.Subject // zero: a refusal says nothing of the stored password
+	subject   account.Subject // zero if a refusal is no evidence against the stored password
 	set       bool            // the password was just set, or may have been
 	stored    time.Time       // when this call stored the phase "sent", or zero
 	fresh     bool            // supplied by an operator; skipped if Oracle refused it recently
-	released  bool            // a person says that the account was released, and the stored password is right
+	released  bool            // see Attempt.Released
 	twice     bool            // retry a refusal after propagationDelay
 }
 
-// verify spends one login under the guard. The caller holds the account's lock.
+// verify sends one login under the guard. The caller holds the account's lock.
 func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()
 	user := cred.Account(p.passwords)
-	mark, err := r.store.Fingerprint(limited, user, p.password)
+	fingerprint, err := r.store.Fingerprint(limited, user, p.password)
 	if err != nil {
 		return account.Verification{}, err
 	}
 	a := Attempt{
 		Subject: p.subject, IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint,
-		Fingerprint: mark, Policy: cred.Policy, PasswordSet: p.set, Stored: p.stored, NotIfRejected: p.fresh, Rotation: !p.fresh, Released: p.released,
+		Fingerprint: fingerprint, Policy: cred.Policy, PasswordSet: p.set, Stored: p.stored, NotIfRejected: p.fresh, Rotation: !p.fresh, Released: p.released,
 		BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			return r.login(ctx, cred, oracle.Login{Username: p.passwords.Username, Password: p.password})
@@ -170,7 +171,7 @@ func (r *Rotator) checkNotOvertaken(ctx context.Context, cred account.Credential
 	return nil
 }
 
-// login verifies a password as its owner is used: an integration asks its modules, a directory looks a user up.
+// login tests a password by probing an integration's modules or, for a directory, by looking up a user.
 func (r *Rotator) login(ctx context.Context, cred account.Credential, login oracle.Login) oracle.Findings {
 	if cred.Owner.Kind == account.OwnerIntegration {
 		return r.surveyor.Survey(ctx, cred.Endpoint, login, cred.Integration.Plans())

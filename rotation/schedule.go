@@ -16,7 +16,7 @@ import (
 const (
 	// stateSaveDelay postpones storing a state change until a running check has ended.
 	stateSaveDelay = time.Minute
-	// stateSaveTimeout bounds storing what time alone has changed.
+	// stateSaveTimeout limits the time to store a state change that needed no check.
 	stateSaveTimeout = 10 * time.Second
 )
 
@@ -58,14 +58,14 @@ func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep
 	return result
 }
 
-// loadRetry is how long to wait when storage does not answer at start; Vault is then in trouble itself.
+// loadRetry is the delay before a failed load of the cache is retried.
 const loadRetry = 5 * time.Second
 
 func (e *Engine) loadForSweep(ctx context.Context) bool {
 	for {
 		err := e.cache.Load(ctx)
 		if err == nil {
-			e.due(time.Now()) // places everything
+			e.due(time.Now()) // schedules all entries
 			return true
 		}
 		e.vault.Logger().Error("the sweep could not read the mount and tries again", "error", err)
@@ -80,12 +80,12 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 // due returns the entries whose work or state change may be due. After each load of the cache, it first schedules all entries
 // again.
 func (e *Engine) due(now time.Time) []string {
-	e.placing.Lock()
-	if load := e.cache.LoadCount(); e.placed != load {
+	e.scheduleMu.Lock()
+	if load := e.cache.LoadCount(); e.scheduledLoad != load {
 		e.sweeper.RescheduleAll(store.Labels(e.cache.Find(func(store.Entry) bool { return true })))
-		e.placed = load
+		e.scheduledLoad = load
 	}
-	e.placing.Unlock()
+	e.scheduleMu.Unlock()
 	return e.sweeper.Due(now)
 }
 
@@ -102,10 +102,10 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	if !found {
 		return sweep.Times{}, false
 	}
-	shown, _ := account.StateAt(snapshot, now)
-	wake := shown.ChangesAt
-	if shown.Seq != snapshot.Current().Reported.Seq || e.cache.HasUnsavedRead(name) {
-		wake = now // time, the policy or the settings changed it already; it only has to be stored
+	reported, _ := account.StateAt(snapshot, now)
+	wake := reported.ChangesAt
+	if reported.Seq != snapshot.Current().Reported.Seq || e.cache.HasUnsavedRead(name) {
+		wake = now // the state or usage has already changed and only needs to be stored
 		if e.busy(name) {
 			wake = now.Add(stateSaveDelay)
 		}
@@ -159,14 +159,14 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 			return nil
 		}
 		snapshot := e.cache.SnapshotOfCached(name, stored)
-		shown, _ := account.StateAt(snapshot, now)
+		reported, _ := account.StateAt(snapshot, now)
 		record := snapshot.Current()
-		if record.Reported == shown && !e.cache.HasUnsavedRead(name) {
+		if record.Reported == reported && !e.cache.HasUnsavedRead(name) {
 			return nil
 		}
 		after := snapshot
 		after.Record = record
-		after.Record.Reported = shown
+		after.Record.Reported = reported
 		change := account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine}
 		return tx.PutRecords(ctx, snapshot, after, change)
 	}, store.IntegrationRef(name))
@@ -222,7 +222,7 @@ func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
 	return sweep.Times{Host: signer.Signer.URL, Due: at}, true
 }
 
-// sweepSigner does what is due for a signer.
+// sweepSigner runs a signer's due steps.
 func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
 	result.Action = account.ActionCheck
 	if err := permit.Take(ctx); err != nil {
@@ -236,15 +236,15 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	return result
 }
 
-// BringUpToDate marks the integrations whose state has changed with time, so that the next report includes them.
-func (e *Engine) BringUpToDate(now time.Time) {
+// MarkStateChanges marks the integrations whose state has changed with time, so that the next report includes them.
+func (e *Engine) MarkStateChanges(now time.Time) {
 	var moved []string
 	for _, name := range e.due(now) {
 		k, found := e.cache.Cached(name)
 		if !found {
-			continue // a directory, or deleted just now
+			continue // not an integration, or just deleted
 		}
-		if shown, _ := account.StateAt(e.cache.SnapshotOfCached(name, k), now); shown.Seq != k.Record.Reported.Seq {
+		if reported, _ := account.StateAt(e.cache.SnapshotOfCached(name, k), now); reported.Seq != k.Record.Reported.Seq {
 			moved = append(moved, name)
 		}
 	}

@@ -56,13 +56,13 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	defer cancel()
 	passwords := *cred.Rotating()
 	user := cred.Account(passwords)
-	mark, err := r.store.Fingerprint(limited, user, passwords.Stored)
+	fingerprint, err := r.store.Fingerprint(limited, user, passwords.Stored)
 	if err != nil {
 		return Seen{}, Outcome{}, err
 	}
 	var look timedLookUp
 	verification, err := r.verifier.attempt(limited, user, account.ByEngine, Attempt{
-		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: mark, Policy: cred.Policy,
+		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: fingerprint, Policy: cred.Policy,
 		BeforeSend: func(ctx context.Context) error { return r.checkNotOvertaken(ctx, cred) },
 		Login: func(ctx context.Context) oracle.Findings {
 			look.LookUp = r.directories.lookUps.LookUp(ctx, cred.OwnDirectoryLogin(), passwords.Username)
@@ -79,7 +79,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 		return Seen{}, Outcome{Error: account.CurrentRefused}, nil
 	case look.Answer.Outcome == oracle.Forbidden:
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
-	case look.Answer.Outcome == "": // a ping that was not answered
+	case look.Answer.Outcome == "": // the ping failed, so no login was sent
 		look.Answer = verification.Findings.Cause
 	}
 	return found(look)
@@ -100,13 +100,13 @@ func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Sett
 func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
 	passwords := *cred.Rotating()
 	user := cred.Account(passwords)
-	mark, err := r.store.Fingerprint(ctx, user, passwords.Stored)
+	fingerprint, err := r.store.Fingerprint(ctx, user, passwords.Stored)
 	if err != nil {
 		return oracle.Setting{}, err
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	err = r.verifier.change(ctx, user, Attempt{
-		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: mark, Policy: cred.Policy,
+		Subject: cred.Subject(passwords), IntegrationID: cred.ID, Endpoint: cred.Endpoint, Fingerprint: fingerprint, Policy: cred.Policy,
 		Login: func(ctx context.Context) oracle.Findings {
 			setting = r.setter.SetPassword(ctx, cred.OwnDirectoryLogin(), cred.Progress.UserID, passwords.Username, cred.Progress.Password)
 			return oracle.Findings{Login: setting.Login, Cause: setting.Answer}
@@ -115,7 +115,7 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	if err != nil && setting.Result == oracle.SetNotDone {
 		return setting, err
 	}
-	return setting, nil // what Oracle said counts, also where its charge could not be settled
+	return setting, nil // Oracle's answer counts even if the ledger could not be updated
 }
 
 // setPassword sends a password through the directory, after checking the permission again. An error means that nothing was sent.
@@ -126,13 +126,13 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	}
 	if setting, done := setter.SetPasswordByToken(ctx, target, userID, i.Username, password); done {
 		if setting.Result == oracle.SetDenied {
-			c.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+			c.saveHealth(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		}
 		return setting, nil
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	verification, err := c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
-		if d, target, policy, err = c.permitted(ctx, i); err != nil { // its own password may have changed meanwhile
+		if d, target, policy, err = c.permitted(ctx, i); err != nil { // the directory's password may have changed during the wait
 			return Attempt{}, err
 		}
 		return Attempt{
@@ -146,13 +146,13 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	})
 	switch {
 	case setting.Answer.Outcome != "": // the request's result counts even if storing it failed
-		c.note(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
+		c.saveHealth(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		return setting, nil
 	case err != nil:
 		return setting, err
 	case verification.Decision.Denial != account.Allowed:
 		return setting, errDirectoryHeld
 	}
-	setting.Answer = verification.Findings.Cause // a ping that was not answered
+	setting.Answer = verification.Findings.Cause // the ping failed, so no login was sent
 	return setting, nil
 }

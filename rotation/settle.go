@@ -25,7 +25,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		return r.resumePrepared(ctx, cred, now)
 	case account.PhaseSent, account.PhaseUnresolved:
 		if at := cred.Progress.SettlesAt(); now.Before(at) {
-			return Outcome{Error: account.AnswerLost, Until: at}, nil // it may still be carried out, by a process that lives
+			return Outcome{Error: account.AnswerLost, Until: at}, nil // another process may still send the request
 		}
 		if cred.Progress.InPhase() == account.PhaseSent {
 			return r.settle(ctx, cred)
@@ -77,7 +77,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	switch {
 	case err != nil:
 		return Outcome{}, err
-	case outcome.Error != account.NoFailure: // without the directory, logins tell
+	case outcome.Error != account.NoFailure: // the directory is unavailable, so only logins can decide
 		return r.byLogin(ctx, cred)
 	}
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
@@ -116,7 +116,7 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 			return outcome, err
 		}
 		if tried = true; by == account.ByPerson { // a release uses only one login
-			return r.later(ctx, cred, Outcome{Error: account.OutcomeUnknown})
+			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
 	if !tried {
@@ -139,7 +139,7 @@ func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 	})
 }
 
-// tryOne spends one login on a password that may be the live one. next says that Oracle refused it.
+// tryOne logs in once with a password that may be valid. next reports whether Oracle refused it.
 func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Rotating()
 	p := verification{passwords: passwords, password: password, by: by}
@@ -157,7 +157,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 			outcome, err = r.unresolved(ctx, cred, outcome)
 			return outcome, false, err
 		}
-		outcome, err = r.later(ctx, cred, outcome)
+		outcome, err = r.postpone(ctx, cred, outcome)
 		return outcome, false, err
 	}
 	switch result.Findings.Login {
@@ -180,12 +180,12 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		outcome, err = r.unresolved(ctx, cred, outcome)
 		return outcome, false, err
 	}
-	outcome, err = r.later(ctx, cred, outcome)
+	outcome, err = r.postpone(ctx, cred, outcome)
 	return outcome, false, err
 }
 
-// later schedules another attempt to resolve the rotation.
-func (r *Rotator) later(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
+// postpone schedules another attempt to resolve the rotation.
+func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
 	next := cred.Waits(r.source.Jitter(), now)
 	next.LastError, next.LastErrorDetail = outcome.Error, outcome.Detail
@@ -199,7 +199,7 @@ func (r *Rotator) later(ctx context.Context, cred account.Credential, outcome Ou
 // unresolved keeps all passwords and leaves the decision to an operator.
 func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.InPhase() == account.PhaseUnresolved {
-		return r.later(ctx, cred, outcome)
+		return r.postpone(ctx, cred, outcome)
 	}
 	next := cred.Waits(r.source.Jitter(), clock.Now())
 	next.Progress.Phase = account.PhaseUnresolved

@@ -34,16 +34,16 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	if options.By == account.ByPerson || !snapshot.TokenYields() {
 		verified = c.verifyByToken(limited, entry, name, plans)
 	}
-	late, cancelLate := jobs.SaveContext(limited)
+	saveCtx, cancelLate := jobs.SaveContext(limited)
 	defer cancelLate()
-	defer c.tokens.TryPinPod(late, entry.Signer)
-	return c.saveTokenRecord(late, name, snapshot.TokenSubject(), account.Change{
+	defer c.tokens.TryPinPod(saveCtx, entry.Signer)
+	return c.saveTokenRecord(saveCtx, name, snapshot.TokenSubject(), account.Change{
 		At: time.Now(), Kind: options.Kind, Actor: options.Actor,
 		Decide: func(s account.Snapshot) account.Record {
 			switch {
 			case verified.held:
 				return account.TokenHeld(s)
-			case verified.err != nil: // nobody was asked, and nothing was learned
+			case verified.err != nil: // no request was sent, so the old results stay
 				var paced tokens.PacedError
 				errors.As(verified.err, &paced)
 				record := s.TokenRecord()
@@ -57,23 +57,24 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 	})
 }
 
-// TokenSurveyor asks a pod's modules with an access token.
+// A TokenSurveyor probes a pod's modules with an access token.
 type TokenSurveyor interface {
 	SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings
 }
 
 var errTokenYields = errors.New("no token is tested before the password")
 
-// tokenCheckLimit bounds the wait for a token, and the requests with it, so that a domain that hangs leaves time for the password's.
+// tokenCheckLimit limits both the wait for a token and the probes with it, so that a hanging domain leaves time for the password
+// check.
 const tokenCheckLimit = 15 * time.Second
 
 // tokenVerification is the result of a token check.
 type tokenVerification struct {
 	findings oracle.Findings
-	refusal  oracle.Refusal // the domain gave no token
+	refusal  oracle.Refusal // why the domain refused to issue a token
 	err      error          // why no request was sent
-	atDomain bool           // the domain gave no token, for any reason
-	held     bool           // the domain gave a token, and the guard kept it from the pod
+	atDomain bool           // the domain issued no token, for any reason
+	held     bool           // the domain issued a token, but the guard did not allow sending it
 }
 
 // unasked returns the result of a check that sent no request.

@@ -11,7 +11,7 @@ import (
 // recheckWait limits how long a reader waits for the check that its report started.
 const recheckWait = 5 * time.Second
 
-// maxReported limits the writes that reports cause. A higher count changes no decision.
+// maxReported caps a reader's reported failures, to limit storage writes. A higher count would change no decision.
 const maxReported = 3
 
 // A Refusal is a reader's report that Oracle refused the password.
@@ -34,7 +34,7 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal
 	if err != nil {
 		return entry, "", err
 	}
-	snapshot, err := e.cache.SnapshotSoon(ctx, name, entry)
+	snapshot, err := e.cache.PartialSnapshot(ctx, name, entry)
 	if err != nil {
 		return entry, "", err
 	}

@@ -22,7 +22,7 @@ type Writer struct {
 // Write holds the options of a write request.
 type Write struct {
 	Name, Actor string
-	Verify      bool // by a login, before anything is stored
+	Verify      bool // log in before storing anything
 	Import      bool // never try a password that Oracle has refused, however long ago
 	HasCAS      bool // the request has cas, so it may restore a replaced password
 }
@@ -32,14 +32,14 @@ type IntegrationChange struct {
 	// Unconfirmed is the error to return if the write replaces the user without confirmation.
 	Unconfirmed  error
 	Entry        store.IntegrationEntry
-	NewPassword  bool // a password that was not stored before
-	NewStandby   bool // the same of the standby account
-	Verification bool // something that a login depends on has changed
-	// StandbyVerification is the same of the standby account.
+	NewPassword  bool // the password differs from the stored one
+	NewStandby   bool // the standby password differs from the stored one
+	Verification bool // a field that affects the login has changed
+	// StandbyVerification is like Verification, for the standby account.
 	StandbyVerification bool
-	TokenVerification   bool // something that access by tokens depends on has changed
-	RemovesPassword     bool // tokens take its place
-	AgeAssumed          bool // nobody said when the password was set
+	TokenVerification   bool // a field that affects token access has changed
+	RemovesPassword     bool // the integration keeps only token access
+	AgeAssumed          bool // the request did not state when the password was set
 	Warnings            []string
 	NextRotation        time.Time // as of the write; the scheduler may start it before the response is built
 }
@@ -86,23 +86,23 @@ func (w *Writer) WriteIntegration(ctx context.Context, req Write, change func(ol
 	return m, nil
 }
 
-// verifications are the logins of a write; nil where none was needed or wanted.
+// verifications holds the results of a write's logins. A field is nil if its login was skipped.
 type verifications struct {
 	current, standby *account.Verification
 	token            *tokenVerification
 }
 
-// verifyWrite spends the logins that a write needs.
+// verifyWrite sends the password logins that a write needs.
 func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verifications, error) {
 	if !m.Verification && !m.StandbyVerification {
-		return verifications{}, nil // nothing that a login depends on has changed
+		return verifications{}, nil
 	}
-	if err := w.notReplaced(ctx, req, old, m); err != nil {
+	if err := w.checkNotReplaced(ctx, req, old, m); err != nil {
 		return verifications{}, err
 	}
 	if !req.Verify {
 		m.Warnings = append(m.Warnings, "stored without a login: the state is unchecked until a check verifies it")
-		return verifications{}, nil // as asked
+		return verifications{}, nil
 	}
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
@@ -124,14 +124,14 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 // commit stores the entry and then its record. After a crash in between, the integration shows as unchecked until its next check.
 func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name
-	// The locks of the references keep them from being deleted, and two integrations from taking one user of a signer.
+	// Lock the referenced entries too, so that they are not deleted and no other integration takes the same user of the signer.
 	return w.store.Update(ctx, func(tx *store.Tx) error {
 		if err := w.checkUnchanged(ctx, name, seen, m.Entry); err != nil {
 			return err
 		}
 		now := time.Now().UTC()
 		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
-		m.giveRevisions(verifications)
+		m.assignRevisions(verifications)
 		before, _ := w.cache.Snapshot(name)
 		after := w.after(name, before, m, verifications, now)
 		if seen.ID != "" && !store.Unchanged(seen, m.Entry) {
@@ -196,19 +196,19 @@ func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, 
 func (w *Writer) claimAll(entry store.IntegrationEntry, name string) error {
 	for _, user := range entry.Accounts() {
 		if owner, claimed := w.cache.Claim(user, name); !claimed {
-			return errHeldBy(owner)
+			return errAccountTaken(owner)
 		}
 	}
 	return nil
 }
 
-// errHeldBy keeps one integration per user and pod: two would spend each other's logins.
-func errHeldBy(owner string) error {
+// errAccountTaken returns the error for an account that another integration owns. Two owners would use up each other's login budget.
+func errAccountTaken(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
 
-// giveRevisions assigns new login revisions to changed accounts, and marks verified passwords.
-func (m *IntegrationChange) giveRevisions(verifications verifications) {
+// assignRevisions assigns new login revisions to changed accounts, and marks verified passwords.
+func (m *IntegrationChange) assignRevisions(verifications verifications) {
 	made := max(m.Entry.LoginRevision, m.Entry.Rotation.LastLoginRevision)
 	if m.Entry.Standby != nil {
 		made = max(made, m.Entry.Standby.LoginRevision)
@@ -245,7 +245,7 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	case verification != nil:
 		after.Ledger = verification.Ledger
 		after.Record = account.Checked(after, *verification, false, now)
-	case m.Verification: // stored without a login: nothing is known of it
+	case m.Verification: // stored without a login
 		after.Record = account.NeverVerified(after, now)
 		if existed && !m.NewPassword && before.Integration.Account() == after.Integration.Account() && old.Login == account.LoginRefused {
 			// Keep the refusal, because the password is unchanged.
@@ -280,8 +280,8 @@ func (w *Writer) afterStandby(after *account.Snapshot, m *IntegrationChange, ver
 	}
 }
 
-// notReplaced refuses a password that a rotation has replaced, of either account, without a login.
-func (w *Writer) notReplaced(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) error {
+// checkNotReplaced returns an error if a rotation has replaced one of the written passwords. It sends no login.
+func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) error {
 	if req.HasCAS {
 		return nil
 	}

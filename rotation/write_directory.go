@@ -58,12 +58,12 @@ func (w *Writer) WriteDirectory(ctx context.Context, req Write, change func(old 
 	return m, nil
 }
 
-// verifyDirectory looks a user up. It returns nothing when that was not needed or not wanted.
+// verifyDirectory tests the directory's login by looking up a user. It returns nil if the test was skipped.
 func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) (*oracle.LookUp, error) {
 	if !m.Verification {
 		return nil, nil
 	}
-	if err := w.secretNotReplaced(ctx, req, old, m); err != nil {
+	if err := w.checkSecretNotReplaced(ctx, req, old, m); err != nil {
 		return nil, err
 	}
 	if !req.Verify {
@@ -98,8 +98,8 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	return &look, directoryRefusal(m.Entry, look)
 }
 
-// secretNotReplaced refuses a password that a rotation of the directory's own has replaced, without a login.
-func (w *Writer) secretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
+// checkSecretNotReplaced returns an error if a rotation has replaced the written password. It sends no login.
+func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
 	if m.Entry.Secret == old.Secret {
 		return nil
 	}
@@ -164,7 +164,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 	}, append(m.Entry.References(), store.DirectoryRef(name))...)
 }
 
-// permitDirectory lets the next check try a secret that was stored without a login, where the guard holds back.
+// permitDirectory lets the next check try an unverified secret during a hold.
 func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryChange) {
 	policy, _ := w.cache.Policy(store.DefaultPolicyName)
 	tried := true

@@ -16,7 +16,7 @@ import (
 // verifyTokens verifies the signer for each account that a write affects, and returns the result for the current one.
 func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
 	stored, _ := w.cache.Snapshot(req.Name)
-	// The removal of a password cannot be undone, so an earlier proof is repeated.
+	// Removing a password cannot be undone, so verify the token again even if it worked before.
 	if m.TokenVerification || m.RemovesPassword && req.Verify && stored.OpenedModule() {
 		if verified, err = w.verifyToken(ctx, req, m); err != nil {
 			return nil, err
@@ -33,7 +33,7 @@ func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.Integrat
 	return verified, nil
 }
 
-// verifyToken gets a token of the user as it would be stored, and asks the selected modules with it.
+// verifyToken gets a token for the proposed entry and probes the selected modules with it.
 func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChange) (*tokenVerification, error) {
 	if !req.Verify {
 		m.Warnings = append(m.Warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
@@ -71,13 +71,13 @@ func tokensProven(c *store.Cache, name string, m *IntegrationChange, verified *t
 	cached.Entry = m.Entry
 	snapshot := c.SnapshotOfCached(name, cached)
 	signer := snapshot.Token.Signer
-	// A change of the signer resets its health, so a proof from before Health.Since may be one of other settings.
+	// Changing the signer resets its health, so a success before Health.Since may have used other settings.
 	outdated := m.TokenVerification || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
 	snapshot.Token.Record = verified.after(snapshot, time.Now())
 	return (verified != nil || !outdated) && !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()
 }
 
-// after is the record of access by tokens after a write.
+// after returns the token record after a write. The receiver is nil if no token was tested.
 func (verified *tokenVerification) after(s account.Snapshot, now time.Time) account.Record {
 	if verified == nil {
 		return s.TokenRecord()

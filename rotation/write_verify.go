@@ -19,7 +19,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.Integra
 	integration := w.cache.SnapshotWith(req.Name, w.withFormerDirectory(old, m.Entry)).Integration
 	subject := account.Subject{}
 	if stored := old.ToAccount(req.Name); !m.NewPassword && stored.Account() == integration.Account() {
-		subject = stored.Subject() // a refusal speaks of the stored password, too
+		subject = stored.Subject() // the write tests the stored password, so a refusal counts against it
 	}
 	verification, err := w.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
 	if err != nil && verification != nil && verification.Findings.Login == oracle.LoginAccepted && subject != (account.Subject{}) {
@@ -34,7 +34,7 @@ func (w *Writer) verifyStandby(ctx context.Context, req Write, m *IntegrationCha
 	return verification, standbyError(err)
 }
 
-// standbyError marks a refusal as one of the standby account.
+// standbyError prefixes a user error with "standby account".
 func standbyError(err error) error {
 	var user *usererror.Error
 	if !errors.As(err, &user) {
@@ -59,7 +59,7 @@ func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationCha
 	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
 		stored, _ := w.cache.EntryOf(req.Name)
 		policy, _ = w.cache.Policy(m.Entry.Policy)
-		endpoint := w.cache.PodEndpoint(m.Entry) // with allowed_hosts as they are when its turn has come
+		endpoint := w.cache.PodEndpoint(m.Entry) // allowed_hosts may have changed during the wait for the lock
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
 		return Attempt{
 			Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,

@@ -98,9 +98,9 @@ func (g *Group) RotationContext(ctx context.Context) (context.Context, context.C
 
 func (g *Group) detach(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
-	Release := context.AfterFunc(g.work, cancel)
+	stop := context.AfterFunc(g.work, cancel)
 	return ctx, func() {
-		Release()
+		stop()
 		cancel()
 	}
 }

@@ -18,7 +18,7 @@ const maxTombstones = 10_000
 // Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
 type Cache struct {
 	disk     disk
-	logError func(text string, args ...any) // into Vault's log
+	logError func(text string, args ...any)
 
 	usage usage
 	tally tally
@@ -30,20 +30,20 @@ type Cache struct {
 	loaded bool
 	writes int64 // counts edits, so that a load can detect concurrent writes
 	drops  int64 // counts full invalidations
-	loads  int64 // counts how often the mount was read, or a part of it
-	// stale maps each key that another node wrote to the value of outdated at that time.
-	stale    map[string]int64
-	outdated int64
+	loads  int64 // counts full and partial loads
+	// stale maps each key that another node wrote to the sequence number of its last invalidation.
+	stale         map[string]int64
+	invalidations int64
 	mountData
 	pods podLogins
-	// epoch and revision number the changes for report: a revision of another epoch is not comparable.
+	// epoch and revision number the changes for incremental reports. Revisions are comparable only within an epoch.
 	epoch    string
 	revision int64
 	deleted  map[string]int64
 	changes  []change // sorted by revision; superseded changes may be removed
 }
 
-// change is a name that got a revision.
+// A change records the revision at which an integration was modified or deleted.
 type change struct {
 	revision int64
 	name     string
@@ -77,13 +77,13 @@ type checkResults struct {
 	Token  *account.Record // the token record, or nil
 	// readers are the password's readers as last stored.
 	readers    []Reader
-	tokenRead  time.Time // when a token was last asked for, as it was last stored
+	tokenRead  time.Time // the last stored time of a token read
 	ReadsSince time.Time
 	Roles      account.Roles
 	Recent     account.History // the events that are not in the history yet
 }
 
-// standby is the record of the other account of a pair.
+// standby returns the standby account's record, or a zero Record.
 func (r checkResults) standby() account.Record {
 	if r.other == nil {
 		return account.Record{}
@@ -179,7 +179,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 	}.ReservingLogin()
 }
 
-// SnapshotWith is snapshotOf for an entry that is not stored yet.
+// SnapshotWith is like Snapshot for an entry that is not stored yet. The snapshot has no records.
 func (c *Cache) SnapshotWith(name string, entry IntegrationEntry) account.Snapshot {
 	return c.SnapshotOfCached(name, CachedIntegration{Entry: entry})
 }
@@ -214,12 +214,12 @@ func (c *Cache) Names() []string {
 }
 
 // NamesWith returns the sorted names of the integrations for which fits returns true.
-func (c *Cache) NamesWith(fits func(IntegrationEntry) bool) []string {
+func (c *Cache) NamesWith(match func(IntegrationEntry) bool) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	var names []string
 	for name, k := range c.integrations {
-		if fits(k.Entry) {
+		if match(k.Entry) {
 			names = append(names, name)
 		}
 	}
@@ -239,14 +239,14 @@ func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool)
 }
 
 // Release ends the claims of a write. The integration keeps only the accounts of its stored entry.
-func (c *Cache) Release(name string, was, should IntegrationEntry) {
+func (c *Cache) Release(name string, old, next IntegrationEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	var held []account.ID
 	if k, found := c.integrations[name]; found {
 		held = k.Entry.Accounts()
 	}
-	c.disown(name, slices.Concat(was.Accounts(), should.Accounts()), held)
+	c.disown(name, slices.Concat(old.Accounts(), next.Accounts()), held)
 }
 
 // disown releases an integration's accounts, except those in held. The caller holds c.mu.
@@ -284,7 +284,7 @@ func (c *Cache) nextRevision(name string) int64 {
 	return c.revision
 }
 
-// spareChanges keeps small mounts from tidying their changes all the time.
+// spareChanges is how many superseded changes may pile up in addition, so that small mounts rarely compact the list.
 const spareChanges = 1000
 
 // revisionOf returns the last revision of an existing or deleted integration.
@@ -292,7 +292,7 @@ func (c *Cache) revisionOf(name string) int64 {
 	return max(c.integrations[name].revision, c.deleted[name])
 }
 
-// since lists the names that got a revision later than this one, each once. The caller holds mu.
+// since returns the integrations that changed after revision, without duplicates. The caller holds c.mu.
 func (c *Cache) since(revision int64) []string {
 	first := sort.Search(len(c.changes), func(n int) bool { return c.changes[n].revision > revision })
 	var names []string
@@ -311,7 +311,7 @@ func (c *Cache) DirectoryNames() []string {
 	return sortedKeys(c.directories)
 }
 
-// podLogins indexes the records by pod. A login by password refutes the end of password logins for all users of its pod.
+// podLogins tracks password logins by pod. One successful login shows that password logins have not ended for that pod.
 type podLogins struct {
 	last  map[string]time.Time // by server URL
 	ended map[string]string    // the server URL of each integration that reports the end
@@ -342,7 +342,7 @@ func (c *Cache) endedAt(serverURL string) (names []string) {
 	return names
 }
 
-// NamesWithToken lists the integrations that have access by tokens.
+// NamesWithToken returns the integrations that have a signer.
 func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer != "" })
 }

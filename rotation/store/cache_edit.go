@@ -18,7 +18,7 @@ func (c *Cache) apply(edit cacheEdit) []Reference {
 	return edit(c)
 }
 
-// revise returns the integrations among refs a new report revision, and returns refs. The caller holds c.mu.
+// revise marks the integrations in refs as changed for incremental reports, and returns refs. The caller holds c.mu.
 func (c *Cache) revise(refs []Reference) []Reference {
 	for _, ref := range refs {
 		if ref.Kind == KindIntegration {

@@ -77,13 +77,13 @@ func (c *Cache) LoadCount() int64 {
 	return c.loads
 }
 
-// SnapshotSoon returns the snapshot that a read of creds/ needs, without records, violations or usage. If the mount is not loaded
+// PartialSnapshot returns the snapshot that a read of creds/ needs, without records, violations or usage. If the mount is not loaded
 // yet, it reads only the entries that entry refers to. After an error, the snapshot is built from old or default values.
-func (c *Cache) SnapshotSoon(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
+func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
 	if !c.isLoaded() {
 		partial := newCache(c.disk, c.logError)
-		if err = partial.readAround(ctx, entry); err == nil {
+		if err = partial.loadReferences(ctx, entry); err == nil {
 			source = partial
 		}
 	}
@@ -92,8 +92,8 @@ func (c *Cache) SnapshotSoon(ctx context.Context, name string, entry Integration
 	return source.baseSnapshot(name, &CachedIntegration{Entry: entry}), err
 }
 
-// readAround loads the settings, and the references and ledgers of one integration.
-func (c *Cache) readAround(ctx context.Context, entry IntegrationEntry) error {
+// loadReferences loads the settings, and the references and ledgers of one integration.
+func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) error {
 	keys := []string{configKey}
 	for _, ref := range entry.References() {
 		keys = append(keys, ref.key())
@@ -107,7 +107,7 @@ func (c *Cache) readAround(ctx context.Context, entry IntegrationEntry) error {
 	return err
 }
 
-// emptyMount is a mount in which nothing was written.
+// emptyMount returns the contents of a new mount.
 func emptyMount() mountData {
 	return mountData{
 		config: DefaultSettings(), policies: map[string]account.Policy{}, integrations: map[string]CachedIntegration{},

@@ -47,8 +47,8 @@ func (c *Cache) markStale(key string) {
 	if c.stale == nil {
 		c.stale = map[string]int64{}
 	}
-	c.outdated++
-	c.stale[key] = c.outdated
+	c.invalidations++
+	c.stale[key] = c.invalidations
 	signal(c.dropped)
 }
 
@@ -75,7 +75,7 @@ func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 			delete(c.stale, key)
 		}
 	}
-	c.loads++ // the scheduler places everything anew
+	c.loads++ // makes the engine reschedule all entries
 	return true, nil
 }
 
@@ -104,7 +104,7 @@ func (s *Store) WaitForInvalidation(ctx context.Context) bool {
 func (s *Store) RereadFailedWrites(ctx context.Context) {
 	for {
 		select {
-		case <-s.creds.doubts:
+		case <-s.creds.writeFailed:
 		case <-ctx.Done():
 		}
 		if !jobs.Sleep(ctx, time.Minute) {

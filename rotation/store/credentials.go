@@ -18,7 +18,7 @@ type Step struct {
 	Actor        string
 	At           time.Time
 	Side         account.Side          // the account that Verification tested, after any swap
-	Verification *account.Verification // nil: no login
+	Verification *account.Verification // nil if the step made no login
 	Failed       bool                  // the rotation failed
 	Done         bool                  // a password was promoted
 
@@ -38,10 +38,10 @@ func (step Step) auditEvents(old, next versioned) []account.AuditEvent {
 	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Account: step.username, Reason: step.failure}}
 }
 
-// ErrOvertaken ends a rotation whose passwords somebody else changed meanwhile: another process, or a person.
+// ErrOvertaken is returned if another process or an operator changed the passwords during a rotation.
 var ErrOvertaken = usererror.New(usererror.Conflict, "somebody else changed the passwords or the rotation at the same time: read the status, then try again")
 
-// The events that tell of rotations.
+// Vault's event types for rotations.
 const (
 	eventRotated      logical.EventType = "oracle-financials/rotate"
 	eventRotateFailed logical.EventType = "oracle-financials/rotate-fail"
@@ -140,7 +140,7 @@ func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedI
 	if step.Verification != nil {
 		records = s.cache.withVerification(name, records, step)
 		if entry.Standby != nil && records.standby().Failures > 0 {
-			records.Record.Slot = step.At // the slot was spent on the rotation, and the other account could not be asked
+			records.Record.Slot = step.At // the standby's login had no result, so check the current account at once
 		}
 	}
 	after := s.cache.SnapshotOfCached(name, records)
@@ -179,18 +179,18 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 	if !found {
 		return
 	}
-	shown, _ := account.StateAt(snapshot, step.At)
+	reported, _ := account.StateAt(snapshot, step.At)
 	switch {
 	case step.Done:
 		s.vault.Logger().Info("password rotated", "integration", name, "credential_version", snapshot.Integration.CredentialVersion)
-		s.sendEvent(ctx, eventRotated, name, shown)
+		s.sendEvent(ctx, eventRotated, name, reported)
 	case step.Failed:
 		s.vault.Logger().Warn("rotation failed", "integration", name, "error", string(snapshot.Integration.Rotation.Error))
-		s.sendEvent(ctx, eventRotateFailed, name, shown)
+		s.sendEvent(ctx, eventRotateFailed, name, reported)
 	}
 }
 
-// loadDirectoryCredential returns the passwords of a directory's own user, who sets its own.
+// loadDirectoryCredential reads the credential of a directory's own user, who changes its password itself.
 func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
 	entry, err := s.Directory(ctx, owner.Name)
 	if err != nil {

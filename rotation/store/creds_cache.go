@@ -13,14 +13,14 @@ import (
 // is removed before each write, and is not cached again until a write has succeeded. A suspended process may have been replaced
 // without knowing it, so the cache is also cleared after a pause between reads.
 type credsCache struct {
-	mu       sync.RWMutex
-	on       bool
-	last     time.Time // time of the last read, accurate to readsApart/8
-	entries  map[string]IntegrationEntry
-	changes  int64          // counts starts and ends of writes, to detect outdated reads
-	writing  map[string]int // by name, how many are under way
-	doubtful map[string]bool
-	doubts   chan struct{} // signals a failed write
+	mu              sync.RWMutex
+	on              bool
+	last            time.Time // time of the last read, accurate to maxReadGap/8
+	entries         map[string]IntegrationEntry
+	changes         int64          // counts starts and ends of writes, to detect outdated reads
+	writing         map[string]int // running writes by integration
+	lastWriteFailed map[string]bool
+	writeFailed     chan struct{} // signals a failed write
 }
 
 // start enables the cache.
@@ -57,26 +57,26 @@ func (s *credsCache) forgetOne(name string) {
 	s.changes++
 }
 
-// readsApart is the pause between reads that clears the cache. Raft cannot elect another writer in less time.
-const readsApart = time.Second
+// maxReadGap is the pause between reads that clears the cache. Raft cannot elect another writer in less time.
+const maxReadGap = time.Second
 
-// paused returns the elapsed time by the monotonic or the wall clock, whichever is longer. The monotonic clock may stop during
+// elapsed returns the elapsed time by the monotonic or the wall clock, whichever is longer. The monotonic clock may stop during
 // sleep.
-func paused(last, now time.Time) time.Duration {
+func elapsed(last, now time.Time) time.Duration {
 	return max(now.Sub(last), now.Round(0).Sub(last.Round(0)).Abs())
 }
 
-// awake records a read, and clears the cache if the previous read was too long ago.
-func (s *credsCache) awake(now time.Time) {
+// recordRead records a read, and clears the cache if the previous read was too long ago.
+func (s *credsCache) recordRead(now time.Time) {
 	s.mu.RLock()
-	pause := paused(s.last, now)
+	pause := elapsed(s.last, now)
 	s.mu.RUnlock()
-	if pause < readsApart/8 {
+	if pause < maxReadGap/8 {
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.on && paused(s.last, now) >= readsApart {
+	if s.on && elapsed(s.last, now) >= maxReadGap {
 		s.entries = map[string]IntegrationEntry{}
 		s.changes++
 	}
@@ -85,7 +85,7 @@ func (s *credsCache) awake(now time.Time) {
 
 // Read returns a cached entry, or loads and caches it. The caller must not modify the entry.
 func (s *credsCache) Read(ctx context.Context, name string, load func(context.Context, string) (IntegrationEntry, error)) (IntegrationEntry, error) {
-	s.awake(time.Now())
+	s.recordRead(time.Now())
 	s.mu.RLock()
 	entry, found := s.entries[name]
 	before := s.changes
@@ -99,7 +99,7 @@ func (s *credsCache) Read(ctx context.Context, name string, load func(context.Co
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.on && s.changes == before && s.writing[name] == 0 && !s.doubtful[name] {
+	if s.on && s.changes == before && s.writing[name] == 0 && !s.lastWriteFailed[name] {
 		s.entries[name] = entry.onlyServed()
 	}
 	return entry, nil
@@ -128,31 +128,31 @@ func (s *credsCache) begin(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.writing == nil {
-		s.writing, s.doubtful = map[string]int{}, map[string]bool{}
+		s.writing, s.lastWriteFailed = map[string]int{}, map[string]bool{}
 	}
 	delete(s.entries, name)
 	s.writing[name]++
 	s.changes++
 }
 
-func (s *credsCache) end(name string, well bool) {
+func (s *credsCache) end(name string, succeeded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.changes++
 	if s.writing[name]--; s.writing[name] == 0 {
 		delete(s.writing, name)
 	}
-	if well {
-		delete(s.doubtful, name)
+	if succeeded {
+		delete(s.lastWriteFailed, name)
 		return
 	}
-	s.doubtful[name] = true
-	signal(s.doubts)
+	s.lastWriteFailed[name] = true
+	signal(s.writeFailed)
 }
 
 // failedWrites lists the integrations whose last write failed.
 func (s *credsCache) failedWrites() []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return slices.Sorted(maps.Keys(s.doubtful))
+	return slices.Sorted(maps.Keys(s.lastWriteFailed))
 }

@@ -20,7 +20,8 @@ type DailyReaders struct {
 	names map[readerKey]string
 }
 
-// Name returns a reader's name, and reports whether this is its first read of the integration today. Only then it calls lookUp.
+// Name returns a reader's name, and reports whether this is its first read of the integration today. It calls lookUp only for the
+// first read.
 func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key, today := readerKey{integration, entity, displayName}, time.Now().Truncate(account.Day)
 	d.mu.Lock()

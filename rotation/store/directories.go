@@ -27,7 +27,7 @@ type DirectoryEntry struct {
 	LoggedIn           bool                 `json:"logged_in,omitempty"`
 	KnownUser          bool                 `json:"known_user,omitempty"`
 	Previous           string               `json:"previous,omitempty"`
-	Own                bool                 `json:"own,omitempty"` // the engine drew the secret
+	Own                bool                 `json:"own,omitempty"` // the engine generated the secret
 	Candidates         []candidateEntry     `json:"candidates,omitempty"`
 	Rotation           rotationEntry        `json:"rotation,omitzero"`
 	AllowedUsernames   []string             `json:"allowed_usernames"`
@@ -37,9 +37,9 @@ type DirectoryEntry struct {
 	Modified           time.Time            `json:"modified"`
 	Revision           int64                `json:"writes"`
 
-	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; empty: all
+	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // use PasswordSet
-	Policy              string    `json:"policy,omitempty"`               // of its own password; empty: none is named
+	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
 }
 
 func (e DirectoryEntry) withoutSecret() DirectoryEntry {
@@ -48,10 +48,10 @@ func (e DirectoryEntry) withoutSecret() DirectoryEntry {
 	return e
 }
 
-// Account names the user that the directory logs in as.
+// Account returns the ID of the directory's own user.
 func (e DirectoryEntry) Account() account.ID { return account.IDOf(e.User, e.URL) }
 
-// Passwords is every password of the directory's own user.
+// Passwords returns all stored passwords of the directory's own user.
 func (e DirectoryEntry) Passwords() PasswordsEntry {
 	return PasswordsEntry{
 		Username: e.User, Password: e.Secret, LoginRevision: e.LoginRevision, LoggedIn: e.LoggedIn, KnownUser: e.KnownUser,
@@ -282,7 +282,7 @@ func ProbeUser(entry DirectoryEntry) string {
 	return entry.User
 }
 
-// SecretOf names the fields that hold a kind's user and secret.
+// SecretOf returns the names of the request fields for the user and the secret of this kind of directory.
 func SecretOf(kind oracle.DirectoryKind) (user, secret string) {
 	if kind == oracle.IdentityDomain {
 		return "client_id", "client_secret"

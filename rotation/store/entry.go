@@ -68,7 +68,7 @@ type Login struct {
 // key returns the entry's storage key.
 func (r Reference) key() string { return string(r.Kind) + r.Name }
 
-// Label returns the entry's key in the scheduler and the locks, which messages show too.
+// Label returns the name under which the scheduler and messages refer to the entry.
 func (r Reference) Label() string { return strings.TrimPrefix(r.key(), integrationPrefix) }
 
 // Noun returns the kind of entry as messages name it.
@@ -132,7 +132,7 @@ func (e DirectoryEntry) References() []Reference { return references(e.Policy, "
 // Endpoint returns the identity domain.
 func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
 
-// Logins returns nil. Nobody can send a key again, so WriteSigner replaces the keys when the address changes.
+// Logins returns nil. A request cannot resend a private key, so WriteSigner replaces the keys when the address changes.
 func (e SignerEntry) Logins() []Login { return nil }
 
 // References returns the directory, if one is named.

@@ -65,7 +65,7 @@ func (f *fingerprinter) known() (key *salt.Salt, drops int) {
 	return f.key, f.drops
 }
 
-// drop forgets the key; another node may have made it.
+// drop discards the cached key, because another node may have written a different one.
 func (f *fingerprinter) drop() {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// The events that other programs may follow in Vault; each is sent after what it tells of was stored.
+// Vault's event types for integrations. Each event is sent after its change is stored.
 const (
 	eventState   logical.EventType = "oracle-financials/state-change"
 	eventWritten logical.EventType = "oracle-financials/integration-write"
@@ -49,7 +49,7 @@ func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapsh
 	return roles, events
 }
 
-// announce tells Vault's log and its event bus of a change of state, once.
+// announce logs a change of state and publishes it as a Vault event.
 func (s *Store) announce(ctx context.Context, name string, before, after account.ReportedState) {
 	if before.State == after.State {
 		return
@@ -60,14 +60,14 @@ func (s *Store) announce(ctx context.Context, name string, before, after account
 }
 
 // sendEvent publishes a Vault event. Delivery is not guaranteed: consumers that need every event follow event_seq.
-func (s *Store) sendEvent(ctx context.Context, kind logical.EventType, name string, shown account.ReportedState) {
+func (s *Store) sendEvent(ctx context.Context, kind logical.EventType, name string, reported account.ReportedState) {
 	path := "status/" + name
 	if kind != eventState {
 		path = "integrations/" + name
 	}
 	err := logical.SendEvent(ctx, s.vault, string(kind),
 		logical.EventMetadataPath, path, logical.EventMetadataDataPath, "status/"+name,
-		logical.EventMetadataModified, "true", "name", name, "state", string(shown.State), "reason", string(shown.Reason))
+		logical.EventMetadataModified, "true", "name", name, "state", string(reported.State), "reason", string(reported.Reason))
 	if err != nil && !errors.Is(err, framework.ErrNoEvents) {
 		s.vault.Logger().Debug("an event was not sent", "event", string(kind), "integration", name, "error", err)
 	}

@@ -14,7 +14,7 @@ type PasswordsEntry struct {
 	Password          string           `json:"password"`
 	LoggedIn          bool             `json:"logged_in,omitempty"`
 	KnownUser         bool             `json:"known_user,omitempty"`
-	Own               bool             `json:"own,omitempty"` // the engine drew it
+	Own               bool             `json:"own,omitempty"` // the engine generated the password
 	Previous          string           `json:"previous,omitempty"`
 	PreviousSet       time.Time        `json:"previous_set,omitzero"`
 	Candidates        []candidateEntry `json:"candidates,omitempty"`
@@ -42,14 +42,14 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	for i, c := range kept {
 		e.Candidates[i] = candidateEntry{redacted, c.Deadline, c.Own, c.Acknowledged}
 		if c.Password == e.Password {
-			e.Candidates[i].Password = "" // as the password itself, so that the two stay equal
+			e.Candidates[i].Password = "" // match the cleared e.Password, so that Kept still skips this candidate
 		}
 	}
 	e.Password = ""
 	return e
 }
 
-// Kept counts the passwords that may be live beside the stored one.
+// Kept returns the number of candidates other than the stored password.
 func (e PasswordsEntry) Kept() int {
 	n := 0
 	for _, c := range e.Candidates {
@@ -102,7 +102,7 @@ func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
 		!slices.ContainsFunc(e.Candidates, func(c candidateEntry) bool { return c.Acknowledged })
 }
 
-// loggedIn is the entry after the stored password has logged in.
+// loggedIn returns the entry after a successful login with the stored password.
 func (e PasswordsEntry) loggedIn(now time.Time) PasswordsEntry {
 	return e.with(e.ToAccount().Verified(now))
 }
@@ -110,7 +110,7 @@ func (e PasswordsEntry) loggedIn(now time.Time) PasswordsEntry {
 // rotationEntry is the stored state of an owner's rotations.
 type rotationEntry struct {
 	account.Rotations
-	Progress *progressEntry `json:"turn,omitempty"` // nil: none is under way
+	Progress *progressEntry `json:"turn,omitempty"` // nil if no rotation is running
 }
 
 type progressEntry struct {
@@ -143,7 +143,7 @@ func progressOf(progress account.Progress) *progressEntry {
 	return &progressEntry{progress, password}
 }
 
-// Moved returns the state after a move to another address. A running rotation is overtaken, and retries are due at once.
+// Moved returns the state after a move to another address. A running rotation gets ErrOvertaken, and retries are due at once.
 func (e rotationEntry) Moved() rotationEntry {
 	e.Revision++
 	e.Retry, e.KeptWait = account.Retry{}, account.Retry{}
@@ -154,7 +154,7 @@ func (e rotationEntry) Moved() rotationEntry {
 	return e
 }
 
-// Phase is where the rotation stands.
+// Phase returns the rotation's phase.
 func (e rotationEntry) Phase() account.Phase { return e.progress().InPhase() }
 
 // state returns the rotation status for the account with these passwords.
@@ -185,8 +185,8 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 	return cred
 }
 
-// KeptPasswords returns next with the old passwords that must survive a write. The flag renamed means that the user name's
-// spelling changed, and same that the account and its certificate authority did not.
+// KeptPasswords returns next with the old passwords that must survive a write. renamed is true if the user name's spelling changed.
+// same is true if the account and its certificate authority are unchanged.
 func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
 		next.LoggedIn, next.KnownUser = false, false
@@ -209,11 +209,11 @@ func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) 
 	return next
 }
 
-// Where a password_set_time came from. The list is closed.
+// The sources of password_set_time.
 const (
-	SetByOperator = "operator" // somebody stated it
-	SetAssumed    = "assumed"  // nobody did, so the time of the write stands in
-	setByEngine   = "engine"   // the engine set it
+	SetByOperator = "operator" // an operator stated the time
+	SetAssumed    = "assumed"  // the time of the write is assumed
+	setByEngine   = "engine"   // the engine set the password
 
-	SetByDirectory = "directory" // only status says so: it is not stored
+	SetByDirectory = "directory" // a directory reported the time; never stored in the entry
 )

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Counts counts the integrations of the mount by their states, and by how applications get in.
+// Counts returns the number of integrations in each state and with each kind of access.
 func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
 	return c.tally.Counts(c, func(s account.Snapshot) account.State {
 		_, verdict := account.StateAt(s, now)
@@ -23,9 +23,9 @@ func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
 // Listing names the integrations in a report.
 type Listing struct {
 	Full    bool     // Names lists all integrations, not only changed ones
-	Names   []string // what is reported, in order
+	Names   []string // sorted
 	Deleted []string
-	Token   string // names this instant for report's since
+	Token   string // pass to Changed to get later changes
 }
 
 // Changed returns the integrations changed or deleted since an earlier listing. If its token is from another epoch, it returns
@@ -33,7 +33,7 @@ type Listing struct {
 func (c *Cache) Changed(since string) (Listing, error) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
-	from, err := c.comparable(since)
+	from, err := c.parseRevision(since)
 	if err != nil {
 		return Listing{}, err
 	}
@@ -42,7 +42,7 @@ func (c *Cache) Changed(since string) (Listing, error) {
 		all.Names = slices.AppendSeq(make([]string, 0, len(c.integrations)), maps.Keys(c.integrations))
 	} else {
 		for _, name := range c.since(from) {
-			if _, there := c.integrations[name]; there {
+			if _, found := c.integrations[name]; found {
 				all.Names = append(all.Names, name)
 			} else {
 				all.Deleted = append(all.Deleted, name)
@@ -54,8 +54,8 @@ func (c *Cache) Changed(since string) (Listing, error) {
 	return all, nil
 }
 
-// comparable returns the revision in a listing's token, or -1 if it is from another epoch. The caller holds c.mu.
-func (c *Cache) comparable(text string) (revision int64, err error) {
+// parseRevision returns the revision in a listing's token, or -1 if it is from another epoch. The caller holds c.mu.
+func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil
 	}
@@ -86,21 +86,21 @@ type counted struct {
 	access account.Access
 }
 
-// Counts counts the states of a mount; judge says what the state of a snapshot is.
-func (t *tally) Counts(v *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
+// Counts updates and returns the counts. judge returns the state of a snapshot.
+func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	v.mu.RLock()
-	defer v.mu.RUnlock()
-	changed := v.since(t.revision)
-	if t.epoch != v.epoch {
-		t.counted, t.states, t.access = make(map[string]counted, len(v.integrations)), map[account.State]int{}, map[account.Access]int{}
-		changed = slices.Collect(maps.Keys(v.integrations))
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	changed := c.since(t.revision)
+	if t.epoch != c.epoch {
+		t.counted, t.states, t.access = make(map[string]counted, len(c.integrations)), map[account.State]int{}, map[account.Access]int{}
+		changed = slices.Collect(maps.Keys(c.integrations))
 	}
 	for _, name := range changed {
-		t.count(v, name, judge)
+		t.count(c, name, judge)
 	}
-	t.epoch, t.revision = v.epoch, v.revision
+	t.epoch, t.revision = c.epoch, c.revision
 	return numbers(t.states), numbers(t.access)
 }
 
@@ -115,15 +115,15 @@ func numbers[Key ~string](counts map[Key]int) map[string]any {
 	return all
 }
 
-// count counts one integration anew. The caller holds the locks of both.
-func (t *tally) count(v *Cache, name string, judge func(account.Snapshot) account.State) {
+// count recounts one integration. The caller holds t.mu and the cache's lock.
+func (t *tally) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
 	if before, found := t.counted[name]; found {
 		delete(t.counted, name)
 		t.states[before.state]--
 		t.access[before.access]--
 	}
-	if k, found := v.integrations[name]; found {
-		snapshot := v.snapshotOf(name, k)
+	if k, found := c.integrations[name]; found {
+		snapshot := c.snapshotOf(name, k)
 		as := counted{judge(snapshot), snapshot.Access()}
 		t.counted[name] = as
 		t.states[as.state]++

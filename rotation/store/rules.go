@@ -24,8 +24,9 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	return nil
 }
 
-// LostLogin returns a login whose password a write would delete although the writer may not know it: that of another user, or,
-// at a new address, one that the engine generated. Oracle's console shows a client's secret, so that is never lost.
+// LostLogin returns a login whose password a write would delete although the writer may not know it. That happens if the user
+// changes, or if the address changes and the engine generated the password. Client secrets are exempt, because Oracle's console
+// shows them.
 func LostLogin(old, next Entry) (Login, bool) {
 	from, to := old.Endpoint().URL, next.Endpoint().URL
 	for before, after := range keptLogins(old, next) {
@@ -63,7 +64,7 @@ func CheckEntry(c *Cache, entry Entry) error {
 	return nil
 }
 
-// CheckUnused returns an error if other entries name ref. A damaged entry serves nobody, so it can always be deleted.
+// CheckUnused returns an error if other entries refer to ref. A damaged entry is unusable, so it can always be deleted.
 func CheckUnused(c *Cache, ref Reference) error {
 	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 && exists(c, ref) {
 		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.Noun(), ref.Name, usererror.SomeOf(users))

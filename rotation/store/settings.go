@@ -16,23 +16,23 @@ const (
 	defaultMaxChecksPerHost = 4
 )
 
-// DefaultSettings are those of a new mount.
+// DefaultSettings returns the settings of a new mount.
 func DefaultSettings() Settings {
 	return Settings{
 		AllowedHosts: []string{"*.oraclecloud.com"}, MaxChecks: defaultMaxChecks, MaxChecksPerHost: defaultMaxChecksPerHost,
 	}
 }
 
-// When Oracle ends password logins to Fusion's REST and SOAP services, by its notice to customers, and the word for never.
+// Values of password_end_date. The default is Oracle's reported deadline for password logins to Fusion's REST and SOAP services.
 const (
 	DefaultPasswordEnd = "2027-03-31"
 	PasswordsNeverEnd  = "never"
 )
 
-// PasswordsEnd is when Oracle ends password logins; zero: never.
+// PasswordsEnd returns password_end_date as a time, or zero for PasswordsNeverEnd.
 func (s Settings) PasswordsEnd() time.Time {
 	at, err := time.Parse(time.DateOnly, cmp.Or(s.PasswordEndDate, DefaultPasswordEnd))
-	if err != nil { // never
+	if err != nil { // PasswordsNeverEnd
 		return time.Time{}
 	}
 	return at
@@ -61,10 +61,10 @@ func (s *Store) ResetSettings(ctx context.Context) error {
 	})
 }
 
-// DefaultPolicyName always exists.
+// DefaultPolicyName is the name of the policy that always exists.
 const DefaultPolicyName = "default"
 
-// RemovePolicy forgets a policy that no integration or directory uses. The default one gets its defaults back.
+// RemovePolicy deletes an unused policy. It resets the default policy instead of deleting it.
 func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 	if name == DefaultPolicyName {
 		return s.ChangePolicy(ctx, name, func(account.Policy, bool) (account.Policy, error) { return account.DefaultPolicy(), nil })

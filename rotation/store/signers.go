@@ -24,14 +24,14 @@ type SignerEntry struct {
 	Writes   int64          `json:"writes"`
 }
 
-// SigningKey is a signer's key with its certificate. The private half is text here and nowhere else.
+// SigningKey is the stored form of a key and its certificate. Only this type holds the private key as a plain string.
 type SigningKey struct {
 	account.SigningKey
 	Certificate string `json:"certificate"`       // DER in Base64
 	Private     string `json:"private,omitempty"` // PKCS #8 in Base64
 }
 
-func (e *SignerEntry) firstVersion() int {
+func (e *SignerEntry) minVersion() int {
 	if e.Signer.Disabled {
 		return switchVersion
 	}
@@ -117,19 +117,19 @@ func (c *Cache) UsersOfSigner(name string) []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer == name })
 }
 
-// PEM is the certificate as Oracle's console takes it.
+// PEM returns the certificate in the format that Oracle's console imports.
 func (k SigningKey) PEM() string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: k.der()}))
 }
 
-// SHA1 is the certificate's thumbprint as an identity domain shows it.
+// SHA1 returns the certificate's thumbprint as an identity domain displays it.
 func (k SigningKey) SHA1() string {
 	sum := thumbprint(k.der())
 	return strings.ToUpper(hex.EncodeToString(sum[:]))
 }
 
 func (k SigningKey) der() []byte {
-	der, _ := base64.StdEncoding.DecodeString(k.Certificate) // it was made here
+	der, _ := base64.StdEncoding.DecodeString(k.Certificate) // the engine encoded it, so it is valid
 	return der
 }
 

@@ -60,7 +60,7 @@ type versioned interface{ stored() *header }
 type Settings struct {
 	header
 	AllowedHosts     []string      `json:"allowed_hosts"`
-	PasswordEndDate  string        `json:"password_end_date,omitempty"` // as 2027-03-31; "never"; empty: the default
+	PasswordEndDate  string        `json:"password_end_date,omitempty"` // a date, "never", or empty for the default
 	MaxChecks        int           `json:"max_concurrent_checks"`
 	MaxChecksPerHost int           `json:"max_concurrent_checks_per_host"`
 	AuditRetention   time.Duration `json:"audit_retention,omitempty"` // zero means DefaultAuditRetention
@@ -78,7 +78,7 @@ type IntegrationEntry struct {
 	header
 	ID                string            `json:"id"`
 	ServerURL         string            `json:"server_url"`
-	PasswordsEntry                      // what applications read
+	PasswordsEntry                      // the account that applications read
 	Standby           *PasswordsEntry   `json:"standby,omitempty"` // the other account of a pair
 	Rotation          rotationEntry     `json:"rotation,omitzero"`
 	CredentialVersion int               `json:"credential_version"`
@@ -89,11 +89,11 @@ type IntegrationEntry struct {
 	Probes            map[string]string `json:"probes,omitempty"`
 	Policy            string            `json:"policy"`
 	Directory         string            `json:"directory,omitempty"`
-	Signer            string            `json:"signer,omitempty"` // access by tokens; empty: none
+	Signer            string            `json:"signer,omitempty"` // empty without token access
 	NoPassword        bool              `json:"no_password,omitempty"`
 	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
 	ProxyPassword     string            `json:"connector_password,omitempty"` // opens the proxy and nothing else
-	ProxyUsername     string            `json:"connector_username,omitempty"` // the user name before a pair first swapped; empty: Username
+	ProxyUsername     string            `json:"connector_username,omitempty"` // the user name before a pair first swapped; empty means Username
 	SelfManaged       bool              `json:"self_managed,omitempty"`
 	CACert            string            `json:"ca_cert,omitempty"`
 	PausedUntil       time.Time         `json:"paused_until,omitzero"`
@@ -110,25 +110,25 @@ type IntegrationEntry struct {
 	// StrictAddress is set by every write that gives the entry a signer or an address for tokens. Entries of earlier releases
 	// lack it, and are served even if account.Signer.PermitsAddress objects.
 	StrictAddress bool `json:"strict_address,omitempty"`
-	// Revision counts the writes of this entry, so that two of them never overwrite each other unseen.
+	// Revision counts the writes of this entry, to detect concurrent ones.
 	Revision int64 `json:"writes"`
 }
 
 type recordEntry struct {
 	header
 	Record     account.Record  `json:"record"`
-	Standby    *account.Record `json:"standby,omitzero"` // of the other account of a pair
-	Token      *account.Record `json:"token,omitzero"`   // of access by tokens
+	Standby    *account.Record `json:"standby,omitzero"`
+	Token      *account.Record `json:"token,omitzero"` // the results of token checks
 	Readers    []Reader        `json:"password_readers,omitempty"`
 	TokenRead  time.Time       `json:"token_read,omitzero"`
 	ReadsSince time.Time       `json:"reads_since,omitzero"` // the time since which all readers are recorded
 	Roles      account.Roles   `json:"roles,omitzero"`
-	// Events are the latest events, stored in the same write as their sequence number. They
-	// are missing where an earlier version of the engine wrote the entry; it stored all of them in the history.
+	// Events holds the latest events, stored in the same write as their sequence number. Earlier releases kept all events in the
+	// history.
 	Events []account.Event `json:"events,omitempty"`
 }
 
-// results is the entry as memory keeps it.
+// results converts the entry to its cached form.
 func (e recordEntry) results() checkResults {
 	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
 	return checkResults{
@@ -154,7 +154,7 @@ type ledgerEntry struct {
 	Ledger  account.Ledger `json:"ledger"`
 }
 
-// withoutPassword is the entry as memory keeps it.
+// withoutPassword returns the entry without secrets and audit events, for the cache.
 func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 	e.PasswordsEntry = e.withoutSecrets()
 	if e.Standby != nil {
@@ -165,8 +165,8 @@ func (e IntegrationEntry) withoutPassword() IntegrationEntry {
 	return e
 }
 
-// firstVersion returns the lowest storage version that can represent the entry.
-func (e *IntegrationEntry) firstVersion() int {
+// minVersion returns the lowest storage version that can represent the entry.
+func (e *IntegrationEntry) minVersion() int {
 	switch {
 	case e.Disabled || e.NoAutoRotate:
 		return switchVersion
@@ -176,7 +176,7 @@ func (e *IntegrationEntry) firstVersion() int {
 	return passwordVersion
 }
 
-// Login is the stored user name and password.
+// Login returns the stored user name and password.
 func (e IntegrationEntry) Login() oracle.Login {
 	return oracle.Login{Username: e.Username, Password: secret.New(e.Password)}
 }
@@ -186,12 +186,12 @@ func (e IntegrationEntry) ProxyLogin() oracle.Login {
 	return oracle.Login{Username: cmp.Or(e.ProxyUsername, e.Username), Password: secret.New(e.ProxyPassword)}
 }
 
-// Account names the account that applications log in as.
+// Account returns the ID of the account that applications use.
 func (e IntegrationEntry) Account() account.ID {
 	return account.IDOf(e.Username, e.ServerURL)
 }
 
-// Accounts are those whose logins this integration spends.
+// Accounts returns the ID of the current account, followed by that of a pair's standby.
 func (e IntegrationEntry) Accounts() []account.ID {
 	accounts := []account.ID{e.Account()}
 	if e.Standby != nil {
@@ -225,7 +225,7 @@ func (e IntegrationEntry) standbyToAccount(name string) account.Integration {
 	return integration
 }
 
-// Method says who sets the password.
+// Method returns how the engine can set the password.
 func (e IntegrationEntry) Method() account.Method {
 	switch {
 	case e.Directory != "":
@@ -268,7 +268,7 @@ type storageError struct{ error }
 
 func (e storageError) Unwrap() error { return e.error }
 
-// StorageFailed reports whether an error is one of Vault's storage.
+// StorageFailed reports whether err was caused by Vault's storage.
 func StorageFailed(err error) bool {
 	var failed storageError
 	return errors.As(err, &failed)
@@ -277,10 +277,10 @@ func StorageFailed(err error) bool {
 // disk reads and writes entries.
 type disk struct {
 	storage logical.Storage
-	creds   *credsCache // hears of every write; nil: nobody does
+	creds   *credsCache // notified of every write; may be nil
 }
 
-// get reads an entry into target and says whether there was one.
+// get reads an entry into target and reports whether it exists.
 func (d disk) get(ctx context.Context, key string, target versioned) (bool, error) {
 	entry, err := d.storage.Get(ctx, key)
 	if err != nil {
@@ -290,7 +290,7 @@ func (d disk) get(ctx context.Context, key string, target versioned) (bool, erro
 		return false, nil
 	}
 	if err := entry.DecodeJSON(target); err != nil {
-		// The decoder's own error may quote what it read.
+		// Omit the decoder's error, which may quote a secret.
 		return false, fmt.Errorf("read %s from storage: %w", kind(key), ErrDamaged)
 	}
 	if found := target.stored().StorageVersion; found > storageVersion {
@@ -310,8 +310,8 @@ func (d disk) write(ctx context.Context, key string, value versioned) error {
 
 func (d disk) put(ctx context.Context, key string, value versioned) error {
 	value.stored().StorageVersion = passwordVersion
-	if later, is := value.(interface{ firstVersion() int }); is {
-		value.stored().StorageVersion = later.firstVersion()
+	if later, is := value.(interface{ minVersion() int }); is {
+		value.stored().StorageVersion = later.minVersion()
 	}
 	entry, err := logical.StorageEntryJSON(key, value)
 	if err != nil {
@@ -358,7 +358,7 @@ func kind(key string) string {
 	return key
 }
 
-// SealWrapped are the keys of storage that hold passwords or signing keys.
+// SealWrapped returns the storage keys and prefixes that hold secrets.
 func SealWrapped() []string {
 	return []string{integrationPrefix, directoryPrefix, signerPrefix, fingerprintKey}
 }

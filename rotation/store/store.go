@@ -37,7 +37,7 @@ type Store struct {
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
 func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store {
-	creds := &credsCache{doubts: make(chan struct{}, 1)}
+	creds := &credsCache{writeFailed: make(chan struct{}, 1)}
 	d := disk{storage, creds}
 	return &Store{
 		vault: vault, disk: d, creds: creds, onChange: onChange, started: time.Now().UTC(),
@@ -46,7 +46,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 	}
 }
 
-// Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
+// Cache returns the in-memory copy of the mount.
 func (s *Store) Cache() *Cache { return s.cache }
 
 // StartCaching lets Served keep passwords in memory. Only the active node may call it.

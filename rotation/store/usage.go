@@ -20,7 +20,7 @@ type Reader struct {
 	Time   time.Time `json:"time"` // of the last read
 }
 
-// withReader notes a read.
+// withReader adds or updates a reader. If the list is full, the least recent reader is dropped.
 func withReader(readers []Reader, one Reader) []Reader {
 	at := slices.IndexFunc(readers, func(r Reader) bool { return r.Name == one.Name && r.Entity == one.Entity })
 	switch {
@@ -92,12 +92,12 @@ func (u *usage) withReaders(name string, stored []Reader) []Reader {
 const (
 	// usageHours is how far back reads are counted.
 	usageHours = 24
-	// maxReaders bounds the entities remembered of one integration and hour; past it the count is a floor.
+	// maxReaders limits the entities remembered per integration and hour. Beyond it, the reported count is a lower bound.
 	maxReaders = 1000
 )
 
-// usage counts who reads credentials, in memory only: a storage write for each read would cost more than
-// the read. It starts anew with the process. Its zero value is ready.
+// usage counts reads of credentials since the process started. It is kept in memory, because a storage write would cost more than
+// the read. The zero value is ready to use.
 type usage struct {
 	mu     sync.Mutex
 	since  time.Time
@@ -109,7 +109,7 @@ type reads struct {
 	token   time.Time     // the last request for a token
 	watched time.Time     // the last read that asked for the password state
 	hours   []hourOfReads // unsorted; only hours with reads, at most usageHours
-	readers []Reader      // the last, in no order
+	readers []Reader      // the most recent readers, unsorted
 }
 
 type hourOfReads struct {
@@ -118,7 +118,7 @@ type hourOfReads struct {
 	readers map[string]bool
 }
 
-// UsageReport is usage as status shows it.
+// A UsageReport summarizes the reads of an integration's password.
 type UsageReport struct {
 	LastRead   time.Time
 	Reads24h   int64
@@ -126,15 +126,15 @@ type UsageReport struct {
 	Since      time.Time
 }
 
-// Read records a read, and reports whether it is the first for a day. The entity is empty for a root token.
-func (u *usage) Read(name, entity, shown string, now time.Time) (first bool) {
+// recordRead records a password read, and reports whether it is the first in 24 hours. The entity is empty for a root token.
+func (u *usage) recordRead(name, entity, displayName string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r := u.reads(name, now)
 	first = now.Sub(r.last) > account.Day
 	r.last = now
-	r.readers = withReader(r.readers, Reader{shown, entity, now.UTC().Truncate(time.Second)})
-	slot := r.in(now.Unix() / 3600)
+	r.readers = withReader(r.readers, Reader{displayName, entity, now.UTC().Truncate(time.Second)})
+	slot := r.counter(now.Unix() / 3600)
 	slot.count++
 	if len(slot.readers) < maxReaders {
 		slot.readers[entity] = true
@@ -150,8 +150,8 @@ func (u *usage) reads(name string, now time.Time) *reads {
 	return u.byName[name]
 }
 
-// readToken records a request for a token, and reports whether it is the first for a day.
-func (u *usage) readToken(name string, now time.Time) (first bool) {
+// recordTokenRead records a request for a token, and reports whether it is the first in 24 hours.
+func (u *usage) recordTokenRead(name string, now time.Time) (first bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	r := u.reads(name, now)
@@ -159,7 +159,7 @@ func (u *usage) readToken(name string, now time.Time) (first bool) {
 	return first
 }
 
-// lastReads returns the later of the stored and the counted reads.
+// lastReads returns the times of the last reads, from storage or memory, whichever is later.
 func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	last := account.Usage{Token: stored.tokenRead}
 	for _, reader := range stored.readers {
@@ -173,16 +173,17 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	return account.Usage{Password: last.Password.UTC().Truncate(time.Second), Token: last.Token.UTC().Truncate(time.Second)}
 }
 
-// RecordPasswordRead records a reader. With a signer, the severity depends on what applications read.
+// RecordPasswordRead records a reader. It may reschedule an integration with a signer, whose severity depends on the credential in
+// use.
 func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
-	if s.cache.usage.Read(name, entity, displayName, time.Now()) && entry.Signer != "" {
+	if s.cache.usage.recordRead(name, entity, displayName, time.Now()) && entry.Signer != "" {
 		s.onChange(IntegrationRef(name))
 	}
 }
 
 // RecordTokenRead records that an application asked for a token, whether or not it got one.
 func (s *Store) RecordTokenRead(name string) {
-	if s.cache.usage.readToken(name, time.Now()) {
+	if s.cache.usage.recordTokenRead(name, time.Now()) {
 		s.onChange(IntegrationRef(name))
 	}
 }
@@ -204,8 +205,8 @@ func (u *usage) watched(name string, now time.Time) bool {
 	return found && now.Sub(r.watched) < account.RotationNotice
 }
 
-// in returns the counter for an hour. It reuses an expired counter if possible.
-func (r *reads) in(hour int64) *hourOfReads {
+// counter returns the counter for an hour. It reuses an expired counter if possible.
+func (r *reads) counter(hour int64) *hourOfReads {
 	free := len(r.hours)
 	for i := range r.hours {
 		switch slot := &r.hours[i]; {
@@ -219,7 +220,7 @@ func (r *reads) in(hour int64) *hourOfReads {
 	if free == len(r.hours) && free < usageHours {
 		r.hours = append(r.hours, fresh)
 	} else {
-		free %= usageHours // a clock that went back may leave more than a day's hours
+		free %= usageHours // after the clock was set back, no counter may have expired
 		r.hours[free] = fresh
 	}
 	return &r.hours[free]
@@ -231,8 +232,8 @@ func (u *usage) start(now time.Time) {
 	}
 }
 
-// Of reports the last 24 hours of one integration.
-func (u *usage) Of(name string, now time.Time) UsageReport {
+// report returns an integration's reads in the last 24 hours.
+func (u *usage) report(name string, now time.Time) UsageReport {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.start(now)
@@ -262,7 +263,7 @@ func (u *usage) forget(name string) {
 }
 
 // Usage returns the reads of an integration's password in the last 24 hours.
-func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.Of(name, now) }
+func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.report(name, now) }
 
 // RecordWatch records that a reader asked for the state of a password.
 func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, time.Now()) }

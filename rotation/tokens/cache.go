@@ -6,18 +6,20 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
 const (
-	// askPause is how long a new token or a failure answers all readers of a user, whatever lifetime they ask for.
-	askPause = 15 * time.Second
-	// earlyPart is the inverse of the share of its lifetime at which a token is replaced, so that readers miss short outages.
-	earlyPart = 3
-	// maxUserTokens bounds each map of the cache: more than a mount has integrations.
+	// requestInterval is how long a new token or a failure is returned to all readers of a user, whatever lifetime they request.
+	requestInterval = 15 * time.Second
+	// A token is replaced when 1/refreshDivisor of its lifetime is left, so that readers do not notice short outages.
+	refreshDivisor = 3
+	// maxUserTokens limits the size of each map in the cache. It exceeds the number of integrations in any mount.
 	maxUserTokens = 100_000
-	// crossCheckPause is the least time between two cross-checks of a signer, in which a refusal is compared with other users.
+	// crossCheckPause is the minimum time between a signer's cross-checks, which test whether a refusal affects other users too.
 	crossCheckPause = time.Minute
 )
 
@@ -28,8 +30,9 @@ type userTokens struct {
 	pacers       map[string]*pacer     // by the domain's URL
 	crossChecked map[string]*time.Time // by signer ID
 	results      map[signerUser]*userResult
-	stored       map[string]*int64 // by signer ID: the sequence number behind its stored health
-	sequence     atomic.Int64      // numbers requests in the order in which they begin
+	stored       map[string]*int64  // by signer ID, the sequence number of the request that last set its health
+	sequence     atomic.Int64       // numbers requests in the order in which they begin
+	requests     singleflight.Group // keyed by the address of the cachedToken that a request fills
 }
 
 // tokenOwner identifies a cached token. A token of another revision of the signer is not served.
@@ -49,29 +52,23 @@ type signerUser struct{ signerID, username string }
 type userResult struct{ issued, refused time.Time }
 
 type cachedToken struct {
-	token  oracle.UserToken
-	got    time.Time
-	failed time.Time
-	err    error        // of the request that ended at failed
-	flight *tokenFlight // nil if none is in progress
+	token    oracle.UserToken
+	received time.Time
+	failed   time.Time
+	err      error // the error of the last failed request
 
-	delayedUntil time.Time // when the pace lets flight go on
+	delayedUntil time.Time // when the rate limit lets the running request proceed
 	delayErr     error     // for readers who cannot wait so long
 }
 
-// tokenFlight is a request in progress, which all readers of a user share.
-type tokenFlight struct {
-	done chan struct{}
-	err  error // valid once done is closed
-}
+func (k cachedToken) valid() bool { return k.token.Left(time.Now()) > 0 }
 
-func (k cachedToken) lives() bool { return k.token.Left(time.Now()) > 0 }
-
-// serves reports whether the token lives long enough, or lives at all while no better one can be had.
+// serves reports whether the token can be returned without a request: it is valid for long enough, or it is valid and the last
+// request was within requestInterval.
 func (k cachedToken) serves(atLeast time.Duration) bool {
 	left := k.token.Left(time.Now())
-	enough := left >= atLeast && left > k.token.Expires.Sub(k.got)/earlyPart
-	return left > 0 && (enough || time.Since(k.failed) < askPause || time.Since(k.got) < askPause)
+	enough := left >= atLeast && left > k.token.Expires.Sub(k.received)/refreshDivisor
+	return left > 0 && (enough || time.Since(k.failed) < requestInterval || time.Since(k.received) < requestInterval)
 }
 
 // slotOf returns the value of a key, and adds a zero value if there is none. A full map starts empty again.
@@ -94,44 +91,25 @@ func (t *userTokens) of(owner tokenOwner) *cachedToken {
 }
 
 // peek returns a copy of a cache entry.
-func (t *userTokens) peek(kept *cachedToken) cachedToken {
+func (t *userTokens) peek(cached *cachedToken) cachedToken {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return *kept
+	return *cached
 }
 
-func (t *userTokens) set(kept *cachedToken, change func(*cachedToken)) {
+func (t *userTokens) set(cached *cachedToken, change func(*cachedToken)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	change(kept)
-}
-
-// join returns the request in progress, or a new one that the caller must carry out and end.
-func (t *userTokens) join(kept *cachedToken) (flight *tokenFlight, isNew bool) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	if kept.flight == nil {
-		kept.flight, isNew = &tokenFlight{done: make(chan struct{})}, true
-	}
-	return kept.flight, isNew
-}
-
-// end releases the readers who wait for the request in progress.
-func (t *userTokens) end(kept *cachedToken, err error) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	kept.flight.err = err
-	close(kept.flight.done)
-	kept.flight = nil
+	change(cached)
 }
 
 // dropFailures forgets the cached failures of a signer's users.
 func (t *userTokens) dropFailures(signerID string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for owner, kept := range t.byUser {
+	for owner, cached := range t.byUser {
 		if owner.signer == signerID {
-			kept.failed, kept.err = time.Time{}, nil
+			cached.failed, cached.err = time.Time{}, nil
 		}
 	}
 }
@@ -143,7 +121,7 @@ func (t *userTokens) pacerOf(domainURL string) *pacer {
 	return slotOf(&t.pacers, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
 }
 
-// claimCrossCheck reports whether a cross-check of a signer is due, and if so notes that the caller makes it.
+// claimCrossCheck reports whether a signer's cross-check is due. If so, the caller must run it.
 func (t *userTokens) claimCrossCheck(signerID string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -155,7 +133,7 @@ func (t *userTokens) claimCrossCheck(signerID string) bool {
 	return true
 }
 
-// claimLatest reports whether no later request has decided a signer's health, and if so notes that this one does.
+// claimLatest records a request's sequence number and reports whether it is the highest so far for the signer.
 func (t *userTokens) claimLatest(signerID string, sequence int64) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -164,7 +142,7 @@ func (t *userTokens) claimLatest(signerID string, sequence int64) bool {
 	return *latest == sequence
 }
 
-// lastResult returns what this process has seen of a user, if anything.
+// lastResult returns the result of this process's last token request for a user.
 func (t *userTokens) lastResult(user signerUser) (userResult, bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -37,9 +37,9 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		failure = account.DirectoryFailure(signer.Signer.Directory, answer)
 		m.vault.Logger().Warn("a certificate could not be imported into the identity domain", "signer", name, "alias", key.Alias, "error", account.AnswerText(answer))
 	}
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	_, err = m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
 			if k.Alias == key.Alias {
 				s.Keys[i].Imported, s.Keys[i].ImportTried, s.Keys[i].Tried = done || k.Imported, now, time.Time{}
@@ -48,7 +48,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		}
 		return s, nil
 	})
-	if usererror.Is(err) && done { // the signer was deleted meanwhile, and nobody else knows of this certificate
+	if usererror.Is(err) && done { // the signer was deleted meanwhile, which would orphan the certificate
 		m.removeCertificate(ctx, signer, key)
 	}
 	return err
@@ -57,11 +57,11 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 // certRemovalTimeout limits the time spent removing certificates.
 const certRemovalTimeout = 20 * time.Second
 
-// removeCertificates takes every certificate of a signer out of its domain, as far as its directory can.
-func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEntry) Distrust {
+// removeCertificates tries to remove all of a signer's certificates from its domain, and returns those that remain.
+func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEntry) LeftoverCertificates {
 	limited, cancel := context.WithTimeout(ctx, certRemovalTimeout)
 	defer cancel()
-	var result Distrust
+	var result LeftoverCertificates
 	asks := signer.Signer.Directory != ""
 	for _, key := range signer.Keys {
 		if asks {
@@ -77,7 +77,6 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 	return result
 }
 
-// removeCertificate takes the certificate of a key out of the domain.
 func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntry, key store.SigningKey) oracle.Answer {
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }

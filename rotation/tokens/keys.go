@@ -19,17 +19,18 @@ import (
 )
 
 const (
-	// signingBits is what every guide uses with an identity domain.
+	// signingBits is the RSA key size that guides for identity domains use.
 	signingBits = 2048
-	// serialBits is the length of a certificate's number.
+	// serialBits is the size of a certificate's serial number.
 	serialBits = 127
-	// certificateBackdate is for a domain whose clock is behind ours.
+	// certificateBackdate allows for a domain whose clock is behind Vault's.
 	certificateBackdate = time.Hour
-	// aliasName is how much of a signer's name its aliases begin with: Oracle's limit is not known, and 50 is safe.
-	aliasName = 24
+	// maxAliasName limits the part of an alias taken from the signer's name. Oracle's limit is unknown, but 50 characters in total are
+	// safe.
+	maxAliasName = 24
 )
 
-// withNewKey adds a key that nobody trusts yet.
+// withNewKey returns the signer with a new key in the phase KeyNext.
 func withNewKey(s store.SignerEntry, name string, now time.Time) (store.SignerEntry, error) {
 	key, err := newSigningKey(aliasOf(name), s.Signer.CertificateTTL, now)
 	if err != nil {
@@ -44,11 +45,11 @@ var notInAlias = regexp.MustCompile(`[^A-Za-z0-9-]+`)
 // aliasOf returns a unique certificate alias that shows the signer's name in Oracle's console.
 func aliasOf(name string) string {
 	plain := notInAlias.ReplaceAllString(name, "-")
-	return fmt.Sprintf("vault-%s-%s", strings.Trim(plain[:min(len(plain), aliasName)], "-"), strings.ToLower(rand.Text()[:8]))
+	return fmt.Sprintf("vault-%s-%s", strings.Trim(plain[:min(len(plain), maxAliasName)], "-"), strings.ToLower(rand.Text()[:8]))
 }
 
-// newSigningKey makes a key and a certificate that it signed itself. The private half never leaves the mount.
-func newSigningKey(alias string, lasts time.Duration, now time.Time) (store.SigningKey, error) {
+// newSigningKey generates a key and a self-signed certificate. The private key never leaves the mount.
+func newSigningKey(alias string, ttl time.Duration, now time.Time) (store.SigningKey, error) {
 	private, err := rsa.GenerateKey(rand.Reader, signingBits)
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("make a signing key: %w", err)
@@ -57,7 +58,7 @@ func newSigningKey(alias string, lasts time.Duration, now time.Time) (store.Sign
 	if err != nil {
 		return store.SigningKey{}, fmt.Errorf("number a certificate: %w", err)
 	}
-	ends := now.Add(lasts).UTC().Truncate(time.Second)
+	ends := now.Add(ttl).UTC().Truncate(time.Second)
 	template := &x509.Certificate{
 		SerialNumber: serial, Subject: pkix.Name{CommonName: alias}, NotBefore: now.Add(-certificateBackdate), NotAfter: ends,
 		KeyUsage: x509.KeyUsageDigitalSignature, BasicConstraintsValid: true,

@@ -20,8 +20,8 @@ const (
 )
 
 const (
-	// answerTime is the least time that a request is given for its answer after it has waited.
-	answerTime = 5 * time.Second
+	// minResponseTime is the least time that a request is given for its answer after it has waited.
+	minResponseTime = 5 * time.Second
 	// longThrottle is how long a domain may answer nothing but 429 before that counts as an outage.
 	longThrottle = 5 * time.Minute
 	// tokenAttempts and firstBackoff bound the retries after a transient failure. The backoff doubles.
@@ -57,7 +57,7 @@ func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
 	if n == perMinute {
 		at = clock.Later(at, p.slots[0].Add(time.Minute))
 	}
-	if at.After(now) && at.Add(answerTime).After(deadline) {
+	if at.After(now) && at.Add(minResponseTime).After(deadline) {
 		return at, p.delayErrorLocked(now, at)
 	}
 	p.slots = append(p.slots[max(0, n+1-perMinute):], at)
@@ -99,7 +99,7 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 		p.throttledSince = now
 	}
 	if answer.Outcome == oracle.Throttled && pause == 0 {
-		pause = min(max(time.Second, now.Sub(p.throttledSince)), askPause)
+		pause = min(max(time.Second, now.Sub(p.throttledSince)), requestInterval)
 	}
 	if until := now.Add(pause); pause > 0 && until.After(p.pausedUntil) {
 		p.pausedUntil, p.pauseCause = until, answer

@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// What the engine does for a signer by itself, one step at a time. Each step is stored before the next one, so that any process
-// can go on: no key that the domain trusts is forgotten before another one gets tokens.
+// Key renewal runs in steps. Each is stored before the next starts, so that any process can resume. A trusted key is kept until
+// another key has obtained a token.
 
 // StepSigner runs all due steps of a signer, so that an imported key is tried at once.
 func (m *Manager) StepSigner(ctx context.Context, name string) error {
@@ -30,7 +30,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 			return nil
 		}
 		limited, cancel := m.jobs.LoginContext(ctx) // for each step, so that a slow one does not fail the next
-		err := m.doSigner(limited, name, step, now)
+		err := m.runStep(limited, name, step, now)
 		cancel()
 		if err != nil || ctx.Err() != nil {
 			return err
@@ -39,7 +39,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 	return nil
 }
 
-func (m *Manager) doSigner(ctx context.Context, name string, step account.SignerStep, now time.Time) error {
+func (m *Manager) runStep(ctx context.Context, name string, step account.SignerStep, now time.Time) error {
 	switch step {
 	case account.MakeKey:
 		return m.makeNextKey(ctx, name, now)
@@ -55,11 +55,11 @@ func (m *Manager) doSigner(ctx context.Context, name string, step account.Signer
 	return nil
 }
 
-// makeNextKey returns a signer its next key, unless there is one by now.
+// makeNextKey creates a signer's next key. It returns ErrSignerChanged if a usable one already exists.
 func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) error {
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-		next, waits := s.Key(account.KeyNext)
-		if waits && !s.Signer.Stale(next.SigningKey, now) {
+		next, hasNext := s.Key(account.KeyNext)
+		if hasNext && !s.Signer.Stale(next.SigningKey, now) {
 			return s, ErrSignerChanged
 		}
 		if !next.ImportTried.IsZero() { // its certificate may be in the domain
@@ -90,7 +90,7 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 		return "", nil
 	}
 	_, err = m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
-		if next, waits := s.Key(account.KeyNext); waits {
+		if next, hasNext := s.Key(account.KeyNext); hasNext {
 			discarded = next.Alias
 			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
 		}
@@ -135,9 +135,9 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	if len(gone)+len(failures) == 0 {
 		return nil
 	}
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	_, err = m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+	_, err = m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		s.Keys = slices.DeleteFunc(s.Keys, func(k store.SigningKey) bool { return k.Destroyed && slices.Contains(gone, k.Alias) })
 		for i, k := range s.Keys {
 			if failure, failed := failures[k.Alias]; failed && !interrupted(ctx) {
@@ -162,7 +162,7 @@ func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, erro
 	return m.trySignerAs(ctx, name, "")
 }
 
-// trySignerAs is TrySigner with the user to name first, if user is not empty.
+// trySignerAs is like TrySigner, but tries user first unless it is empty.
 func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTrial, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {
@@ -188,7 +188,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	} else if err != nil {
 		notBefore = clock.Now().Add(time.Minute)
 	}
-	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // says nothing about the domain
+	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial is no evidence about the domain
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
 	for _, key := range signer.Keys {

@@ -52,29 +52,29 @@ func checkSigner(c *store.Cache, s store.SignerEntry) error {
 	return store.CheckSameDomain(s, directory.Entry.ToAccount(s.Signer.Directory))
 }
 
-// Distrust lists the certificates that a deleted signer leaves in its identity domain.
-type Distrust struct {
-	Left []string // the aliases of certificates that it may still trust
+// LeftoverCertificates lists the certificates that a deleted signer leaves in its identity domain.
+type LeftoverCertificates struct {
+	Left []string // the aliases of certificates that the domain may still trust
 	Why  string   // why the directory could not remove them; empty without a directory
 }
 
 // DeleteSigner tries to remove a signer's certificates from its domain, and then deletes the signer even if that failed. After a
 // crash in between, the signer still exists and its directory can import a new certificate.
-func (m *Manager) DeleteSigner(ctx context.Context, name string) (Distrust, error) {
+func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertificates, error) {
 	if err := m.cache.Load(ctx); err != nil {
-		return Distrust{}, err
+		return LeftoverCertificates{}, err
 	}
-	var left Distrust
+	var left LeftoverCertificates
 	err := m.store.Update(ctx, func(tx *store.Tx) error {
 		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil {
 			return err
 		}
 		signer, err := m.store.Signer(ctx, name)
-		if err != nil && !usererror.Is(err) && !errors.Is(err, store.ErrDamaged) { // what is gone or unreadable is deleted by its name
+		if err != nil && !usererror.Is(err) && !errors.Is(err, store.ErrDamaged) { // deleting a missing or damaged signer succeeds
 			return err
 		}
 		left = m.removeCertificates(ctx, signer)
-		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil { // somebody began to use it meanwhile
+		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil { // an integration may have started to use the signer
 			return err
 		}
 		return tx.Delete(ctx, store.SignerRef(name))
@@ -100,7 +100,7 @@ func (m *Manager) PinPod(ctx context.Context, name string) error {
 	return nil
 }
 
-// TryPinPod is PinPod after a record was stored. The next check or write repeats a failed attempt.
+// TryPinPod is like PinPod, but only logs a failure. The next check or write tries again.
 func (m *Manager) TryPinPod(ctx context.Context, name string) {
 	if err := m.PinPod(ctx, name); err != nil {
 		m.vault.Logger().Error("the pod of a signer could not be stored", "signer", name, "error", err)

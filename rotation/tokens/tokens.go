@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"golang.org/x/sync/singleflight"
+
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -19,8 +21,8 @@ type Issuer interface {
 	UserToken(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer)
 }
 
-// patience is how long a reader waits for a new token while the cached one is still valid.
-const patience = 3 * time.Second
+// refreshWait is how long a reader waits for a new token while the cached one is still valid.
+const refreshWait = 3 * time.Second
 
 // NoTokenError reports that the identity domain issued no token.
 type NoTokenError struct {
@@ -28,18 +30,18 @@ type NoTokenError struct {
 	Answer  oracle.Answer
 }
 
-// DomainGaveNone reports whether an error is that of an identity domain that gave no token.
-func DomainGaveNone(err error) bool {
+// IsNoToken reports whether err is a NoTokenError.
+func IsNoToken(err error) bool {
 	var none NoTokenError
 	return errors.As(err, &none)
 }
 
 func (e NoTokenError) Error() string {
-	words := account.AnswerText(e.Answer)
+	detail := account.AnswerText(e.Answer)
 	if e.Refusal == oracle.NotRefused {
-		return "the identity domain could not be queried for a token (" + words + "): try again in " + max(askPause, e.Answer.RetryAfter).Round(time.Second).String()
+		return "the identity domain could not be queried for a token (" + detail + "): try again in " + max(requestInterval, e.Answer.RetryAfter).Round(time.Second).String()
 	}
-	return fmt.Sprintf("the identity domain issued no token (%s)", words)
+	return fmt.Sprintf("the identity domain issued no token (%s)", detail)
 }
 
 // UserToken returns a token of an integration's user that is valid for atLeast, from the cache or the domain. All readers of a user
@@ -51,14 +53,14 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 			return oracle.UserToken{}, err
 		}
 		owner := ownerOf(signer, entry)
-		kept := m.tokens.of(owner)
-		if known := m.tokens.peek(kept); known.serves(atLeast) {
+		cached := m.tokens.of(owner)
+		if known := m.tokens.peek(cached); known.serves(atLeast) {
 			return known.token, nil
 		}
 		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
 			return oracle.UserToken{}, usererror.New(usererror.SignerUntrusted, "the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
 		}
-		token, err := m.tokens.await(ctx, kept, m.ask(ctx, name, entry, kept, atLeast))
+		token, err := m.tokens.await(ctx, cached, m.joinRequest(ctx, name, entry, cached, atLeast))
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
@@ -71,30 +73,30 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 
 // await waits for a request and returns the token that is valid then. It gives up shortly before the deadline, so that the error
 // still reaches the reader.
-func (t *userTokens) await(ctx context.Context, kept *cachedToken, flight *tokenFlight) (oracle.UserToken, error) {
+func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-chan singleflight.Result) (oracle.UserToken, error) {
 	const replyTime = 100 * time.Millisecond
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
-	if known := t.peek(kept); known.token.Left(time.Now()) > patience {
-		if time.Until(known.delayedUntil) > patience {
+	if known := t.peek(cached); known.token.Left(time.Now()) > refreshWait {
+		if time.Until(known.delayedUntil) > refreshWait {
 			return known.token, nil
 		}
-		limit = patience
+		limit = refreshWait
 	}
 	if deadline, bounded := ctx.Deadline(); bounded {
 		limit = min(limit, max(time.Until(deadline)-replyTime, time.Millisecond))
 	}
 	var err error
 	select {
-	case <-flight.done:
-		err = flight.err
+	case result := <-flight:
+		err = result.Err
 	case <-time.After(limit):
 	case <-ctx.Done():
 	}
-	switch known := t.peek(kept); {
-	case known.lives():
+	switch known := t.peek(cached); {
+	case known.valid():
 		return known.token, nil
 	case err != nil:
-	case time.Since(known.delayedUntil) < answerTime:
+	case time.Since(known.delayedUntil) < minResponseTime:
 		err = known.delayErr
 	default:
 		err = NoTokenError{Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered, Detail: "the identity domain did not answer in time"}}
@@ -102,49 +104,45 @@ func (t *userTokens) await(ctx context.Context, kept *cachedToken, flight *token
 	return oracle.UserToken{}, err
 }
 
-// ask returns the user's request in progress, and starts one if there is none.
-func (m *Manager) ask(ctx context.Context, name string, entry store.IntegrationEntry, kept *cachedToken, atLeast time.Duration) *tokenFlight {
-	flight, isNew := m.tokens.join(kept)
-	if !isNew {
-		return flight
-	}
+// joinRequest joins the user's running token request, or starts one. The channel receives its error; the token goes into the cache.
+func (m *Manager) joinRequest(ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, atLeast time.Duration) <-chan singleflight.Result {
 	own, _ := jobs.WithOwnIndex(ctx)
-	err := m.jobs.Go(func() {
+	return m.tokens.requests.DoChan(fmt.Sprintf("%p", cached), func() (any, error) {
+		if m.tokens.peek(cached).serves(atLeast) { // another request has just finished
+			return nil, nil
+		}
 		limited, cancel := m.jobs.LoginContext(own)
 		defer cancel()
-		if m.tokens.peek(kept).serves(atLeast) { // cached since the reader looked
-			m.tokens.end(kept, nil)
-			return
+		done := make(chan error, 1)
+		// Run as a job, so that a shutdown waits for the request.
+		if err := m.jobs.Go(func() { done <- m.requestToken(limited, name, entry, cached) }); err != nil {
+			return nil, err
 		}
-		m.tokens.end(kept, m.askToken(limited, name, entry, kept))
+		return nil, <-done
 	})
-	if err != nil {
-		m.tokens.end(kept, err)
-	}
-	return flight
 }
 
-// askToken requests a token and caches the result, unless a recent failure is cached.
-func (m *Manager) askToken(ctx context.Context, name string, entry store.IntegrationEntry, kept *cachedToken) error {
-	if known := m.tokens.peek(kept); time.Since(known.failed) < askPause {
+// requestToken requests a token and caches the result, unless a recent failure is cached.
+func (m *Manager) requestToken(ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken) error {
+	if known := m.tokens.peek(cached); time.Since(known.failed) < requestInterval {
 		return known.err
 	}
 	signer, err := m.store.Signer(ctx, entry.Signer)
 	if err != nil {
 		return err
 	}
-	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil { // written since the reader looked
+	if err := store.SignerServes(signer.Signer, name, entry, entry.Username); err != nil { // the signer may have changed since the caller's check
 		return usererror.New(usererror.NotPermitted, "signer %q: %v", entry.Signer, err)
 	}
 	trial := m.newKeyTrial(signer, account.KeyCurrent, account.KeyNext)
 	trial.client.onDelay = func(until time.Time, err error) {
-		m.tokens.set(kept, func(k *cachedToken) { k.delayedUntil, k.delayErr = until, err })
+		m.tokens.set(cached, func(k *cachedToken) { k.delayedUntil, k.delayErr = until, err })
 	}
 	token, err := trial.tokenFor(ctx, entry.Username, func() []string { return trial.candidates(m.cache, entry.Signer) })
-	m.tokens.set(kept, func(k *cachedToken) {
+	m.tokens.set(cached, func(k *cachedToken) {
 		if err == nil {
-			k.token, k.got, k.failed, k.err = token, time.Now(), time.Time{}, nil
-		} else if DomainGaveNone(err) {
+			k.token, k.received, k.failed, k.err = token, time.Now(), time.Time{}, nil
+		} else if IsNoToken(err) {
 			k.failed, k.err = time.Now(), err
 		}
 	})
@@ -158,14 +156,14 @@ func (m *Manager) askToken(ctx context.Context, name string, entry store.Integra
 	return err
 }
 
-// ForgetToken makes the next reader get a new token: the pod refused this one.
+// ForgetToken removes a token that the pod refused from the cache.
 func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserToken) {
 	signer, found := m.cache.Signer(entry.Signer)
 	if !found {
 		return
 	}
-	kept := m.tokens.of(ownerOf(signer, entry))
-	m.tokens.set(kept, func(k *cachedToken) {
+	cached := m.tokens.of(ownerOf(signer, entry))
+	m.tokens.set(cached, func(k *cachedToken) {
 		if k.token.Token.Equal(refused.Token) {
 			k.token = oracle.UserToken{}
 		}
@@ -182,9 +180,9 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 	if !m.vault.WriteSafeReplicationState() {
 		return nil
 	}
-	late, cancel := jobs.SaveContext(ctx)
+	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
-	_, err := m.changeSigner(late, name, func(s store.SignerEntry) (store.SignerEntry, error) {
+	_, err := m.changeSigner(saveCtx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		next, changed := decide(s.ToAccount())
 		if s.Signer.ID != asked.ID || s.Signer.Revision != asked.Revision || !changed {
 			return s, ErrSignerChanged
@@ -204,13 +202,13 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 	return err
 }
 
-// TokenLife is how long a token of an integration's signer lives.
+// TokenLife returns the token_ttl of an integration's signer.
 func (m *Manager) TokenLife(entry store.IntegrationEntry) time.Duration {
 	signer, _ := m.cache.Signer(entry.Signer)
 	return signer.Signer.TokenTTL
 }
 
-// CachedToken is the token that memory holds; zero: none.
+// CachedToken returns the cached token of an integration's user, or a zero token.
 func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
 	signer, found := m.cache.Signer(entry.Signer)
 	if !found {

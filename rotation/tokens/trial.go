@@ -14,11 +14,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// maxTrialUsers bounds the users whom one trial names. The next trial begins with those who were left out.
+// maxTrialUsers limits the users tried in one trial. The next trial starts with the remaining ones.
 const maxTrialUsers = 10
 
-// keyTrial requests tokens with a signer's keys until the domain issues one. It tells a refused user from a refused key by naming
-// other users.
+// A keyTrial requests tokens with a signer's keys until the domain issues one. It tries other users to distinguish a refused user
+// from a refused key.
 type keyTrial struct {
 	signer  store.SignerEntry
 	cache   *userTokens
@@ -27,7 +27,7 @@ type keyTrial struct {
 
 	keys     []store.SigningKey           // those still worth trying, in order
 	results  map[string]account.KeyResult // the last answer for each key, by alias
-	users    []string                     // who was named
+	users    []string                     // the users tried so far
 	issued   bool
 	sequence int64 // of the last request
 }
@@ -67,8 +67,8 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
 }
 
-// tryUsers names one user after another while the refusals may be about the user. It returns an error if the domain could not be
-// asked to the end; such refusals then prove nothing and are dropped.
+// tryUsers tries each user in turn as long as the refusals may concern only the user. If a request fails for another reason, it
+// drops those inconclusive refusals and returns the error.
 func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 	for _, username := range usernames {
 		if t.issued || len(t.keys) == 0 || len(t.users) == maxTrialUsers {
@@ -114,8 +114,8 @@ func isTokenRefusal(err error) bool {
 	return errors.As(err, &none) && none.Refusal != oracle.NotRefused
 }
 
-// candidates returns the users whom the signer may name: first those who got a token most recently, last those who were refused
-// most recently. It never makes up a name from a pattern.
+// candidates returns the permitted users, starting with those who got a token most recently and ending with those refused most
+// recently. It derives no names from patterns.
 func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	var users []string
 	last := map[string]userResult{}
@@ -155,12 +155,12 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	return users
 }
 
-// signerEndpoint is where a signer's domain is asked.
+// signerEndpoint returns the connection settings for a signer's domain.
 func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
 	return oracle.Endpoint{ServerURL: s.Signer.URL, CACert: s.CACert, AllowedHosts: m.cache.Settings().AllowedHosts, Timeout: s.Timeout}
 }
 
-// tokenRequest asks for a token of a user with one of the signer's keys.
+// tokenRequest builds the request for a user's token with one of the signer's keys.
 func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, username string) oracle.TokenRequest {
 	return oracle.TokenRequest{
 		Endpoint: m.signerEndpoint(s), ClientID: s.Signer.ClientID, Scope: s.Signer.Scope, Audience: s.Signer.Audience,
@@ -186,7 +186,7 @@ func (m *Manager) newKeyTrial(signer store.SignerEntry, phases ...account.KeyPha
 		signer: signer, cache: &m.tokens, request: m.tokenRequest, results: map[string]account.KeyResult{}, sequence: m.tokens.sequence.Add(1),
 		client: pacedClient{client: m.oracle, pacer: m.tokens.pacerOf(signer.Signer.URL), attempts: tokenAttempts},
 	}
-	if signer.Signer.Health.State == account.SignerUnreachable { // the failure is known to last
+	if signer.Signer.Health.State == account.SignerUnreachable { // quick retries do not help during a known outage
 		t.client.attempts = 1
 	}
 	for _, phase := range phases {
