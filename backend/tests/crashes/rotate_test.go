@@ -2,6 +2,7 @@ package crashes_test
 
 import (
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -56,6 +57,7 @@ func TestALateRequestIsKeptBesideItsOwnPassword(t *testing.T) {
 			t.Fatal("the first request was not carried out after the rotations")
 		}
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
+		synctest.Wait() // the sweep may have started to try the kept password before the check could
 		tr.mustServe("carried out late", late)
 		tr.mustRest("carried out late")
 	})
