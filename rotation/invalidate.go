@@ -52,7 +52,7 @@ func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
 			return err
 		}
 		if outcome.Error != account.NoFailure && (outcome.Error != account.NoSuchUser || user == entry.Username) {
-			return usererror.New(usererror.RotationFailed, "the password of %s is removed from Vault, but may still log in (%s): read directories/%s, then retire with invalidate again",
+			return usererror.New(usererror.RotationFailed, "the password of %s is removed from Vault, but may still log in (%s): read directories/%s, then repeat the same command",
 				user, cmp.Or(outcome.Detail, string(outcome.Error)), entry.Directory)
 		}
 	}

@@ -64,6 +64,8 @@ type Attempt struct {
 	// if another process has taken over. That process writes before it reads the ledger, so one
 	// of the two always sees the other.
 	BeforeSend func(ctx context.Context) error
+	// WatchRoles makes a token check query the directory, because no password check does.
+	WatchRoles bool
 }
 
 // minLoginTime is the least time that must remain to start a login. With less, it might be canceled and count as unanswered.
@@ -268,7 +270,7 @@ func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, 
 		return oracle.Findings{}, account.Decision{}, err
 	}
 	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a lookup is ignored while a login is in flight
-	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
+	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && (a.WatchRoles || ledger.TokenNeedsLookup()) {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err
 		}

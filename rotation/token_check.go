@@ -121,6 +121,7 @@ func (c *tokenChecker) surveyByToken(ctx context.Context, name string, entry sto
 	defer cancel()
 	snapshot := c.cache.SnapshotWith(name, entry)
 	attempt := Attempt{Policy: snapshot.Policy, Directory: snapshot.Integration.DirectoryID, Look: c.directories.Looker(snapshot.Integration)}
+	attempt.WatchRoles = entry.NoPassword && snapshot.Integration.DirectoryKind == oracle.FusionDirectory
 	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), attempt, func(ctx context.Context) oracle.Findings {
 		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, plans)
 	})

@@ -75,7 +75,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	}
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()
-	policy, _ := w.cache.Policy(store.DefaultPolicyName)
+	policy := w.cache.DirectoryPolicy(m.Entry)
 	directory := m.Entry.ToAccount(req.Name)
 	if m.Changed { // an unchanged secret is tried even after a refusal, to lift the hold
 		var err error
@@ -166,7 +166,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 
 // permitDirectory lets the next check try an unverified secret during a hold.
 func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryChange) {
-	policy, _ := w.cache.Policy(store.DefaultPolicyName)
+	policy := w.cache.DirectoryPolicy(m.Entry)
 	tried := true
 	directory, err := w.store.Fingerprinted(ctx, name, m.Entry)
 	if err == nil {

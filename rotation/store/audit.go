@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -175,10 +176,10 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	if err := s.recoverAudit(ctx); err != nil {
 		return page, err
 	}
-	if page.CompleteSince, err = s.advanceAuditSince(ctx); err != nil {
+	if page.CompleteSince, err = s.advanceAuditSince(ctx, 0); err != nil {
 		return page, err
 	}
-	q.From = clock.Later(q.From, s.auditCutoff())
+	page.CompleteSince, q.From = clock.Later(page.CompleteSince, s.auditCutoff()), clock.Later(q.From, s.auditCutoff())
 	ids, err := s.auditIDs(ctx, q)
 	if err != nil {
 		return page, err
@@ -234,31 +235,32 @@ func (s *Store) auditCutoff() time.Time {
 	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
 }
 
-// advanceAuditSince stores and returns the time from which the record is complete: the mount's first start with an audit
-// record, or the latest cutoff. A longer retention therefore makes no claim about events that were already pruned.
-func (s *Store) advanceAuditSince(ctx context.Context) (time.Time, error) {
+// advanceAuditSince returns the time since which no event was pruned, after moving it towards the cutoff by at most step.
+// It starts as the mount's first start with an audit record. It is stored, because the retention can be raised later.
+func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time.Time, error) {
 	var entry auditSinceEntry
 	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {
 		return time.Time{}, err
 	}
-	since := clock.Later(cmp.Or(entry.Since, s.started), s.auditCutoff())
+	since := cmp.Or(entry.Since, s.started)
+	since = clock.Later(since, clock.Earlier(since.Add(step), s.auditCutoff()))
 	if since.Equal(entry.Since) {
 		return since, nil
 	}
 	return since, s.disk.write(ctx, auditSinceKey, &auditSinceEntry{Since: since})
 }
 
-// PruneAudit deletes the events that are older than the retention.
+// PruneAudit deletes events that are older than the retention. One call covers at most a week, so that a clock that jumps
+// ahead cannot erase the record.
 func (s *Store) PruneAudit(ctx context.Context) error {
-	const batch = 100_000 // the next call deletes the rest
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
-	cutoff := s.auditCutoff()
-	if _, err := s.advanceAuditSince(ctx); err != nil {
+	since, err := s.advanceAuditSince(ctx, 7*account.Day)
+	if err != nil {
 		return err
 	}
-	ids, err := s.auditIDs(ctx, AuditQuery{To: cutoff, Limit: batch})
+	ids, err := s.auditIDs(ctx, AuditQuery{To: clock.Earlier(since, s.auditCutoff()), Limit: math.MaxInt})
 	for _, id := range ids {
 		if err := s.disk.write(ctx, auditPrefix+id, nil); err != nil {
 			return err

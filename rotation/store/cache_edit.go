@@ -131,6 +131,7 @@ func removeIntegration(name string) cacheEdit {
 	return func(c *Cache) []Reference {
 		if k, found := c.integrations[name]; found {
 			delete(c.integrations, name)
+			delete(c.pods.ended, name)
 			c.markChangedLocked(indexSignedUsers(c.signedUsers, name, k.Entry.signedUsers(), nil))
 			c.disown(name, k.Entry.Accounts(), nil)
 			if len(c.deleted) >= maxTombstones {

@@ -204,7 +204,7 @@ func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner
 
 func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry) account.Credential {
 	cred := entry.Rotation.credential(owner, entry.ID, entry.Passwords(), nil)
-	cred.Policy = s.cache.directoryPolicy(entry)
+	cred.Policy = s.cache.DirectoryPolicy(entry)
 	if entry.Kind == oracle.FusionDirectory {
 		cred.Method = account.MethodSelf
 	}

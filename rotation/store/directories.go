@@ -158,7 +158,7 @@ func (s *Store) LoadDirectory(ctx context.Context, name string) (account.Directo
 	if err != nil {
 		return account.Directory{}, oracle.Directory{}, account.Policy{}, err
 	}
-	policy := s.cache.directoryPolicy(entry)
+	policy := s.cache.DirectoryPolicy(entry)
 	directory, err := s.Fingerprinted(ctx, name, entry)
 	return directory, s.cache.DirectoryLogin(entry), policy, err
 }
@@ -213,7 +213,7 @@ func (s *Store) noteDirectoryLogin(ctx context.Context, tx *Tx, seen account.Dir
 
 // DirectoryStatus returns the status of a directory.
 func (c *Cache) DirectoryStatus(name string, k CachedDirectory, now time.Time) account.DirectoryStatus {
-	d, policy := k.Entry.ToAccount(name), c.directoryPolicy(k.Entry)
+	d, policy := k.Entry.ToAccount(name), c.DirectoryPolicy(k.Entry)
 	end := c.Settings().PasswordsEnd()
 	d.Password, d.PasswordsMayHaveEnded = policy.Age(k.Entry.PasswordSet()), !end.IsZero() && !now.Before(end) || len(c.endedAt(d.URL)) > 0
 	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
@@ -238,8 +238,8 @@ func (e DirectoryEntry) PasswordSet() time.Time {
 	return e.Modified
 }
 
-// directoryPolicy returns the policy of a directory's own login. Only a policy that the directory names rotates it.
-func (c *Cache) directoryPolicy(entry DirectoryEntry) account.Policy {
+// DirectoryPolicy returns the policy of a directory's own login. Only a policy that the directory names rotates it.
+func (c *Cache) DirectoryPolicy(entry DirectoryEntry) account.Policy {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
 	return c.directoryPolicyLocked(entry)
@@ -266,7 +266,7 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 			Name: name, ID: entry.ID, LoginRevision: entry.LoginRevision, Username: entry.User, ServerURL: entry.URL, Rotation: state,
 			PasswordSet: entry.PasswordSet(), BecameCurrent: entry.PasswordSet(),
 		},
-		Policy: c.directoryPolicy(entry), Ledger: c.LedgerOf(entry.Account()), HostAllowed: oracle.HostAllowed(c.Settings().AllowedHosts, entry.URL),
+		Policy: c.DirectoryPolicy(entry), Ledger: c.LedgerOf(entry.Account()), HostAllowed: oracle.HostAllowed(c.Settings().AllowedHosts, entry.URL),
 	}
 }
 

@@ -183,7 +183,27 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 	}
 	history := m.Told("a new role")
 	mounttest.Shows(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
+	m.Signs(nil)
+	m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
 	mounttest.Must(t, m.Sim.Pod().RemoveRole(mounttest.User, "SEC"))
 	checks()
 	mounttest.Shows(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})
+}
+
+func TestClockJumpDoesNotEraseTheRecord(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Passes(30 * account.Day)
+		m.Happens(1)
+		m.End()
+		time.Sleep(1000 * account.Day)
+		m.Restart()
+		m.Passes(2 * time.Hour)
+		m.Read("audit")
+		m.Ok(write, "config", fields{"audit_retention": "3650d"})
+		if events := fmt.Sprint(auditEvents(m, nil)); !strings.Contains(events, "[description]") {
+			t.Errorf("the event is gone: %s", events)
+		}
+	})
 }

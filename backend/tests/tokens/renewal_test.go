@@ -246,3 +246,19 @@ func TestADiscardedCertificateLeavesTheDomain(t *testing.T) {
 		}
 	})
 }
+
+func TestImportInterruptedByARestartIsRepeatedAtOnce(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		kept(m)
+		m.Wire.Hang(mounttest.CallImport)
+		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Passes(2 * time.Second)
+		mounttest.Shows(t, "during the import", m.Read("signers/fin/certificate"), map[string]any{"phase": "next"})
+		m.End()
+		m.Wire.Hang("")
+		m.Restart()
+		m.Passes(5 * time.Minute)
+		mounttest.Shows(t, "after the restart", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+	})
+}
