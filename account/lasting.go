@@ -16,6 +16,12 @@ func (s Snapshot) expired(at time.Time) bool {
 	return fresh && status.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry)
 }
 
+// PasswordUnusable reports whether a login with the stored password is expected to fail, at any address.
+func (s Snapshot) PasswordUnusable(now time.Time) bool {
+	status, fresh := s.Ledger.Evidence()
+	return s.StoredRefused() || fresh && hasProblem(status) || s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
+}
+
 // ReplacesExpired reports whether a scheduled rotation may begin despite refused logins: the password has expired, a directory
 // can replace it, and a login is left to verify the new one.
 func (s Snapshot) ReplacesExpired(now time.Time) bool {

@@ -223,7 +223,7 @@ func unlockedText(s Snapshot, r Record, now time.Time) string {
 	case seen && status.Locked == oracle.Yes && !ledger.Lifted.IsZero():
 		known = fmt.Sprintf("%s %s has been locked since %s. By the domain's rules the lock ended on %s, but some domains show a lock until the next login.", says, user, clock.Stamp(status.LockedSince), clock.Stamp(ledger.Lifted))
 	case seen:
-		known = fmt.Sprintf("%s %s is unlocked and active again.", says, user)
+		known = fmt.Sprintf("%s %s is neither locked nor inactive.", says, user)
 	}
 	refused := ""
 	if r.Login == LoginRefused {

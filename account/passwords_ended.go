@@ -18,7 +18,8 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	worked := token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)) ||
 		token.LastSuccess.After(at) // a later refusal of the token does not undo this evidence
 	past := !s.PasswordsEnd.IsZero() && !token.LastSuccess.Before(s.PasswordsEnd)
-	if !refused || !worked || s.Ledger.explained(past || s.Ledger.budgetSpent(s.Policy) || s.Ledger.inARowSpent(time.Time{})) || s.setElsewhere() || s.othersLoggedIn() {
+	if !refused || !worked || s.Ledger.explained(past || s.Ledger.budgetSpent(s.Policy) || s.Ledger.inARowSpent(time.Time{})) ||
+		s.setElsewhere() || s.othersLoggedIn() {
 		return false
 	}
 	return past || !s.own().UserRefused && !s.expired(at)

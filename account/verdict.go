@@ -70,7 +70,9 @@ func judgePassword(s Snapshot, now time.Time) Verdict {
 func passwordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.Current()
 	verdict := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence}
-	for _, applies := range []rule{unresolvedRotation, passwordsEnded, observedProblem, loginRefused, unverifiedRotation, couldNotAsk, moduleWithheld, nearExpiry, loggedIn} {
+	for _, applies := range []rule{
+		unresolvedRotation, passwordsEnded, observedProblem, loginRefused, unverifiedRotation, couldNotAsk, moduleWithheld, nearExpiry, loggedIn,
+	} {
 		if v, found := applies(s, r, now); found {
 			verdict = v
 			break

@@ -94,7 +94,8 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	if _, sent := req.fields["standby_password"]; sent && !m.StandbyVerification && snapshot.Standby != nil && snapshot.Standby.StoredRefused() {
 		m.Warnings = append(m.Warnings, "Oracle refused this password of the standby account before, so no login was sent: if the account was unlocked since, use reconcile with action=release account=standby")
 	}
-	if warning := snapshot.ScheduleWarning(now); warning != "" {
+	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
+	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
 		m.Warnings = append(m.Warnings, warning)
 	}
 	for _, warning := range snapshot.ConfigurationWarnings(now) {
@@ -113,5 +114,5 @@ func readerWarnings(readers []string) []string {
 	if len(readers) == 0 {
 		return nil
 	}
-	return []string{"the password was read in the last 35 days by " + usererror.SomeOf(readers) + ": let them read token/ instead"}
+	return []string{"the password has had readers in the last 35 days (" + usererror.SomeOf(readers) + "): let them read token/ instead"}
 }

@@ -150,9 +150,10 @@ func pathMove(b *backend) *framework.Path {
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `
-An entry is changed only if its login works at the new address. An unfinished rotation moves
-at once and verifies its password there. Passwords keep their age. One request works for a few
-seconds, and the agent's move command repeats it.
+An entry is changed only if its login works at the new address. An account whose rotation is
+unfinished, or whose password is known not to work, moves without a login, so that it can be
+repaired there. Passwords keep their age. One request works for a few seconds,
+and the agent's move command repeats it.
 
     vault write -f oracle-financials/move/prod
 `,

@@ -208,6 +208,9 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if r.Shared && r.Method != account.MethodNone {
 		warnings = append(warnings, "not rotated: "+account.RefusedToRotate(s.Integration, account.SharedAccount))
 	}
+	if s.Integration.NotServed != nil && !s.Integration.NoPassword {
+		warnings = append(warnings, "not rotated: "+s.Integration.NotServed.Error())
+	}
 	if warning := s.ScheduleWarning(now); warning != "" {
 		warnings = append(warnings, warning)
 	}

@@ -148,7 +148,8 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 		return decision, nil
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-	if _, err := e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) }); err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
+	_, err = e.rotator.TryKept(limited, owner, options.Side, func() bool { return e.hasCandidateToTry(name, options.Side) })
+	if err != nil && !errors.Is(err, ErrRunning) && !errors.Is(err, store.ErrOvertaken) {
 		return decision, err
 	}
 	return decision, nil
@@ -235,6 +236,7 @@ func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, opti
 		Login: func(ctx context.Context) oracle.Findings {
 			return c.surveyor.Survey(ctx, credential.Endpoint, credential.Login, plans)
 		},
-		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0, Permit: options.Permit, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
+		Released: options.Kind == account.EventRelease && s.Integration.Rotation.Kept == 0, Permit: options.Permit,
+		Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
 	}
 }

@@ -72,7 +72,9 @@ var errDirectoryHeld = errors.New("the lockout guard holds the directory's own l
 
 // isPermission reports whether err means that the directory may not serve the user. A retry would not help.
 func isPermission(err error) bool {
-	for _, forbids := range []error{account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed} {
+	for _, forbids := range []error{
+		account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed,
+	} {
 		if errors.Is(err, forbids) {
 			return true
 		}
@@ -98,14 +100,15 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		defer close(noted)
 		detached, cancel := c.detach(own)
 		defer cancel()
-		look, _, err := c.verify(detached, d.Account(), account.ByEngine, i.Username, func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-			if err := ctx.Err(); err != nil { // the caller has given up
+		look, _, err := c.verify(detached, d.Account(), account.ByEngine, i.Username,
+			func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
+				if err := ctx.Err(); err != nil { // the caller has given up
+					return d, target, policy, err
+				}
+				var err error
+				d, target, policy, err = c.permitted(loginCtx, i) // the directory's password may have changed during the wait
 				return d, target, policy, err
-			}
-			var err error
-			d, target, policy, err = c.permitted(loginCtx, i) // the directory's password may have changed during the wait
-			return d, target, policy, err
-		})
+			})
 		answered <- answer{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
 			c.saveHealth(detached, d, look.LookUp)
@@ -175,11 +178,14 @@ func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer 
 }
 
 // Verify tests a directory's secret by looking up a user. It discards the cached token to force a login.
-func (c *DirectoryClient) Verify(ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string) (oracle.LookUp, account.Decision, error) {
+func (c *DirectoryClient) Verify(
+	ctx context.Context, d account.Directory, target oracle.Directory, policy account.Policy, username string,
+) (oracle.LookUp, account.Decision, error) {
 	c.lookUps.ForgetToken(target)
-	look, decision, err := c.verify(ctx, d.Account(), account.ByPerson, username, func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
-		return d, target, policy, ctx.Err()
-	})
+	look, decision, err := c.verify(ctx, d.Account(), account.ByPerson, username,
+		func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
+			return d, target, policy, ctx.Err()
+		})
 	return look.LookUp, decision, err
 }
 

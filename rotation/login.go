@@ -73,7 +73,9 @@ const minLoginTime = 20 * time.Second
 
 // Verify tests a credential with at most one failed login. It locks the account and then calls prepare. The context must have a
 // deadline. After an error, the result must not be used.
-func (v *Verifier) Verify(ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error)) (account.Verification, error) {
+func (v *Verifier) Verify(
+	ctx context.Context, user account.ID, by account.Initiator, prepare func(context.Context) (Attempt, error),
+) (account.Verification, error) {
 	deadline, bounded := ctx.Deadline()
 	if !bounded {
 		return account.Verification{}, errors.New("verify a login: the context has no deadline to charge it with")
@@ -184,7 +186,8 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
-		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Change, Time: clock.Now(), Deadline: deadline.UTC().Round(0),
+		ID: rand.Text(), For: a.Subject, Other: a.Subject == account.Subject{}, By: verification.Decision.By, Change: a.Change,
+		Time: clock.Now(), Deadline: deadline.UTC().Round(0),
 	}
 	if err := v.store.StoreLedger(ctx, user, verification.Ledger.Charged(charge)); err != nil {
 		return fmt.Errorf("charge the login before it is sent: %w", err)
@@ -259,7 +262,9 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 
 // VerifyToken probes a pod with a token, and counts a refusal as a failed login. After several refusals, it first asks the
 // directory whether another could lock the account.
-func (v *Verifier) VerifyToken(ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings) (oracle.Findings, account.Decision, error) {
+func (v *Verifier) VerifyToken(
+	ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings,
+) (oracle.Findings, account.Decision, error) {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
 		return oracle.Findings{}, account.Decision{}, err

@@ -51,7 +51,9 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 }
 
 // secondLook queries the directory after a login. If that fails, the login's result stands.
-func (v *Verifier) secondLook(ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger) {
+func (v *Verifier) secondLook(
+	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
+) {
 	a.PasswordSet = false // already stored with the charge
 	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
 	if err == nil && v.saveObservation(ctx, user, after) == nil {
@@ -69,7 +71,9 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 
 // look queries the directory and applies the answer to a freshly read ledger. Without an answer, the last observation stops
 // counting. If saw is not nil, it records whether the directory noticed the preceding login.
-func (v *Verifier) look(ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger) (ledger account.Ledger, answered bool, err error) {
+func (v *Verifier) look(
+	ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
+) (ledger account.Ledger, answered bool, err error) {
 	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
 	defer cancel()
 	found, answered := a.Look(limited)

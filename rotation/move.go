@@ -3,6 +3,7 @@ package rotation
 import (
 	"cmp"
 	"context"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -15,8 +16,8 @@ var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its addres
 // Move gives an integration or fusion directory the address and certificate authority that an administrator has permitted.
 // Unlike a write, it keeps all passwords and their age. The entry is stored only if its logins work at the new address.
 //
-// An entry with an unfinished rotation is moved without a login, because the valid password is unknown and the old address may
-// be gone. The rotation then continues at the new address, and verifies the password there.
+// An account moves without a login if its rotation is unfinished or its password is known not to work. Its repair needs the
+// new address, because the old one may be gone. Its status shows the problem as before.
 func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
 	users := w.movingUsers(move, ref)
 	// Ledgers are kept by address, but Oracle counts a user's failed logins at all addresses together.
@@ -39,11 +40,13 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
 	req := Write{Name: ref.Name, Actor: actor, Verify: true}
 	if ref.Kind == store.KindDirectory {
-		_, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) { return movedDirectory(move, old) })
+		_, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) {
+			return w.movedDirectory(move, ref.Name, old)
+		})
 		return err
 	}
 	change, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationChange, error) {
-		return movedIntegration(move, old)
+		return w.movedIntegration(move, ref.Name, old)
 	})
 	if err == nil {
 		w.tokens.MovePod(ctx, change.Entry.Signer, move)
@@ -55,11 +58,11 @@ func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Refe
 func (w *Writer) CheckMove(move store.Move, ref store.Reference) error {
 	if ref.Kind == store.KindDirectory {
 		old, _ := w.cache.Directory(ref.Name)
-		change, err := movedDirectory(move, old.Entry)
+		change, err := w.movedDirectory(move, ref.Name, old.Entry)
 		return cmp.Or(err, store.CheckEntry(w.cache, change.Entry))
 	}
 	old, _ := w.cache.EntryOf(ref.Name)
-	change, err := movedIntegration(move, old)
+	change, err := w.movedIntegration(move, ref.Name, old)
 	directory, _ := w.cache.Directory(old.Directory)
 	if _, movesToo := move.Target(directory.Entry); movesToo {
 		change.Entry.Directory = "" // it serves the new address only after its own move
@@ -68,29 +71,30 @@ func (w *Writer) CheckMove(move store.Move, ref store.Reference) error {
 	return cmp.Or(err, store.CheckIntegration(w.cache, ref.Name, old, change.Entry))
 }
 
-func movedIntegration(move store.Move, old store.IntegrationEntry) (IntegrationChange, error) {
+func (w *Writer) movedIntegration(move store.Move, name string, old store.IntegrationEntry) (IntegrationChange, error) {
 	target, changed := move.Target(old)
 	if !changed {
 		return IntegrationChange{}, errNotOnPod
 	}
 	idle := old.Rotation.Phase() == account.PhaseIdle
+	s, _ := w.cache.Snapshot(name)
 	change := IntegrationChange{
 		Entry:               old.Clone(),
-		Verification:        !old.NoPassword && (idle || old.Standby != nil), // a pair's rotation affects only the standby
-		StandbyVerification: old.Standby != nil && idle,
+		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()), // a pair rotates its standby
+		StandbyVerification: old.Standby != nil && s.Standby != nil && idle && !s.Standby.PasswordUnusable(time.Now()),
 		TokenVerification:   old.Signer != "",
 	}
 	change.Entry.ServerURL, change.Entry.CACert, change.Entry.Rotation = target.URL, target.CACert, old.Rotation.Moved()
 	return change, nil
 }
 
-func movedDirectory(move store.Move, old store.DirectoryEntry) (DirectoryChange, error) {
+func (w *Writer) movedDirectory(move store.Move, name string, old store.DirectoryEntry) (DirectoryChange, error) {
 	target, changed := move.Target(old)
 	if !changed {
 		return DirectoryChange{}, errNotOnPod
 	}
-	idle := old.Rotation.Phase() == account.PhaseIdle
-	change := DirectoryChange{Entry: old.Clone(), Changed: idle, Verification: idle}
+	verify := old.Rotation.Phase() == account.PhaseIdle && !w.cache.DirectorySnapshot(name, store.CachedDirectory{Entry: old}).StoredRefused()
+	change := DirectoryChange{Entry: old.Clone(), Changed: verify, Verification: verify}
 	change.Entry.URL, change.Entry.CACert, change.Entry.Rotation = target.URL, target.CACert, old.Rotation.Moved()
 	change.Entry.PasswordSetTime = old.PasswordSet()
 	return change, nil

@@ -54,7 +54,9 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 }
 
 // saveReconciled stores the password that Reconcile verified. If it is the rotation's new password, the rotation counts as successful.
-func (r *Rotator) saveReconciled(ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification) error {
+func (r *Rotator) saveReconciled(
+	ctx context.Context, cred account.Credential, o account.ReconcileOptions, password secret.Value, result *account.Verification,
+) error {
 	step := store.Step{Kind: account.EventReconcile, Actor: o.Actor, Side: o.Side, Verification: result, Done: !password.Equal(cred.Side(o.Side).Stored)}
 	inRotation := cred.Rotating() == cred.Side(o.Side) && cred.Progress.InPhase() != account.PhaseIdle && cred.Progress.InPhase() != account.PhasePrepared
 	newOne := password.Equal(cred.Progress.Password) || cred.Progress.Served && password.Equal(cred.Rotating().Stored)
@@ -63,7 +65,8 @@ func (r *Rotator) saveReconciled(ctx context.Context, cred account.Credential, o
 	if inRotation && newOne {
 		next, step.Side = cred.Promoted(password, result.Began, step.At), account.SideCurrent
 	} else {
-		next = cred.Stated(o.Side, password, password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password), cred.DateOf(o, password, step.At), result.Began, step.At)
+		next = cred.Stated(o.Side, password, password.Equal(cred.Progress.Password) || cred.Side(o.Side).IsOwn(password),
+			cred.DateOf(o, password, step.At), result.Began, step.At)
 		if cred.Rotating() == cred.Side(o.Side) {
 			next.Retry, next.LastError, next.LastErrorDetail = account.Retry{}, account.NoFailure, ""
 		}

@@ -244,8 +244,10 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	if p.password.IsZero() { // already served, because Oracle confirmed the change
 		p.password = passwords.Stored
 	}
-	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay)) // an operator's retry may come before an unlock takes effect
-	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {                                               // a second refusal counts against the stored password
+	// An operator's retry may come before an unlock takes effect.
+	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
+	// A second refusal counts against the stored password.
+	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {
 		p.subject = cred.Subject(passwords)
 	}
 	result, err := r.verifyNow(ctx, cred, p)

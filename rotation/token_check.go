@@ -116,7 +116,9 @@ func withoutToken(err error) tokenVerification {
 	return unasked(err)
 }
 
-func (c *tokenChecker) surveyByToken(ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, plans []oracle.Plan) tokenVerification {
+func (c *tokenChecker) surveyByToken(
+	ctx context.Context, name string, entry store.IntegrationEntry, token oracle.UserToken, plans []oracle.Plan,
+) tokenVerification {
 	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 	snapshot := c.cache.SnapshotWith(name, entry)

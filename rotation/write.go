@@ -46,7 +46,9 @@ type IntegrationChange struct {
 
 // WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
 // login ledger, and leaves the integration's fields unchanged.
-func (w *Writer) WriteIntegration(ctx context.Context, req Write, change func(old store.IntegrationEntry, found bool) (IntegrationChange, error)) (IntegrationChange, error) {
+func (w *Writer) WriteIntegration(
+	ctx context.Context, req Write, change func(old store.IntegrationEntry, found bool) (IntegrationChange, error),
+) (IntegrationChange, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return IntegrationChange{}, err
 	}

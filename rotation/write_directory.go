@@ -24,7 +24,9 @@ type DirectoryChange struct {
 }
 
 // WriteDirectory applies change to a directory, verifies the result, and stores it.
-func (w *Writer) WriteDirectory(ctx context.Context, req Write, change func(old store.DirectoryEntry, found bool) (DirectoryChange, error)) (DirectoryChange, error) {
+func (w *Writer) WriteDirectory(
+	ctx context.Context, req Write, change func(old store.DirectoryEntry, found bool) (DirectoryChange, error),
+) (DirectoryChange, error) {
 	if err := w.cache.Load(ctx); err != nil {
 		return DirectoryChange{}, err
 	}

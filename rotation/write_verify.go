@@ -46,7 +46,9 @@ func standbyError(err error) error {
 }
 
 // verifyAccount tests an account with one login, and returns an error if it must not be stored.
-func (w *Writer) verifyAccount(ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry) (*account.Verification, error) {
+func (w *Writer) verifyAccount(
+	ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry,
+) (*account.Verification, error) {
 	var policy account.Policy
 	fingerprint, err := w.store.Fingerprint(ctx, integration.Account(), secret.New(passwords.Password))
 	if err != nil {

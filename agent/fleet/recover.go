@@ -132,7 +132,7 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 // verifyToken tests access by token, which also ends the wait after a refused token.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	works := func(token *estate.Token) bool {
-		return token == nil || token.Severity != account.SeverityCritical && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)
+		return token == nil || (s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)
 	}
 	switch {
 	case works(s.Token):

@@ -100,11 +100,19 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	}
 	user := new(c.SnapshotOfCached(name, cached))
 	facts := account.PasswordFacts{Policy: cached.Entry.Policy, MaxAgeSeconds: int64(user.Rules().MaxAge / time.Second)}
+	if cached.Entry.NoPassword {
+		return facts
+	}
 	for _, login := range cached.Entry.Logins() {
-		if set, byDirectory := user.PasswordSet(); !cached.Entry.NoPassword && (facts.SetTime.IsZero() || set.Before(facts.SetTime)) {
-			if facts.SetTime, facts.SetSource = set, login.PasswordSetSource; byDirectory {
-				facts.SetSource = SetByDirectory
-			}
+		set, byDirectory := user.PasswordSet()
+		if byDirectory {
+			login.PasswordSetSource = SetByDirectory
+		}
+		if facts.SetTime.IsZero() || set.Before(facts.SetTime) {
+			facts.SetTime = set
+		}
+		if facts.SetSource != SetAssumed { // an assumed age may really be the greater one
+			facts.SetSource = login.PasswordSetSource
 		}
 		user = user.Standby
 	}

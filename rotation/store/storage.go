@@ -207,7 +207,8 @@ func (e IntegrationEntry) ToAccount(name string) account.Integration {
 		probes[oracle.Module(module)] = probe
 	}
 	return account.Integration{
-		Name: name, ID: e.ID, CredentialVersion: e.CredentialVersion, LoginRevision: e.LoginRevision, ServerURL: e.ServerURL, Username: e.Username, NoPassword: e.NoPassword,
+		Name: name, ID: e.ID, CredentialVersion: e.CredentialVersion, LoginRevision: e.LoginRevision, ServerURL: e.ServerURL,
+		Username: e.Username, NoPassword: e.NoPassword,
 		BecameCurrent: e.BecameCurrent, Modules: e.Modules, Probes: probes, PasswordSet: e.PasswordSetTime, Directory: e.Directory,
 		PausedUntil: e.PausedUntil, PauseReason: e.PauseReason, Modified: e.Modified, Rotation: e.rotationState(),
 		Disabled: e.Disabled, NoAutoRotate: e.NoAutoRotate,

@@ -105,7 +105,9 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-ch
 }
 
 // joinRequest joins the user's running token request, or starts one. The channel receives its error; the token goes into the cache.
-func (m *Manager) joinRequest(ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, atLeast time.Duration) <-chan singleflight.Result {
+func (m *Manager) joinRequest(
+	ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, atLeast time.Duration,
+) <-chan singleflight.Result {
 	own, _ := jobs.WithOwnIndex(ctx)
 	return m.tokens.requests.DoChan(fmt.Sprintf("%p", cached), func() (any, error) {
 		if m.tokens.peek(cached).serves(atLeast) { // another request has just finished

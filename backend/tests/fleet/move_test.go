@@ -78,7 +78,6 @@ func TestRepeatedMovesLockNoAccount(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-	m.Checks()
 	for range 8 {
 		permitMove(m)
 		wantMove(m, nil, "failed")
@@ -88,4 +87,15 @@ func TestRepeatedMovesLockNoAccount(t *testing.T) {
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locks > 0 {
 		t.Error("the account was locked")
 	}
+}
+
+func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
+	m.Checks()
+	permitMove(m)
+	wantMove(m, nil, "moved")
+	mounttest.Shows(t, "moved", m.Read("status/gl"), fields{"severity": "critical", "held": true, "refused_logins": 1})
+	m.Rotates()
 }
