@@ -14,6 +14,7 @@ const maxTitleRows = 50
 
 var (
 	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([^"\n])`)
+	plainLabel    = regexp.MustCompile(`^[\pL _-]{1,40}$`) // safe to print: Oracle's passwords have a digit
 
 	errTooMany = fmt.Errorf("the source has more than %d entries: import it in parts", MaxUsers)
 )
@@ -102,7 +103,11 @@ func (s *sheet) readRows(o Options) (Source, error) {
 	if ignored := unmatched(s.header, s.columns); len(ignored) > 0 {
 		var names []string
 		for _, i := range ignored {
-			names = append(names, columnName(i))
+			name := columnName(i)
+			if label := trim(s.header[i]); plainLabel.MatchString(label) {
+				name += " (" + label + ")"
+			}
+			names = append(names, name)
 		}
 		source.noteIgnored(names)
 	}

@@ -43,7 +43,7 @@ type field struct {
 
 func (o Options) fields() []field {
 	return []field{
-		{fieldName, "integration integrationname", parseName},
+		{fieldName, "integration integrationname", parseTitle},
 		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parseURL},
 		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
 		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"net/url"
 	"slices"
+	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -67,7 +68,8 @@ func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, ru
 			result.Name = t.accounts[u.id()]
 		case fleet.Planned:
 			result.Name = cmp.Or(u.label(), u.Where)
-		default: // the position stands in for the name
+		default:
+			result.Name = cmp.Or(u.failedLabel(), u.Where)
 		}
 		if result.Name != u.Where {
 			result.Message = u.Where + ": " + result.Message
@@ -105,7 +107,7 @@ func (t *target) plan(ctx context.Context, u User) fleet.Result {
 	case t.accounts[u.id()] != "":
 		return fleet.Resultf(fleet.Unchanged, "is already stored, and stays as it is")
 	case t.names[u.name()]:
-		return fleet.Failure(u.errorf(fieldName, "belongs to an integration with another user or pod: choose another, for example with --name"))
+		return fleet.Failure(u.errorf(fieldName, "belongs to an integration with another user or pod: if the pod moved, correct server_url, or else use --name"))
 	}
 	if err := t.checkPermitted(ctx, u); err != nil {
 		return fleet.Failure(err)
@@ -175,12 +177,15 @@ func (t *target) entry(ctx context.Context, path string) entry {
 	return e
 }
 
+// adviceToSkipLogin ends the engine's error for a pod that is down. An import has no such option.
+const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
+
 func (t *target) create(ctx context.Context, u User) fleet.Result {
 	var written struct{ State account.State }
 	warnings, err := t.engine.Write(ctx, t.mount, "integrations/"+u.name(), u.request(), &written)
 	if err != nil {
 		result := fleet.Failure(err)
-		result.Message = u.redact(result.Message)
+		result.Message = u.redact(strings.Replace(result.Message, adviceToSkipLogin, "Then run the import again.", 1))
 		return result
 	}
 	if u.get(fieldPassword) == "" {

@@ -110,7 +110,11 @@ func (s *scanner) quoted() (cell string, ok bool) {
 		return "", false
 	}
 	// Two stray quotes must not turn the rows between them, passwords included, into one description.
-	if s.width > 1 && strings.Contains(cell, "\n") && strings.Count(cell, s.separator) >= s.width-1 {
+	separators := strings.Count(cell, s.separator)
+	if !s.padded { // in prose, a space follows a comma
+		separators -= strings.Count(cell, s.separator+" ")
+	}
+	if s.width > 1 && strings.Contains(cell, "\n") && separators >= s.width-1 {
 		return "", false
 	}
 	s.text = rest

@@ -45,6 +45,7 @@ type User struct {
 	values  map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
 	places  map[string]string       // the column or key of each field that the source has
 	namedBy string                  // the field from which the name was made, or empty for a secret's path
+	aligned bool                    // the password's cell looks like a password, so the columns are probably not swapped
 }
 
 // A cell is a value with the name of its column or key.
@@ -104,9 +105,11 @@ func (o Options) newUser(where, defaultName string, cells map[string]cell) User 
 	} else if u.name() != "" {
 		u.namedBy = fieldName
 	}
+	password := trim(cells[fieldPassword].text)
+	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(u.get(u.namedBy), password)
 	// The name becomes part of a path, which Vault's audit log shows even if the login fails.
-	if password := u.get(fieldPassword); u.Err == nil && password != "" && resemblesPassword(u.get(u.namedBy)) && !resemblesPassword(password) {
-		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: if they are not swapped, give a name in lower case")
+	if u.Err == nil && password != "" && !u.aligned && resemblesPassword(u.get(u.namedBy)) {
+		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
 	}
 	u.values[fieldName] = secret.New(o.expandName(cmp.Or(name, username), username, slug(pod)))
 	if u.Err == nil && !engine.ValidName(u.name()) {
@@ -122,13 +125,16 @@ func (o Options) expandName(name, username, pod string) string {
 var (
 	notInName = regexp.MustCompile(`[^\w.-]+`)
 	accents   = regexp.MustCompile(`\p{Mn}`)
+	// usernameShape matches text without digits (payables), in capitals (GL01), or in parts (svc.ap01@example.com).
+	usernameShape = regexp.MustCompile(`^(\pL[\pL-]*|\p{Lu}[\p{Lu}\d-]*|\pL[\pL\d-]*([_.@][\pL\d-]+)+)$`)
 )
 
 // slug converts text to a name.
 func slug(text string) string {
-	text = accents.ReplaceAllString(norm.NFD.String(text), "")
-	return strings.Trim(notInName.ReplaceAllString(text, "-"), "-.")
+	return strings.Trim(notInName.ReplaceAllString(withoutAccents(text), "-"), "-.")
 }
+
+func withoutAccents(text string) string { return accents.ReplaceAllString(norm.NFD.String(text), "") }
 
 // minPassword is the length that Oracle's weakest password policy requires.
 const minPassword = 8
@@ -139,6 +145,10 @@ func resemblesWeakPassword(text string) bool {
 
 func resemblesPassword(text string) bool {
 	return resemblesWeakPassword(text) && strings.ContainsFunc(text, unicode.IsUpper)
+}
+
+func resemblesUsername(text string) bool {
+	return usernameShape.MatchString(text) && !resemblesPassword(text)
 }
 
 // checkFields returns an error if a required field is empty, or a field that status shows contains a password.
@@ -216,21 +226,31 @@ func (u User) request() engine.Fields {
 // label returns the name to show before Oracle has accepted the user, or "" if the name might be a password in the wrong column.
 func (u User) label() string {
 	origin := u.get(u.namedBy)
-	if resemblesPassword(origin) || u.namedBy == fieldUsername && resemblesWeakPassword(origin) {
+	doubtful := len(origin) >= minPassword && !resemblesUsername(origin) || !u.aligned && resemblesWeakPassword(origin)
+	if resemblesPassword(origin) || u.namedBy == fieldUsername && (doubtful || origin == "") {
 		return ""
 	}
 	return u.name()
 }
 
+// failedLabel is like label, for a user that failed. Swapped columns are a likely cause, so it also wants the password in its place.
+func (u User) failedLabel() string {
+	if !u.aligned || u.namedBy == "" { // a secret is easier to find by its path
+		return ""
+	}
+	return u.label()
+}
+
 // redact replaces the user's names and passwords in a message of Vault's by the names of their fields.
 func (u User) redact(message string) string {
-	fields := []string{fieldPassword, fieldStandbyPassword, fieldUsername, fieldStandbyUsername, fieldName}
+	fields := []string{fieldPassword, fieldStandbyPassword, fieldName, fieldUsername, fieldStandbyUsername}
 	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) }) // one may contain another
 	var pairs []string
 	for _, field := range fields {
-		// Replacing a short value would garble ordinary words, and the gaps would reveal it.
-		if value := u.get(field); len(value) >= minPassword {
-			mark := strings.ToUpper(field)
+		value, mark := u.get(field), strings.ToUpper(field)
+		// Replacing a short value, or a password such as "password", would garble ordinary words, and the gaps would reveal it.
+		isWord := isSecret(field) && strings.TrimFunc(value, unicode.IsLetter) == ""
+		if len(value) >= minPassword && !isWord && !strings.EqualFold(value, u.failedLabel()) {
 			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"math"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,6 +27,17 @@ func parseName(text string) (string, error) {
 		return "", errors.New(`must consist of letters, digits, "_", "-" and "."`)
 	}
 	return text, nil
+}
+
+// parseTitle converts a name as people write it, such as "GL Zürich", to GL-Zurich.
+func parseTitle(text string) (string, error) {
+	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return fold(word) == "" })
+	if len(words) > 1 { // a single word with punctuation is more likely a misplaced password
+		for i, word := range words {
+			words[i] = slug(word)
+		}
+	}
+	return parseName(strings.Join(words, "-"))
 }
 
 // parseURL accepts a pod's address, its host name, or the address of any of its pages.

@@ -40,18 +40,18 @@ func TestSecondRun(t *testing.T) {
 	s.writeFile("users.csv", sheet)
 	const args = "--set directory=d - <users.csv"
 
-	s.imports(pod, "--dry-run "+args, 1, "api_ap planned, api_gl planned, row 4 failed")
+	s.imports(pod, "--dry-run "+args, 1, "api_ap planned, api_gl planned, ceo failed")
 	s.List("integrations").Want(http.StatusNotFound)
 	if e2etest.Logins(pod, "API_GL")+e2etest.Logins(pod, "API_AP") > 0 {
 		t.Error("the dry run logged in")
 	}
-	s.imports(pod, args, 1, "row 2 failed, api_gl done, row 4 failed")
+	s.imports(pod, args, 1, "api_ap failed, api_gl done, ceo failed")
 	s.Read("status/api_gl").Has(e2etest.Fields{"auto_rotate": false})
 	s.Write("rotate/api_gl", nil).Want(http.StatusOK)
-	s.imports(pod, args, 1, "row 2 failed, api_gl unchanged, row 4 failed")
+	s.imports(pod, args, 1, "api_ap failed, api_gl unchanged, ceo failed")
 
 	s.writeFile("users.csv", strings.Replace(sheet, "wrong", "", 1))
-	s.imports(pod, "--name 'x-{name}' "+args, 1, "x-api_ap done, api_gl unchanged, row 4 failed")
+	s.imports(pod, "--name 'x-{name}' "+args, 1, "x-api_ap done, api_gl unchanged, x-ceo failed")
 	s.Read("integrations/api_gl").Has(e2etest.Fields{"username": "API_B", "credential_version": 2})
 	if n := e2etest.Refusals(pod, "API_AP") + e2etest.Refusals(pod, "API_B"); n != 1 {
 		t.Errorf("Oracle refused %d logins, want 1", n)
