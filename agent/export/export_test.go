@@ -129,6 +129,8 @@ func TestCompliance(t *testing.T) {
 		"corrected age was too old":         {events: []Event{created, corrected, rotated(170, 60)}, to: 155, want: PasswordTooOld},
 		"replaced before its age was known": {events: []Event{created, replaced}, want: AgeAssumed},
 		"old standby":                       {events: inTime, status: `,"standby":{"password_set_time":"2026-03-12T00:00:00Z"}`, want: PasswordTooOld},
+		"standby of assumed age":            {events: inTime, status: `,"standby":{"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`, want: AgeAssumed},
+		"stated age was wrong":              {events: []Event{created, event("change", 160, 150, "directory"), rotated(170, 60)}, to: 155, want: PasswordTooOld},
 		"never expires":                     {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
 		"only tokens":                       {status: `,"access":"token"`, want: NoPassword},
 		"retired too late":                  {events: []Event{event("change", 100, 0, "password")}, status: `,"access":"token"`, want: PasswordTooOld},

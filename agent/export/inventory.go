@@ -66,9 +66,9 @@ type timeline struct {
 	current time.Time // when the served password became current, or zero if that is not in the record
 	uses    map[string]policyUse
 
-	// An operator or a directory may supply the age of a password long after it was stored.
+	// An operator or a directory may supply or correct the age of a password long after it was stored.
 	set      time.Time // when the password was really set, or zero if that is not known yet
-	earliest time.Time // the earliest set that complies with the limits so far, or zero if no verdict waits for set
+	earliest time.Time // the earliest set that complies with the limits so far, or zero if there was no limit
 }
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]schedule) *inventory {
@@ -133,8 +133,11 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
-// learnAge settles the verdict that waited for the password's true age, and returns s with that age if it is known.
+// learnAge judges the password's past again by its true age, and returns s with that age if it is known.
 func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
+	if s.SetTime.IsZero() {
+		return &s
+	}
 	if !assumed(&s) {
 		t.set = s.SetTime
 	}
@@ -142,14 +145,14 @@ func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
 		if t.set.Before(t.earliest) {
 			t.Reason = PasswordTooOld
 		}
-		s.SetTime, s.SetSource, t.earliest = t.set, "", time.Time{}
+		s.SetTime, s.SetSource = t.set, ""
 	}
 	return &s
 }
 
 // endPassword gives up waiting for the age of a password.
 func (t *timeline) endPassword() {
-	if !t.earliest.IsZero() {
+	if t.set.IsZero() && !t.earliest.IsZero() {
 		t.Reason = graver(t.Reason, AgeAssumed)
 	}
 	t.set, t.earliest = time.Time{}, time.Time{}
@@ -167,7 +170,7 @@ func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Ti
 		return
 	}
 	reason := judgeAge(s, start, end, v.limitChanged[t.Policy])
-	if reason == AgeAssumed { // learnAge or endPassword decides
+	if reason == AgeAssumed || reason == WithinPolicy { // learnAge or endPassword decides
 		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
 	}
 	t.Reason = graver(t.Reason, reason)
@@ -252,12 +255,12 @@ func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 		return state, nil
 	}
 	u.PasswordSet, u.MaxAgeDays = a.Set, a.Rules.MaxAge/int64(account.Day/time.Second)
-	if a.Standby != nil {
-		u.StandbyUsername = a.Standby.Username
-		if a.Standby.Set.Before(a.Set) {
-			a = *a.Standby
+	state.SetTime, state.SetSource = a.Set, a.Source
+	if a.Standby != nil { // a pair is as old as its older password, which is known only if both ages are
+		u.StandbyUsername, state.SetTime = a.Standby.Username, clock.Earlier(a.Set, a.Standby.Set)
+		if !assumed(state) {
+			state.SetSource = a.Standby.Source
 		}
 	}
-	state.SetTime, state.SetSource = a.Set, a.Source
 	return state, nil
 }
