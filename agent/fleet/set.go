@@ -70,9 +70,16 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 		if dryRun {
 			return planSet(ctx, e, s, fields, changed)
 		}
-		warnings, err := e.Patch(ctx, s.Mount, "integrations/"+s.Name, fields, nil)
+		var written struct {
+			NextRotation string `json:"next_rotation_time"`
+		}
+		warnings, err := e.Patch(ctx, s.Mount, "integrations/"+s.Name, fields, &written)
 		if err != nil {
 			return Failure(err)
+		}
+		if fields["auto_rotate"] == true && stored["password_set"] == true && written.NextRotation == "" {
+			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
+				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule")
 		}
 		return Resultf(Done, "set %s", strings.Join(changed, ", ")).withWarnings(warnings...)
 	}
