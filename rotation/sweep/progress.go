@@ -32,6 +32,9 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 		s.open(now)
 	}
 	sweep := s.current
+	if limit == 0 {
+		s.awaitRunning(now)
+	}
 	checks := 0
 	for _, p := range planned {
 		if p.Action == account.ActionSkip {
@@ -53,6 +56,15 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	s.finishIfDone(now)
 	s.wake()
 	return sweep
+}
+
+// awaitRunning adds the running jobs to the sweep. A plan omits a rotation that has sent its password, because that is no longer due.
+func (s *Sweeper) awaitRunning(now time.Time) {
+	for _, name := range s.schedule.upTo(now) {
+		if e := s.entries[name]; e.running && e.checkDue(now) {
+			s.current.await(Result{Name: name, DueSince: e.times.Due})
+		}
+	}
 }
 
 // Times returns when the last sweep started and finished.
