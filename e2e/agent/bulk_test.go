@@ -265,6 +265,9 @@ func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	f.wantAtPod(http.StatusUnauthorized, inUse,
 		basicLogin{pair.Users[0], pair.Written["password"].(string)}, basicLogin{pair.Users[1], pair.Written["standby_password"].(string)})
 	f.Read("token/gl").Want(http.StatusOK)
+	if out := f.run("replace pair"+beforeNow(), 0, "pair=unchanged"); strings.Contains(out, "--invalidate") {
+		t.Errorf("replace advises to invalidate a password again:\n%s", out)
+	}
 	copied := basicLogin{pair.Users[0], "Production-Horse-1"}
 	e2etest.MustDo(t, f.pod.Pod().SetPassword(pair.Users[0], "Production-Horse-1"))
 	f.run("recover --signer fin"+beforeNow(), 0, "signers/fin=unchanged gl=done pair=done")

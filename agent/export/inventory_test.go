@@ -1,0 +1,32 @@
+package export
+
+import (
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+func TestSummaryCountsEachVerdict(t *testing.T) {
+	created := event("create", 150, 0)
+	deleted := Event{Time: day(195), Kind: "delete", EntryType: "policy", Name: "p"}
+	for want, events := range map[[3]int][]Event{
+		{1, 0, 0}: {created},
+		{0, 1, 0}: {event("rotation", 150, 0)},
+		{0, 0, 1}: {deleted, event("rotation", 196, 0)}, // too old only by the limit that the deletion brought
+	} {
+		d, _ := write(t, exportOf(t, fakeEngine{events: events}, Period{To: day(190)}, 150, ""))
+		if s := d.Summary[0]; [3]int{s.Compliant, s.NotCompliant, s.Unknown} != want {
+			t.Errorf("got %+v, want %v", s, want)
+		}
+	}
+}
+
+func TestInventoryCountsTheEventsOfThePeriod(t *testing.T) {
+	failed := event("rotation", 140, 70)
+	failed.Result = account.ResultFailed
+	events := []Event{event("rotation", 70, 0), failed, failed, event("rotation", 150, 70), event("roles", 160, 150)}
+	d, _ := write(t, exportOf(t, fakeEngine{events: events}, Period{From: day(100)}, 150, ""))
+	if u := d.Inventory[0]; u.Rotations != 1 || u.FailedRotations != 2 || u.RoleChanges != 1 || u.OldestDays != 80 {
+		t.Errorf("got %+v", u)
+	}
+}
