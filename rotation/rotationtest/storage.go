@@ -116,13 +116,17 @@ func (s *Storage) EditIntegration(name string, edit func(*store.IntegrationEntry
 	entry.Revision++
 	cached, _ := own.Cache().Cached(name)
 	cached.Entry = entry
-	s.Must(own.Update(ctx, func(tx *store.Tx) error { return tx.PutIntegration(ctx, entry, own.Cache().SnapshotOfCached(name, cached)) }))
+	s.Must(own.Update(ctx, func(tx *store.Tx) error {
+		return tx.PutIntegration(ctx, entry, own.Cache().SnapshotOfCached(name, cached))
+	}))
 }
 
 // SetRecords stores the records of a snapshot.
 func (s *Storage) SetRecords(snapshot account.Snapshot) {
 	ctx := s.t.Context()
-	s.Must(s.Store().Update(ctx, func(tx *store.Tx) error { return tx.PutRecords(ctx, snapshot, snapshot, account.Change{At: time.Now()}) }))
+	s.Must(s.Store().Update(ctx, func(tx *store.Tx) error {
+		return tx.PutRecords(ctx, snapshot, snapshot, account.Change{At: time.Now()})
+	}))
 }
 
 // EditDirectory changes or creates a directory.
