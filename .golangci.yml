@@ -170,6 +170,9 @@ linters:
       # files, commands and weak numbers it uses; a helper of one value today has two tomorrow.
       - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest)/.*)$
         linters: [funlen, noctx, gosec, unparam]
+      # Fakes inspect the storage with the test's context, because the request's may have ended.
+      - path: ^(rotation/tests|e2e/guides)/
+        linters: [contextcheck]
       # What a test closes at its end it has checked before.
       - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest)/.*)$
         linters: [errcheck]

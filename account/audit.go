@@ -53,13 +53,30 @@ type AuditEvent struct {
 	Before            PasswordFacts `json:"before,omitzero"`
 }
 
-// PasswordFacts describe an integration's password just before an event. They show whether a password that is gone complied
-// with its policy.
+// PasswordFacts describe an integration's password and its limits just before an event. They show whether a password that is
+// gone complied with its policy. The event of a policy has only the name and the limits.
 type PasswordFacts struct {
-	Policy        string    `json:"policy"`
-	MaxAgeSeconds int64     `json:"password_max_age"`
-	SetTime       time.Time `json:"password_set_time,omitzero"` // the older password of a pair; zero without a password
-	SetSource     string    `json:"password_set_source,omitempty"`
+	RotationSchedule
+	Policy         string    `json:"policy"`
+	MaxAgeSeconds  int64     `json:"password_max_age"`
+	DirectoryLimit bool      `json:"directory_limit,omitempty"`  // MaxAgeSeconds is the directory's, not the policy's
+	SetTime        time.Time `json:"password_set_time,omitzero"` // the older password of a pair; zero without a password
+	SetSource      string    `json:"password_set_source,omitempty"`
+}
+
+// A RotationSchedule is the part of a policy that demands rotations, in the units of the API.
+type RotationSchedule struct {
+	Period int64  `json:"rotation_period,omitempty"` // in seconds
+	Cron   string `json:"rotation_schedule,omitempty"`
+	Window int64  `json:"rotation_window,omitempty"` // in seconds
+}
+
+// Limits returns the facts that come from a policy.
+func (p Policy) Limits(name string) PasswordFacts {
+	return PasswordFacts{
+		Policy: name, MaxAgeSeconds: int64(p.PasswordMaxAge / time.Second),
+		RotationSchedule: RotationSchedule{int64(p.RotationPeriod / time.Second), p.RotationSchedule, int64(p.RotationWindow / time.Second)},
+	}
 }
 
 // RotationResult returns the result and the user of a reported step from before to after. side is the account that the step

@@ -31,7 +31,7 @@ func pathAudit(b *backend) *framework.Path {
 				Callback: handle(b.auditRead), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "audit-record"},
 				Responses: answers("OK", map[string]*framework.FieldSchema{
-					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: result, reason, account, server_url, credential_version, alias, fields, roles_added, roles_removed, and before, which has the earlier policy and password age."},
+					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: result, reason, account, server_url, credential_version, alias, fields, roles_added, roles_removed, and before, which has the earlier limits and password age."},
 					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
 					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
@@ -86,7 +86,10 @@ func auditRow(e account.AuditEvent) map[string]any {
 		row["credential_version"] = e.CredentialVersion
 	}
 	if e.Before.Policy != "" {
-		before := map[string]any{"policy": e.Before.Policy, "password_max_age": e.Before.MaxAgeSeconds}
+		before := map[string]any{
+			"policy": e.Before.Policy, "password_max_age": e.Before.MaxAgeSeconds, "directory_limit": e.Before.DirectoryLimit,
+			"rotation_period": e.Before.Period, "rotation_schedule": e.Before.Cron, "rotation_window": e.Before.Window,
+		}
 		addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
 		addTexts(before, map[string]string{"password_set_source": e.Before.SetSource})
 		row["before"] = before

@@ -180,13 +180,13 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 		"server_url": e.ServerURL, "username": e.Username, "timeout": seconds(e.Timeout), "retry_attempts": e.RetryAttempts,
 		"modules": moduleCodes(e.Modules), "policy": e.Policy,
 		"password_set_time": clock.Stamp(e.PasswordSetTime), "password_set_source": e.PasswordSetSource,
-		"password_set": !e.NoPassword, "credential_version": e.CredentialVersion,
+		"password_set": !e.NoPassword, "credential_version": e.CredentialVersion, "disabled": e.Disabled, "auto_rotate": !e.NoAutoRotate,
 	}
 	if len(e.Probes) > 0 {
 		data["probes"] = e.Probes
 	}
 	addTexts(data, map[string]string{"ca_cert": e.CACert, "signer": e.Signer, "proxy_url": e.ProxyURL})
-	addCommonFields(data, e)
+	addLabels(data, e)
 	if e.SelfManaged {
 		data["self_managed"] = true
 	}
@@ -199,15 +199,9 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 	return data
 }
 
-// addCommonFields adds the settings that both an integration and its status show. Defaults are omitted.
-func addCommonFields(data map[string]any, e store.IntegrationEntry) {
+// addLabels adds the texts that both an integration and its status show.
+func addLabels(data map[string]any, e store.IntegrationEntry) {
 	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
-	if e.Disabled {
-		data["disabled"] = true
-	}
-	if e.NoAutoRotate {
-		data["auto_rotate"] = false
-	}
 }
 
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {

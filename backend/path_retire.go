@@ -66,8 +66,13 @@ func (b *backend) retire(ctx context.Context, req request) (*logical.Response, e
 		warnings = nil
 		return answer("already_retired")
 	}
-	if s, _ := b.cache.Snapshot(req.name); !s.OpenedModule() || account.TokenVerdict(s, now).Severity == account.SeverityCritical && !entry.Disabled {
-		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work: add a signer to the integration, and write check/%s", req.name)
+	snapshot, _ := b.cache.Snapshot(req.name)
+	if snapshot.Token == nil {
+		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work: add a signer to the integration")
+	}
+	snapshot.Integration.Disabled = false // a leaked password is retired while its integration is disabled
+	if token := account.TokenVerdict(snapshot, now); !snapshot.OpenedModule() || token.Severity == account.SeverityCritical {
+		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s", token.Message)
 	}
 	_, err := remove(entry, true)
 	if err == nil && invalidate {

@@ -160,12 +160,9 @@ func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]
 	data := map[string]any{
 		"url": s.URL, "audience": s.Audience, "allowed_usernames": s.AllowedUsernames, "allowed_server_hosts": s.AllowedServerHosts,
 		"token_ttl": seconds(s.TokenTTL), "certificate_ttl": seconds(s.CertificateTTL), "renew_before": seconds(s.RenewBefore), "timeout": seconds(e.Timeout),
-		"state": string(s.State()), "message": account.SignerMessage(name, s, now), "certificates": certificates,
+		"state": string(s.State()), "message": account.SignerMessage(name, s, now), "certificates": certificates, "disabled": s.Disabled,
 	}
 	addTexts(data, map[string]string{"client_id": s.ClientID, "scope": s.Scope, "directory": s.Directory, "ca_cert": e.CACert})
-	if s.Disabled {
-		data["disabled"] = true
-	}
 	if len(s.AllowedIntegrations) > 0 {
 		data["allowed_integrations"] = s.AllowedIntegrations
 	}

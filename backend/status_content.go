@@ -95,7 +95,13 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if snapshot.Token != nil {
 		data["token"] = tokenStatus(snapshot, now)
 	}
-	addCommonFields(data, entry)
+	if entry.Disabled {
+		data["disabled"] = true
+	}
+	if entry.NoAutoRotate {
+		data["auto_rotate"] = false
+	}
+	addLabels(data, entry)
 	addRotation(data, snapshot, now)
 	if snapshot.Standby != nil && entry.Standby != nil {
 		other := *snapshot.Standby

@@ -106,7 +106,7 @@ func (c call) fault(err error) *Fault {
 
 // refusal converts a response with an error status to a Fault.
 func (c call) refusal(response *api.ResponseError) *Fault {
-	message := login.Words(response)
+	message := login.ResponseText(response)
 	fail := func(kind Kind, format string, values ...any) *Fault {
 		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}

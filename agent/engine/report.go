@@ -71,5 +71,5 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 // "internal error", and logs the cause.
 func isUnaudited(err error) bool {
 	var response *api.ResponseError
-	return errors.As(err, &response) && response.StatusCode == http.StatusInternalServerError && strings.EqualFold(login.Words(response), "internal error")
+	return errors.As(err, &response) && response.StatusCode == http.StatusInternalServerError && strings.EqualFold(login.ResponseText(response), "internal error")
 }

@@ -34,8 +34,8 @@ type Reader struct {
 	Time   time.Time `json:"time"` // the client's last read
 }
 
-// StillReads returns the clients that read the password within account.UsageWindow, the latest first.
-func (u Usage) StillReads(now time.Time) []Reader {
+// RecentReaders returns the clients that read the password within account.UsageWindow, the latest first.
+func (u Usage) RecentReaders(now time.Time) []Reader {
 	var still []Reader
 	for _, reader := range u.Readers {
 		if now.Sub(reader.Time) < account.UsageWindow {
@@ -82,7 +82,7 @@ func (s Status) NextStep(now time.Time) Step {
 		return StepVerify
 	case s.Access == account.AccessToken:
 		return StepDone
-	case len(s.Usage.StillReads(now)) > 0:
+	case len(s.Usage.RecentReaders(now)) > 0:
 		return StepReaders
 	case s.Usage.LastRead == nil && (since == nil || now.Sub(*since) < account.UsageWindow):
 		return StepWait

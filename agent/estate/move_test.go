@@ -56,7 +56,7 @@ func TestOnlyWhoReadsOfLateStillReads(t *testing.T) {
 	t.Parallel()
 	now := *at("2026-12-01T00:00:00Z")
 	late, old := estate.Reader{Name: "a", Time: now.Add(-account.UsageWindow + 1)}, estate.Reader{Name: "b", Time: now.Add(-account.UsageWindow)}
-	if diff := cmp.Diff([]estate.Reader{late}, estate.Usage{Readers: []estate.Reader{late, old}}.StillReads(now)); diff != "" {
+	if diff := cmp.Diff([]estate.Reader{late}, estate.Usage{Readers: []estate.Reader{late, old}}.RecentReaders(now)); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }

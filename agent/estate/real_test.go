@@ -53,7 +53,7 @@ func TestTheEngineIsUnderstoodOnTheWayOffAPassword(t *testing.T) {
 		t.Errorf("without a password: %s, %+v", step, known)
 	}
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"disabled": true})
-	if known, step = report(0); step != estate.StepToken || known.Statuses[0].SignersFault() != "fin" || !known.Signers[0].Disabled {
+	if known, step = report(0); step != estate.StepToken || known.Statuses[0].FaultySigner() != "fin" || !known.Signers[0].Disabled {
 		t.Errorf("with a disabled signer: %s, %+v", step, known)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"disabled": true, "owner": "Treasury"})

@@ -48,7 +48,7 @@ type Directory struct {
 	LastSuccess   *time.Time             `json:"last_success_time"`
 	HeldSince     *time.Time             `json:"held_since"`
 
-	Said json.RawMessage `json:"-"`
+	Raw json.RawMessage `json:"-"`
 }
 
 // States that the agent derives from the rotation of a directory's own secret.
@@ -118,7 +118,7 @@ func ReadReport(mount string, data []byte) (Report, error) {
 		report.Statuses = append(report.Statuses, status)
 	}
 	for _, row := range raw.Directories {
-		directory := Directory{Mount: mount, Said: row}
+		directory := Directory{Mount: mount, Raw: row}
 		if err := json.Unmarshal(row, &directory); err != nil {
 			return Report{}, fmt.Errorf("read the report of %s: a directory: %w", mount, err)
 		}

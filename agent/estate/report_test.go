@@ -73,14 +73,14 @@ func TestAReportIsReadAsItWasSaid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	said := got.Statuses[0].Said
+	said := got.Statuses[0].Raw
 	for _, text := range []string{`"of_a_newer_engine": {"x": [1, 2]}`, `"days_until_expiry": 38`} {
 		if !strings.Contains(string(said), text) {
 			t.Errorf("what was said lacks %s: %s", text, said)
 		}
 	}
-	if !strings.Contains(string(got.Directories[0].Said), `"allowed_usernames"`) {
-		t.Errorf("what was said of the directory lacks a field that the agent does not know: %s", got.Directories[0].Said)
+	if !strings.Contains(string(got.Directories[0].Raw), `"allowed_usernames"`) {
+		t.Errorf("what was said of the directory lacks a field that the agent does not know: %s", got.Directories[0].Raw)
 	}
 	want := estate.Status{
 		Mount: "team/oracle-financials", Name: "gl-prod", State: account.StateLocked, Severity: account.SeverityCritical,
@@ -88,7 +88,7 @@ func TestAReportIsReadAsItWasSaid(t *testing.T) {
 		Seq: 9, Version: 3, Username: "API_USER", ServerURL: "https://pod.example.com", Policy: "default",
 		Selected: []string{"GL", "AP"}, Expiry: at("2027-01-01T00:00:00Z"), ExpiryDays: number(38),
 		LastCheck: at("2026-11-23T07:59:00Z"), Held: true, Refused: 1, AttemptsLeft: number(4), Failures: 2, Phase: "idle",
-		Warnings: []string{"mind the gap"}, Said: said, Access: account.AccessBoth,
+		Warnings: []string{"mind the gap"}, Raw: said, Access: account.AccessBoth,
 		Token: &estate.Token{
 			Signer: "fin", State: account.StateOK, Severity: account.SeverityOK, Reason: account.ReasonLoggedIn, Message: "Works.",
 			LastSuccess: at("2026-11-23T07:59:00Z"), CertificateEnd: at("2027-11-01T00:00:00Z"),
@@ -106,21 +106,21 @@ func TestAReportIsReadAsItWasSaid(t *testing.T) {
 	}
 	want = estate.Status{
 		Mount: "team/oracle-financials", Name: "ok-one", State: account.StateOK, Severity: account.SeverityOK,
-		Said: got.Statuses[1].Said,
+		Raw: got.Statuses[1].Raw,
 	}
 	if diff := cmp.Diff(want, got.Statuses[1]); diff != "" {
 		t.Errorf("what was not said must stay unsaid (-want +got):\n%s", diff)
 	}
 	directory := estate.Directory{
 		Mount: "team/oracle-financials", Name: "idm", Type: "fusion", URL: "https://pod.example.com", State: "ok", Phase: "idle",
-		Said: got.Directories[0].Said,
+		Raw: got.Directories[0].Raw,
 	}
 	if diff := cmp.Diff([]estate.Directory{directory}, got.Directories); diff != "" {
 		t.Errorf("directories (-want +got):\n%s", diff)
 	}
 	signer := estate.Signer{
 		Mount: "team/oracle-financials", Name: "fin", URL: "https://domain.example.com", State: account.SignerOK, StateSince: at("2026-11-20T08:00:00Z"), Message: "Gets tokens.",
-		LastSuccess: at("2026-11-23T07:59:00Z"), RenewBefore: 2592000, Said: got.Signers[0].Said,
+		LastSuccess: at("2026-11-23T07:59:00Z"), RenewBefore: 2592000, Raw: got.Signers[0].Raw,
 		AllowedUsernames: []string{"API_*"}, AllowedServerHosts: []string{"pod.example.com"},
 		Certificates: []estate.Certificate{{Alias: "fin-1", Phase: account.KeyCurrent, NotAfter: at("2027-11-01T00:00:00Z")}},
 	}
@@ -173,7 +173,7 @@ func TestAStatusTakesTheNameItWasAskedForWhereTheAnswerHasNone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got, err := estate.ReadStatus("m", "asked", []byte(row.data))
-			if err != nil || got.Name != row.want || got.Mount != "m" || string(got.Said) != row.data {
+			if err != nil || got.Name != row.want || got.Mount != "m" || string(got.Raw) != row.data {
 				t.Errorf("got %+v and %v", got, err)
 			}
 		})
@@ -189,7 +189,7 @@ func TestProgressIsReadAsItWasSaid(t *testing.T) {
 		"results": [{"name": "directory/idm", "action": "rotate", "due_since": "2026-11-23T08:00:00Z"}, {"name": "a", "action": "skip", "state": "paused", "reason": "it is paused"}]}`))
 	want := estate.Progress{
 		Mount: "m", Due: 5, Checked: 1, Rotated: 1, Skipped: 2, Failed: 1, Remaining: 3,
-		Results: []estate.SweptName{
+		Results: []estate.SweepResult{
 			{Name: "directory/idm", Action: "rotate", DueSince: at("2026-11-23T08:00:00Z")},
 			{Name: "a", Action: "skip", State: account.StatePaused, Reason: "it is paused"},
 		},

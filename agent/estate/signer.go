@@ -26,7 +26,7 @@ type Signer struct {
 	AllowedServerHosts  []string `json:"allowed_server_hosts"`
 	AllowedIntegrations []string `json:"allowed_integrations"`
 
-	Said json.RawMessage `json:"-"`
+	Raw json.RawMessage `json:"-"`
 }
 
 // Certificate describes the certificate of one of a signer's keys.
@@ -131,15 +131,15 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 		if status.Severity != account.SeverityCritical {
 			continue
 		}
-		if signer := status.SignersFault(); signer != "" {
+		if signer := status.FaultySigner(); signer != "" {
 			all[signer] = account.SeverityCritical
 		}
 	}
 	return all
 }
 
-// SignersFault returns the name of the signer if it is the only cause of the integration's problem, and otherwise "".
-func (s Status) SignersFault() string {
+// FaultySigner returns the name of the signer if it is the only cause of the integration's problem, and otherwise "".
+func (s Status) FaultySigner() string {
 	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
 		return ""
 	}
@@ -154,7 +154,7 @@ func (s Status) SignersFault() string {
 func readSigners(mount string, rows []json.RawMessage) ([]Signer, error) {
 	var signers []Signer
 	for _, row := range rows {
-		signer := Signer{Mount: mount, Said: row}
+		signer := Signer{Mount: mount, Raw: row}
 		if err := json.Unmarshal(row, &signer); err != nil {
 			return nil, fmt.Errorf("read the report of %s: a signer: %w", mount, err)
 		}

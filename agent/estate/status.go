@@ -60,8 +60,8 @@ type Status struct {
 
 	Invalidated bool `json:"password_invalidated"` // the removed password no longer works in Oracle
 
-	// Said is the engine's raw JSON. The agent's JSON outputs use it, so they include fields added by a newer engine.
-	Said json.RawMessage `json:"-"`
+	// Raw is the engine's raw JSON. The agent's JSON outputs use it, so they include fields added by a newer engine.
+	Raw json.RawMessage `json:"-"`
 }
 
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
@@ -105,6 +105,6 @@ func ReadStatus(mount, name string, raw []byte) (Status, error) {
 	if err := json.Unmarshal(raw, &status); err != nil {
 		return Status{}, fmt.Errorf("read the status of %s/%s: %w", mount, name, err)
 	}
-	status.Said = json.RawMessage(raw)
+	status.Raw = json.RawMessage(raw)
 	return status, nil
 }

@@ -10,18 +10,18 @@ import (
 
 // Progress holds the results of a sweep so far, or the plan of a dry run.
 type Progress struct {
-	Mount     string      `json:"-"`
-	Due       int         `json:"due"`
-	Checked   int         `json:"checked"`
-	Rotated   int         `json:"rotated"`
-	Skipped   int         `json:"skipped"`
-	Failed    int         `json:"failed"` // checks that could not be run or stored, and failed rotations
-	Remaining int         `json:"remaining"`
-	Results   []SweptName `json:"results"`
+	Mount     string        `json:"-"`
+	Due       int           `json:"due"`
+	Checked   int           `json:"checked"`
+	Rotated   int           `json:"rotated"`
+	Skipped   int           `json:"skipped"`
+	Failed    int           `json:"failed"` // checks that could not be run or stored, and failed rotations
+	Remaining int           `json:"remaining"`
+	Results   []SweepResult `json:"results"`
 }
 
-// SweptName is a sweep's action on one integration or directory.
-type SweptName struct {
+// SweepResult is a sweep's action on one integration or directory.
+type SweepResult struct {
 	Name     string        `json:"name"`   // directories have the prefix "directory/"
 	Action   string        `json:"action"` // check, rotate or skip
 	State    account.State `json:"state"`

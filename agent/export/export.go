@@ -155,14 +155,14 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	return s, users, err
 }
 
-func (x Export) readSchedules(ctx context.Context, mount string) (map[string]schedule, error) {
+func (x Export) readSchedules(ctx context.Context, mount string) (map[string]account.RotationSchedule, error) {
 	names, err := x.Engine.List(ctx, mount, "policies")
 	if err != nil {
 		return nil, err
 	}
-	schedules := map[string]schedule{}
+	schedules := map[string]account.RotationSchedule{}
 	for _, name := range names {
-		var s schedule
+		var s account.RotationSchedule
 		if err := x.Engine.Read(ctx, mount, "policies/"+name, nil, &s); err != nil {
 			return nil, err
 		}

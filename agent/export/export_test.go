@@ -24,6 +24,8 @@ import (
 
 const daySeconds = 86400
 
+type schedule = account.RotationSchedule
+
 // day returns a time relative to the start of the record. Exports are made on day 200.
 func day(n int) time.Time { return time.Date(2026, 1, 1+n, 0, 0, 0, 0, time.UTC) }
 
@@ -97,8 +99,9 @@ func event(kind account.AuditKind, on, set int, fields ...string) Event {
 
 func TestCompliance(t *testing.T) {
 	rotated := func(on, set int) Event { return event("rotation", on, set) }
-	policy := func(on int, field string) Event {
-		return Event{Time: day(on), Kind: "change", EntryType: "policy", Name: "p", Fields: []string{field}}
+	policy := func(on int, earlierDays int64, earlier schedule) Event {
+		before := &account.PasswordFacts{MaxAgeSeconds: earlierDays * daySeconds, RotationSchedule: earlier}
+		return Event{Time: day(on), Kind: "change", EntryType: "policy", Name: "p", Before: before}
 	}
 	created, failed, bare, corrected := event("create", 150, 0), rotated(180, 150), rotated(180, 150), event("change", 160, 150, "password_set_time")
 	failed.Result, bare.Before, corrected.Before.SetSource = account.ResultFailed, nil, "assumed"
@@ -134,17 +137,24 @@ func TestCompliance(t *testing.T) {
 		"never expires":                     {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
 		"only tokens":                       {status: `,"access":"token"`, want: NoPassword},
 		"retired too late":                  {events: []Event{event("change", 100, 0, "password")}, status: `,"access":"token"`, want: PasswordTooOld},
-		"limit changed":                     {events: []Event{created, policy(160, "password_max_age")}, want: PolicyChanged},
-		"limit changed after the period":    {events: []Event{policy(120, "password_max_age"), late[0]}, to: 100, want: PolicyChanged},
-		"limit changed after a breach":      {events: []Event{late[0], policy(160, "password_max_age")}, want: PasswordTooOld},
-		"other field changed":               {events: []Event{created, policy(160, "check_period")}, want: WithinPolicy},
+		"limit raised in time":              {events: []Event{created, policy(160, 30, schedule{})}, want: WithinPolicy},
+		"limit raised too late":             {events: []Event{created, policy(190, 30, schedule{})}, want: PasswordTooOld},
+		"limit of a directory":              {events: []Event{created, policy(190, 30, schedule{})}, status: `,"rules":{"source":"directory"}`, want: WithinPolicy},
+		"limit lowered after the period":    {events: []Event{policy(120, 180, schedule{}), late[0]}, to: 100, want: WithinPolicy},
+		"schedule removed too late":         {events: []Event{created, policy(190, 90, monthly)}, want: RotationOverdue},
+		"slots before a new schedule":       {events: []Event{created, policy(195, 90, schedule{})}, schedule: schedule{Cron: "0 2 1 * *"}, want: WithinPolicy},
 		"on schedule":                       {events: []Event{created, rotated(181, 150)}, schedule: monthly, want: WithinPolicy},
 		"failed rotation":                   {events: []Event{created, failed}, schedule: monthly, want: RotationOverdue},
 		"missed slot":                       {events: []Event{created}, schedule: schedule{Cron: "0 2 1 * *"}, want: RotationOverdue},
-		"schedule added later":              {events: []Event{created, policy(195, "rotation_period")}, to: 190, schedule: monthly, want: PolicyChanged},
+		"schedule added later":              {events: []Event{created, policy(195, 90, schedule{})}, to: 190, schedule: monthly, want: WithinPolicy},
 		"last rotation before the record":   {events: inTime, to: 25, schedule: monthly, want: RecordIncomplete},
 	} {
 		t.Run(name, func(t *testing.T) {
+			for _, e := range c.events {
+				if e.EntryType == "integration" && e.Before != nil {
+					e.Before.RotationSchedule = c.schedule
+				}
+			}
 			f := fakeEngine{events: c.events, schedule: c.schedule, damaged: c.damaged}
 			d, _ := write(t, exportOf(t, f, Period{day(c.from), day(cmp.Or(c.to, 365))}, 150, c.status))
 			if len(d.Inventory) != 1 || d.Inventory[0].Reason != c.want || d.Inventory[0].Compliance != c.want.Verdict() {

@@ -47,16 +47,16 @@ type User struct {
 	Invalidated  bool           `json:"password_invalidated"`
 }
 
-// An inventory judges the integrations of one mount from their events. It does no I/O, and keeps no event.
+// An inventory judges the integrations of one mount from their events. It does no I/O, and keeps only the events of policies.
 type inventory struct {
 	period        Period
 	completeSince time.Time
-	schedules     map[string]schedule // of the existing policies
+	schedules     map[string]account.RotationSchedule // of the existing policies
 
-	limitChanged, scheduleChanged map[string]time.Time // by policy
-	latest                        map[string]*timeline // by name, which a new integration can reuse
-	timelines                     []*timeline
-	damaged                       bool // an event could not be read, and may have concerned any integration
+	policyChanges map[string][]Event   // by policy, oldest first
+	latest        map[string]*timeline // by name, which a new integration can reuse
+	timelines     []*timeline
+	damaged       bool // an event could not be read, and may have concerned any integration
 }
 
 // A timeline follows one integration from its creation to its deletion.
@@ -64,23 +64,25 @@ type timeline struct {
 	User
 	judged  time.Time // the time up to which Reason is known
 	current time.Time // when the served password became current, or zero if that is not in the record
-	uses    map[string]policyUse
+
+	schedule      account.RotationSchedule // the schedule that applied at the time judged
+	scheduleStart time.Time
 
 	// An operator or a directory may supply or correct the age of a password long after it was stored.
 	set      time.Time // when the password was really set, or zero if that is not known yet
 	earliest time.Time // the earliest set that complies with the limits so far, or zero if there was no limit
 }
 
-func newInventory(period Period, completeSince time.Time, schedules map[string]schedule) *inventory {
+func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
 	return &inventory{
 		period: period, completeSince: completeSince, schedules: schedules,
-		limitChanged: map[string]time.Time{}, scheduleChanged: map[string]time.Time{}, latest: map[string]*timeline{},
+		policyChanges: map[string][]Event{}, latest: map[string]*timeline{},
 	}
 }
 
 func (v *inventory) timeline(name string) *timeline {
 	if v.latest[name] == nil {
-		v.latest[name] = &timeline{User: User{Name: name}, uses: map[string]policyUse{}}
+		v.latest[name] = &timeline{User: User{Name: name}}
 		v.timelines = append(v.timelines, v.latest[name])
 	}
 	return v.latest[name]
@@ -90,11 +92,8 @@ func (v *inventory) timeline(name string) *timeline {
 func (v *inventory) add(e Event) {
 	switch e.EntryType {
 	case "policy":
-		if e.Kind == account.AuditDelete || e.changes("password_max_age") {
-			v.limitChanged[e.Name] = e.Time
-		}
-		if e.Kind == account.AuditDelete || e.changes("rotation_period", "rotation_schedule", "rotation_window") {
-			v.scheduleChanged[e.Name] = e.Time
+		if e.Before != nil {
+			v.policyChanges[e.Name] = append(v.policyChanges[e.Name], e)
 		}
 	case "integration":
 		if e.Kind == account.AuditCreate {
@@ -158,18 +157,36 @@ func (t *timeline) endPassword() {
 	t.set, t.earliest = time.Time{}, time.Time{}
 }
 
-// advance judges the time from t.judged to until, during which the integration was in state s.
+// advance judges the time from t.judged to until, at whose end the integration was in state s. Each part of that time is judged
+// by the limits that its policy had then.
 func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Time) {
-	start, end := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince)), clock.Earlier(until, v.period.To)
-	t.judged = until
 	if s != nil {
 		s = t.learnAge(*s)
 		t.Policy = s.Policy
+		for _, change := range v.policyChanges[s.Policy] {
+			if change.Time.After(t.judged) {
+				earlier := *s
+				if earlier.RotationSchedule = change.Before.RotationSchedule; !s.DirectoryLimit {
+					earlier.MaxAgeSeconds = change.Before.MaxAgeSeconds
+				}
+				v.judge(t, &earlier, change.Time)
+			}
+		}
 	}
+	v.judge(t, s, until)
+}
+
+// judge judges the time from t.judged to until, during which s did not change.
+func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time) {
+	start, end := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince)), clock.Earlier(until, v.period.To)
+	if s != nil && s.RotationSchedule != t.schedule {
+		t.schedule, t.scheduleStart = s.RotationSchedule, t.judged
+	}
+	t.judged = until
 	if end.Before(start) || !start.Before(v.period.To) {
 		return
 	}
-	reason := judgeAge(s, start, end, v.limitChanged[t.Policy])
+	reason := judgeAge(s, end)
 	if reason == AgeAssumed || reason == WithinPolicy { // learnAge or endPassword decides
 		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
 	}
@@ -178,14 +195,14 @@ func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Ti
 		return
 	}
 	t.OldestDays = max(t.OldestDays, int(end.Sub(s.SetTime)/account.Day))
-	use, schedule := t.uses[s.Policy], v.schedules[s.Policy]
-	use.start = cmp.Or(use.start, start)
-	if since := clock.Later(s.SetTime, t.current); schedule.overdue(clock.Later(since, v.completeSince), end) {
-		use.overdue = end
-	} else if schedule.overdue(since, end) {
-		use.unsure = true
+	switch since := clock.Later(s.SetTime, t.current); {
+	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
+		t.Reason = graver(t.Reason, RotationOverdue)
+	case overdue(t.schedule, t.scheduleStart, since, end): // the previous rotation is older than the record
+		t.Reason = graver(t.Reason, RecordIncomplete)
+	case t.schedule != account.RotationSchedule{}:
+		t.Reason = graver(t.Reason, WithinPolicy)
 	}
-	t.uses[s.Policy] = use
 }
 
 // finish returns the rows, ordered by name, after the last event.
@@ -196,6 +213,7 @@ func (v *inventory) finish(mount estate.Mount) ([]User, error) {
 		if err != nil {
 			return nil, err
 		}
+		state.RotationSchedule = v.schedules[state.Policy]
 		v.advance(t, state, v.period.To)
 		t.Deleted = time.Time{} // an interrupted deletion leaves an event too
 	}
@@ -208,9 +226,6 @@ func (v *inventory) finish(mount estate.Mount) ([]User, error) {
 		}
 		if t.JudgedFrom.Before(v.completeSince) || v.damaged || t.State == "" && t.Deleted.IsZero() {
 			t.Reason = graver(t.Reason, RecordIncomplete)
-		}
-		for policy, use := range t.uses {
-			t.Reason = graver(t.Reason, judgeRotations(use, v.schedules[policy], v.scheduleChanged[policy]))
 		}
 		t.endPassword()
 		t.Compliance = t.Reason.Verdict()
@@ -226,7 +241,8 @@ type accountStatus struct {
 	Set      time.Time `json:"password_set_time"`
 	Source   string    `json:"password_set_source"`
 	Rules    struct {
-		MaxAge int64 `json:"password_max_age"`
+		MaxAge int64  `json:"password_max_age"`
+		Source string `json:"source"`
 	} `json:"rules"`
 	Directory struct {
 		Roles []string `json:"roles"`
@@ -238,7 +254,7 @@ type accountStatus struct {
 // describe fills in the fields that come from the status, and returns the present state of the password.
 func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 	var a accountStatus
-	if err := json.Unmarshal(status.Said, &a); err != nil {
+	if err := json.Unmarshal(status.Raw, &a); err != nil {
 		return nil, fmt.Errorf("read the status of %s: %w", status.Name, err)
 	}
 	u.Username, u.ServerURL, u.Owner, u.Description = status.Username, status.ServerURL, status.Owner, status.Description
@@ -250,7 +266,7 @@ func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 	if status.Token != nil {
 		u.Signer = status.Token.Signer
 	}
-	state := &account.PasswordFacts{Policy: status.Policy, MaxAgeSeconds: a.Rules.MaxAge}
+	state := &account.PasswordFacts{Policy: status.Policy, MaxAgeSeconds: a.Rules.MaxAge, DirectoryLimit: a.Rules.Source == "directory"}
 	if status.Access == account.AccessToken {
 		return state, nil
 	}

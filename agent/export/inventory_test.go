@@ -8,11 +8,12 @@ import (
 
 func TestSummaryCountsEachVerdict(t *testing.T) {
 	created := event("create", 150, 0)
-	deleted := Event{Time: day(195), Kind: "delete", EntryType: "policy", Name: "p"}
+	undated := event("rotation", 160, 150)
+	undated.Before.SetSource = "assumed"
 	for want, events := range map[[3]int][]Event{
 		{1, 0, 0}: {created},
 		{0, 1, 0}: {event("rotation", 150, 0)},
-		{0, 0, 1}: {deleted, event("rotation", 196, 0)}, // too old only by the limit that the deletion brought
+		{0, 0, 1}: {created, undated},
 	} {
 		d, _ := write(t, exportOf(t, fakeEngine{events: events}, Period{To: day(190)}, 150, ""))
 		if s := d.Summary[0]; [3]int{s.Compliant, s.NotCompliant, s.Unknown} != want {

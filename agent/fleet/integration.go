@@ -51,7 +51,7 @@ func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
 	var pair struct {
 		Standby *estate.Status `json:"standby"`
 	}
-	if json.Unmarshal(s.Said, &pair) != nil || pair.Standby == nil {
+	if json.Unmarshal(s.Raw, &pair) != nil || pair.Standby == nil {
 		return account.SideCurrent, s
 	}
 	return account.SideStandby, *pair.Standby

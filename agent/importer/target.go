@@ -92,7 +92,7 @@ func newTarget(e Engine, mount estate.Mount) *target {
 		t.accounts[account.IDOf(status.Username, status.ServerURL)] = status.Name
 		// A rotation exchanges the accounts of a pair, so an imported user may be the standby by now.
 		var pair struct{ Standby *struct{ Username string } }
-		if json.Unmarshal(status.Said, &pair) == nil && pair.Standby != nil {
+		if json.Unmarshal(status.Raw, &pair) == nil && pair.Standby != nil {
 			t.accounts[account.IDOf(pair.Standby.Username, status.ServerURL)] = status.Name
 		}
 	}

@@ -73,7 +73,7 @@ func Unavailable(err error) *Failure {
 // isBareDenial reports whether the response is only "permission denied". Vault answers a login that way, without checking the
 // secret ID, if the role is locked or the auth method is not mounted.
 func isBareDenial(response *api.ResponseError) bool {
-	return response != nil && response.StatusCode == http.StatusForbidden && Words(response) == "permission denied"
+	return response != nil && response.StatusCode == http.StatusForbidden && ResponseText(response) == "permission denied"
 }
 
 // countsToLockout reports whether Vault counts the failure towards a role's lockout. It does not count a failed unwrap, or a login
@@ -81,7 +81,7 @@ func isBareDenial(response *api.ResponseError) bool {
 func countsToLockout(failure *Failure) bool {
 	var response *api.ResponseError
 	return failure.Reason == Refused && errors.As(failure.cause, &response) && strings.HasSuffix(response.URL, "/login") &&
-		!isBareDenial(response) && !strings.Contains(Words(response), "CIDR restrictions")
+		!isBareDenial(response) && !strings.Contains(ResponseText(response), "CIDR restrictions")
 }
 
 // isTransport reports whether err means that no complete response arrived.
@@ -97,7 +97,7 @@ const NotVault = "the server that answered is not Vault: check vault.address (or
 
 // responseFailure implements Unavailable for an error response.
 func responseFailure(response *api.ResponseError) *Failure {
-	message := Words(response)
+	message := ResponseText(response)
 	fail := func(reason Reason, format string, values ...any) *Failure {
 		return &Failure{Reason: reason, Text: fmt.Sprintf(format, values...), cause: response}
 	}
@@ -155,8 +155,8 @@ func withoutURL(err error) error {
 // maxMessageBytes limits text that is quoted from Vault.
 const maxMessageBytes = 400
 
-// Words returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
-func Words(response *api.ResponseError) string {
+// ResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
+func ResponseText(response *api.ResponseError) string {
 	if response.RawError {
 		return ""
 	}

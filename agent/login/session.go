@@ -183,7 +183,7 @@ func (s *Session) toFailure(err error) *Failure {
 	message := oneLine(err.Error())
 	var response *api.ResponseError
 	if errors.As(err, &response) {
-		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, Words(response)))
+		message = strings.TrimSpace(fmt.Sprintf("%d %s", response.StatusCode, ResponseText(response)))
 	}
 	refused, hint := "Vault rejected the login with the method "+string(s.method.name), s.method.hint
 	if s.method.external {

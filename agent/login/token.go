@@ -81,7 +81,7 @@ func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenI
 // tokenGone reports whether the token has expired or was revoked. Since 1.11, Vault adds that to its "permission denied".
 func tokenGone(err error) bool {
 	response, denied := denial(err)
-	return denied && (strings.Contains(Words(response), "invalid token") || strings.Contains(Words(response), "bad token"))
+	return denied && (strings.Contains(ResponseText(response), "invalid token") || strings.Contains(ResponseText(response), "bad token"))
 }
 
 // lookupDenied reports whether Vault denied a lookup without calling the token invalid.

@@ -104,7 +104,7 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	if status.Severity == account.SeverityOK {
 		return
 	}
-	if signer := status.SignersFault(); signers[signer] { // the signer has its own incident
+	if signer := status.FaultySigner(); signers[signer] { // the signer has its own incident
 		if status.State != account.StateOK && status.State != account.StateExpiring { // the signer's fault hides the real state
 			f.Covered[key] = keyOf("signer", status.Mount, signer)
 		}

@@ -76,7 +76,7 @@ func whyUnfinished(ctx context.Context, started bool, err error) string {
 // sameSweep reports whether two responses describe the same sweep. A sweep never drops a result.
 func sameSweep(before, now estate.Progress) bool {
 	for _, result := range before.Results {
-		if !slices.ContainsFunc(now.Results, func(r estate.SweptName) bool { return r.Name == result.Name }) {
+		if !slices.ContainsFunc(now.Results, func(r estate.SweepResult) bool { return r.Name == result.Name }) {
 			return false
 		}
 	}

@@ -17,7 +17,7 @@ import (
 func progress(due, remaining int, ended ...string) estate.Progress {
 	p := estate.Progress{Due: due, Checked: len(ended), Remaining: remaining}
 	for _, name := range ended {
-		p.Results = append(p.Results, estate.SweptName{Name: name, Action: "check"})
+		p.Results = append(p.Results, estate.SweepResult{Name: name, Action: "check"})
 	}
 	return p
 }

@@ -46,7 +46,7 @@ func TestStatusDocument(t *testing.T) {
 
 func TestStatusThatIsNoJSONIsAFault(t *testing.T) {
 	t.Parallel()
-	e := output.Estate{Statuses: []estate.Status{{Mount: "of", Name: "gl", Said: []byte("[]")}}}
+	e := output.Estate{Statuses: []estate.Status{{Mount: "of", Name: "gl", Raw: []byte("[]")}}}
 	if err := e.Write(io.Discard, output.JSON, output.Style{}); err == nil || !strings.Contains(err.Error(), "of/gl") {
 		t.Errorf("error %v", err)
 	}
@@ -57,7 +57,7 @@ func swept(t *testing.T) output.Sweep {
 	return output.Sweep{
 		Estate: scene(t),
 		Progresses: []estate.Progress{
-			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweptName{
+			{Mount: "of", Due: 9, Checked: 4, Rotated: 1, Failed: 2, Skipped: 1, Remaining: 2, Results: []estate.SweepResult{
 				{Name: "ap", Action: "check", State: account.StateExpired, Reason: "past_age", DueSince: at(-2 * time.Hour)},
 				{Name: "ar", Action: "skip", State: account.StatePaused, Reason: "paused"},
 				{Name: "directory/corp", Action: "rotate", DueSince: at(-3 * account.Day)},

@@ -60,7 +60,7 @@ func (e Estate) json(w io.Writer) error {
 // jsonFields returns the fields of the engine's raw JSON, plus mount and name.
 func jsonFields(s estate.Status) (map[string]json.RawMessage, error) {
 	fields := map[string]json.RawMessage{}
-	if err := json.Unmarshal(s.Said, &fields); err != nil {
+	if err := json.Unmarshal(s.Raw, &fields); err != nil {
 		return nil, fmt.Errorf("write the status of %s/%s: %w", s.Mount, s.Name, err)
 	}
 	for field, value := range map[string]string{"mount": s.Mount, "name": s.Name} {

@@ -173,7 +173,7 @@ func warnFrom(s estate.Status) string {
 			Warning *int64 `json:"expiry_warning"` // in seconds
 		} `json:"rules"`
 	}
-	if err := json.Unmarshal(s.Said, &result); err != nil || result.Rules.Warning == nil {
+	if err := json.Unmarshal(s.Raw, &result); err != nil || result.Rules.Warning == nil {
 		return ""
 	}
 	return fmt.Sprintf("%d:", time.Duration(*result.Rules.Warning)*time.Second/account.Day)

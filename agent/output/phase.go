@@ -4,8 +4,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// PhaseWords describes a rotation phase. It returns "" if no rotation is in progress.
-func PhaseWords(phase account.Phase) string {
+// DescribePhase describes a rotation phase. It returns "" if no rotation is in progress.
+func DescribePhase(phase account.Phase) string {
 	switch phase {
 	case account.PhaseIdle, "":
 		return ""

@@ -44,14 +44,14 @@ func TestPhasesAreTold(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
 	for _, phase := range []account.Phase{account.PhasePrepared, account.PhaseSent, account.PhaseUnverified, account.PhaseUnresolved} {
-		words := output.PhaseWords(phase)
+		words := output.DescribePhase(phase)
 		if !strings.HasSuffix(words, "("+string(phase)+")") || seen[words] {
 			t.Errorf("%s: %q", phase, words)
 		}
 		seen[words] = true
 	}
 	for phase, want := range map[account.Phase]string{"": "", account.PhaseIdle: "", "new\nphase": "new phase"} {
-		if words := output.PhaseWords(phase); words != want {
+		if words := output.DescribePhase(phase); words != want {
 			t.Errorf("%q: %q, want %q", phase, words, want)
 		}
 	}

@@ -101,7 +101,7 @@ func (s Sweep) table(p estate.Progress) table {
 }
 
 // byDue sorts the longest overdue first. Entries without a due time come last, ordered by name.
-func byDue(a, z estate.SweptName) int {
+func byDue(a, z estate.SweepResult) int {
 	if a.DueSince == nil && z.DueSince == nil {
 		return strings.Compare(a.Name, z.Name)
 	}

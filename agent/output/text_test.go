@@ -157,13 +157,13 @@ func TestNothingSteersTheTerminal(t *testing.T) {
 	const evil = "a\x1b[2Jb\x00\u202ec\u2028d\x9be\x7f\r\nf\tg\xff"
 	e := output.Estate{
 		Statuses: []estate.Status{{
-			Mount: evil, Name: evil, State: evil, Severity: evil, Reason: evil, Message: evil, Username: evil, Said: []byte("{}"),
+			Mount: evil, Name: evil, State: evil, Severity: evil, Reason: evil, Message: evil, Username: evil, Raw: []byte("{}"),
 			Owner: evil, Description: evil, AutoRotate: new(false), RolesChange: &estate.RolesChange{Added: []string{evil}},
 		}},
 		Faults: []output.Fault{{Mount: evil, Message: evil}, {Mount: evil, Name: evil, Message: evil}},
 		Mounts: []string{evil, "m"},
 	}
-	swept := output.Sweep{Estate: e, Progresses: []estate.Progress{{Mount: evil, Results: []estate.SweptName{{Name: evil, Action: evil, State: evil, Reason: evil}}}}}
+	swept := output.Sweep{Estate: e, Progresses: []estate.Progress{{Mount: evil, Results: []estate.SweepResult{{Name: evil, Action: evil, State: evil, Reason: evil}}}}}
 	for _, format := range []output.Format{output.Text, output.Nagios} {
 		for _, text := range []string{
 			output.Line(evil),

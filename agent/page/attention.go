@@ -41,7 +41,7 @@ func attention(all []row, signers []signerLine) (problems []estate.Problem, inte
 			continue
 		}
 		integrations++
-		if !failing[[2]string{r.mount.Path, r.SignersFault()}] {
+		if !failing[[2]string{r.mount.Path, r.FaultySigner()}] {
 			statuses = append(statuses, *r.Status)
 		}
 	}

@@ -41,7 +41,7 @@ type rules struct {
 // parseDetails parses the status's raw JSON. It ignores errors, so that a field changed by a newer engine does not break the page.
 func parseDetails(status *estate.Status) details {
 	var s details
-	_ = json.Unmarshal(status.Said, &s)
+	_ = json.Unmarshal(status.Raw, &s)
 	return s
 }
 

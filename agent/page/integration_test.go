@@ -116,7 +116,7 @@ func TestWhatCannotBeReadIsLeftOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := healthy(t)
 			status := &f.snapshot.Mounts[0].Statuses[0]
-			status.Said = json.RawMessage(said)
+			status.Raw = json.RawMessage(said)
 			page := f.page(t, "/integrations/oracle-financials/"+status.Name)
 			facts := text(section(t, page, "Facts"))
 			if !strings.Contains(facts, "Last check 23 Nov 2026, 09:19") {

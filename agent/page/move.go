@@ -78,7 +78,7 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 			continue
 		}
 		passwords++
-		recent := r.Usage.StillReads(now)
+		recent := r.Usage.RecentReaders(now)
 		for _, each := range recent {
 			readers[readerID{each.Name, each.Entity}]++
 		}

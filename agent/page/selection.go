@@ -92,7 +92,7 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 		fields = append(fields, r.Token.Signer)
 	}
 	if q.Step != "" { // only this view shows readers
-		for _, reader := range r.Usage.StillReads(now) {
+		for _, reader := range r.Usage.RecentReaders(now) {
 			fields = append(fields, reader.Name, reader.Entity)
 		}
 	}

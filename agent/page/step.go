@@ -36,7 +36,7 @@ func adviceOf(r row, now time.Time, readers int) advice {
 	n.Word, n.Tone = stepWord(n.Step), stepTone(n.Step)
 	if r.Access != account.AccessToken {
 		n.Last = momentOf(r.Usage.LastRead, now)
-		still := r.Usage.StillReads(now)
+		still := r.Usage.RecentReaders(now)
 		for _, each := range still[:min(len(still), readers)] {
 			n.Readers = append(n.Readers, reader{Name: each.Name, Entity: each.Entity, At: momentAt(each.Time, now)})
 		}

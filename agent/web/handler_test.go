@@ -157,12 +157,12 @@ func TestTheReportIsWhatTheEngineSaid(t *testing.T) {
 			Path: "team/m", Revision: "r-1", Version: "v1", Up: true, SweepFault: "denied", Sweep: lag,
 			Generated: time.Date(2026, 11, 23, 7, 59, 59, 0, time.UTC), Counts: map[account.State]int{"ok": 1},
 			Statuses: []estate.Status{
-				{Name: "a", Said: []byte(`{"name": "a", "state": "ok", "of_a_newer_engine": {"x": [1.50]}, "mount": "another's"}`)},
-				{Name: "b\"<", Said: []byte(`{}`)},
-				{Name: "c", Expiry: &expiry, Said: []byte(`{"days_until_expiry": 9}`)}, // as it was three days ago
+				{Name: "a", Raw: []byte(`{"name": "a", "state": "ok", "of_a_newer_engine": {"x": [1.50]}, "mount": "another's"}`)},
+				{Name: "b\"<", Raw: []byte(`{}`)},
+				{Name: "c", Expiry: &expiry, Raw: []byte(`{"days_until_expiry": 9}`)}, // as it was three days ago
 			},
-			Directories: []estate.Directory{{Name: "idm", Said: []byte(`{"type": "fusion"}`)}},
-			Signers:     []estate.Signer{{Name: "fin", Said: []byte(`{"state": "ok"}`)}},
+			Directories: []estate.Directory{{Name: "idm", Raw: []byte(`{"type": "fusion"}`)}},
+			Signers:     []estate.Signer{{Name: "fin", Raw: []byte(`{"state": "ok"}`)}},
 			Access:      map[account.Access]int{account.AccessBoth: 3}, PasswordEnd: &ends,
 		},
 		{Path: "n", Fault: "sealed"},
@@ -199,9 +199,9 @@ func TestAReportOfNothingHasEmptyLists(t *testing.T) {
 func TestAReportThatCannotBeShownIsNoAnswerOfHalfOfIt(t *testing.T) {
 	t.Parallel()
 	for name, mount := range map[string]estate.Mount{
-		"an integration": {Statuses: []estate.Status{{Name: "a", Said: []byte(`{`)}}},
-		"a directory":    {Directories: []estate.Directory{{Name: "a", Said: []byte(`[]`)}}},
-		"a signer":       {Signers: []estate.Signer{{Name: "a", Said: []byte(`[]`)}}},
+		"an integration": {Statuses: []estate.Status{{Name: "a", Raw: []byte(`{`)}}},
+		"a directory":    {Directories: []estate.Directory{{Name: "a", Raw: []byte(`[]`)}}},
+		"a signer":       {Signers: []estate.Signer{{Name: "a", Raw: []byte(`[]`)}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -69,21 +69,21 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			m.Generated, m.Sweep = &mount.Generated, &mount.Sweep
 		}
 		for _, directory := range mount.Directories {
-			fields, err := newRow(mount.Path, directory.Name, directory.Said)
+			fields, err := newRow(mount.Path, directory.Name, directory.Raw)
 			if err != nil {
 				return nil, err
 			}
 			m.Directories = append(m.Directories, fields)
 		}
 		for _, signer := range mount.Signers {
-			fields, err := newRow(mount.Path, signer.Name, signer.Said)
+			fields, err := newRow(mount.Path, signer.Name, signer.Raw)
 			if err != nil {
 				return nil, err
 			}
 			m.Signers = append(m.Signers, fields)
 		}
 		for _, status := range mount.Statuses {
-			fields, err := newRow(mount.Path, status.Name, status.Said)
+			fields, err := newRow(mount.Path, status.Name, status.Raw)
 			if err != nil {
 				return nil, err
 			}

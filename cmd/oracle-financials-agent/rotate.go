@@ -90,7 +90,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	}
 	name := names[0]
 	result, err := once.Rotate(ctx, c.engine, name, func(update once.Update) {
-		if words := output.PhaseWords(update.Phase); words != "" { // a finished rotation has no phase to print
+		if words := output.DescribePhase(update.Phase); words != "" { // a finished rotation has no phase to print
 			c.warn("%s: %s", c.label(name), words)
 		}
 		for _, warning := range update.Warnings {

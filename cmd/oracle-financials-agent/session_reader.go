@@ -65,5 +65,5 @@ func describeVaultError(err error) string {
 	case answer.StatusCode == http.StatusForbidden:
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
 	}
-	return "Vault answered " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+login.Words(answer))
+	return "Vault answered " + strings.TrimSpace(strconv.Itoa(answer.StatusCode)+" "+login.ResponseText(answer))
 }

@@ -99,7 +99,8 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 		return account.PasswordFacts{}
 	}
 	user := new(c.SnapshotOfCached(name, cached))
-	facts := account.PasswordFacts{Policy: cached.Entry.Policy, MaxAgeSeconds: int64(user.Rules().MaxAge / time.Second)}
+	facts, rules := user.Policy.Limits(cached.Entry.Policy), user.Rules()
+	facts.MaxAgeSeconds, facts.DirectoryLimit = int64(rules.MaxAge/time.Second), rules.FromDirectory
 	if cached.Entry.NoPassword {
 		return facts
 	}

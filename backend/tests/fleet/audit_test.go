@@ -90,6 +90,8 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 			t.Errorf("%s %s: events %q, want %q", step.operation, step.path, got, step.want)
 		}
 	}
+	events := auditEvents(m, nil)
+	mounttest.Shows(t, "the deleted policy", events[len(events)-1]["before"].(fields), fields{"rotation_period": 30 * 86400})
 	m.Trusts("fin")
 	if got := audited(m, func() { m.Ok(write, "signers/fin/check", nil) }); got != "key_renewal signer activated" {
 		t.Errorf("events of the renewal: %q", got)
