@@ -28,7 +28,7 @@ type Checker struct {
 	directories *DirectoryClient
 
 	mu      sync.Mutex
-	running map[string]int // running checks by integration; a pair can have two
+	running map[string]int // number of running checks by integration name; a pair of accounts can have two
 }
 
 // NewChecker returns a Checker.
@@ -60,7 +60,7 @@ func (c *Checker) begin(name string) (end func()) {
 // ErrOtherAccount is returned if the entry's user or pod changed while the caller waited for the account's lock.
 var ErrOtherAccount = usererror.New(usererror.Conflict, "somebody else changed the user at the same time: read the status, then try again")
 
-// errRotating cancels the check of a password that a rotation may have replaced.
+// errRotating cancels a check because an unfinished rotation may have replaced the stored password.
 var errRotating = errors.New("a rotation is running")
 
 // CheckOptions configure a check.
@@ -73,8 +73,8 @@ type CheckOptions struct {
 	Permit         sweep.Permit // limits concurrent requests; nil if not needed or already taken
 }
 
-// CheckBoth checks an integration's token and passwords. If a password is refused, it tries the candidates that Oracle may have
-// set late.
+// CheckBoth checks an integration's token and passwords. If Oracle refuses the stored password, CheckBoth also tries the passwords
+// of earlier unanswered change requests, which Oracle may have applied late.
 func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	entry, _ := e.cache.EntryOf(name)
 	byToken := entry.Signer != "" && (options.Side == "" || entry.NoPassword)
@@ -84,7 +84,7 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 		if err := options.Permit.Take(ctx); err != nil {
 			return account.Decision{Denial: account.DenyInFlight, Until: time.Now()}, nil //nolint:nilerr // nothing was asked
 		}
-		options.Permit = nil // keep the permit until all requests are done
+		options.Permit = nil // hide the permit from the checks below, so that none of them releases it early
 	}
 	if byToken {
 		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.skipsPassword(name, options.By) {
@@ -96,12 +96,12 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	}
 	decision, err := e.checkOne(ctx, name, options)
 	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
-		err = e.tokenChecker.checkToken(ctx, name, options) // a release covers tokens too
+		err = e.tokenChecker.checkToken(ctx, name, options) // releasing an account's hold also retests a refused token
 	}
 	return decision, err
 }
 
-// checksPassword reports whether a check logs in with the password, too.
+// checksPassword reports whether a check should test the password in addition to the token.
 func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	switch {
@@ -109,7 +109,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 		return true
 	case snapshot.Integration.NoPassword:
 		return false
-	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // a requested check, not a scheduled one
+	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // only scheduled checks have a permit; this check was requested
 		return true
 	}
 	now := time.Now()
@@ -117,13 +117,13 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	return !due.IsZero() && !due.After(now)
 }
 
-// skipsPassword reports whether the token check's result makes the engine skip the password.
+// skipsPassword reports whether to skip the password check, given the result of the token check.
 func (e *Engine) skipsPassword(name string, by account.Initiator) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	return found && by != account.ByPerson && snapshot.PasswordChecksSuspended()
 }
 
-// checkPair checks both accounts of a pair concurrently, and returns the decision for the current one.
+// checkPair checks the current and standby accounts concurrently, and returns the decision for the current account.
 func (e *Engine) checkPair(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	standby := options
 	standby.Side = account.SideStandby
@@ -144,7 +144,7 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	if err != nil || decision.Denial == account.DenyRotating || !e.hasCandidateToTry(name, options.Side) {
 		return decision, err
 	}
-	if options.Permit != nil && options.Permit.Take(limited) != nil { // a check that the guard denied has no permit yet
+	if options.Permit != nil && options.Permit.Take(limited) != nil { // Check may have returned without taking the permit
 		return decision, nil
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
@@ -155,7 +155,7 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	return decision, nil
 }
 
-// hasCandidateToTry reports whether the stored password was refused and there is a candidate that Oracle may have set late.
+// hasCandidateToTry reports whether Oracle refused the stored password and an earlier rotation left another that may be valid.
 func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	entry, _ := e.cache.EntryOf(name)
@@ -171,7 +171,8 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
 	verification, seen, err := c.verify(ctx, name, options)
-	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson { // the cache is refreshed now; an operator must ask again
+	// The failed attempt refreshed the cache, so retry with the new user. An operator meant the old user and gets the error.
+	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson {
 		verification, seen, err = c.verify(ctx, name, options)
 	}
 	if errors.Is(err, errRotating) {
@@ -202,7 +203,7 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	return verification.Decision, nil
 }
 
-// verify logs in for a check. It loads the integration after locking the account, because it may change during the wait.
+// verify logs in for a check. The integration may change while verify waits for the account's lock, so it is loaded afterwards.
 func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
 	user, err := c.store.AccountOf(ctx, name, options.Side)
 	if err != nil {
@@ -224,7 +225,6 @@ func (c *Checker) verify(ctx context.Context, name string, options CheckOptions)
 	return verification, seen, err
 }
 
-// attempt builds the login attempt for a check.
 func (c *Checker) attempt(s account.Snapshot, credential store.StoredLogin, options CheckOptions) Attempt {
 	plans := s.Integration.Plans()
 	if options.LeastPrivilege {

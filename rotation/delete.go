@@ -61,7 +61,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 // forgetAccount deletes the ledger of an unused account, unless it records failed logins.
 func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string) {
 	if w.cache.UsesAccount(user) {
-		return // a directory may log in as the user of an integration
+		return // a directory and an integration can share one account
 	}
 	brief, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()

@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// directoryDue returns a directory's next action and its time. An identity domain needs its own check only if its login failed or
-// it renews certificates; otherwise the checks of its integrations cover it.
+// directoryDue returns a directory's next action and when it is due. Checking an integration also tests its identity domain. A
+// domain therefore gets a separate check only if its login has failed or a signer renews certificates through it.
 func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {

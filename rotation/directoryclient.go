@@ -17,7 +17,7 @@ import (
 type LookUps interface {
 	LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp
 	LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool)
-	// ForgetToken makes the next LookUp log in.
+	// ForgetToken discards the directory's cached token, so that the next LookUp has to log in.
 	ForgetToken(directory oracle.Directory)
 }
 
@@ -30,8 +30,8 @@ type DirectoryClient struct {
 	logError func(text string, args ...any)
 }
 
-// NewDirectoryClient returns a DirectoryClient. The context from detach lets a login outlive its check: a canceled login counts as
-// unanswered, and two of those put the directory on hold.
+// NewDirectoryClient returns a DirectoryClient. The detach function must return a context that outlives its parent, so that logins
+// can finish. A canceled login counts as unanswered, and two unanswered logins put the directory on hold.
 func NewDirectoryClient(s *store.Store, lookUps LookUps, verifier *Verifier,
 	detach func(context.Context) (context.Context, context.CancelFunc), logError func(text string, args ...any),
 ) *DirectoryClient {
@@ -70,7 +70,7 @@ var errDirectoryRotating = errors.New("a rotation of the directory's own passwor
 // errDirectoryHeld means that the guard denied the directory's own login.
 var errDirectoryHeld = errors.New("the lockout guard holds the directory's own login: read the directory for the next step")
 
-// isPermission reports whether err means that the directory may not serve the user. A retry would not help.
+// isPermission reports whether err means that the directory is not permitted to manage the user. A retry would not help.
 func isPermission(err error) bool {
 	for _, forbids := range []error{
 		account.ErrOwnUser, account.ErrUserNotAllowed, account.ErrHostNotServed, account.ErrUserUnaskable, account.ErrIntegrationNotAllowed,
@@ -82,8 +82,8 @@ func isPermission(err error) bool {
 	return false
 }
 
-// lookUp queries the directory about an integration's user. It checks the permission each time, because that may have been
-// withdrawn since the integration was written.
+// lookUp queries the directory about an integration's user. Each call checks that the directory is still permitted to manage the
+// user, because the directory's settings may have changed since the integration was written.
 func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
 	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
@@ -106,7 +106,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 					return d, target, policy, err
 				}
 				var err error
-				d, target, policy, err = c.permitted(loginCtx, i) // the directory's password may have changed during the wait
+				d, target, policy, err = c.permitted(loginCtx, i) // reload: the password may have changed while waiting for the lock
 				return d, target, policy, err
 			})
 		answered <- answer{look, err}
@@ -115,7 +115,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		}
 	}()
 	select {
-	case a := <-answered: // the answer is valid even if storing the health times out
+	case a := <-answered: // wait for saveHealth, but return the answer even if ctx ends first
 		select {
 		case <-noted:
 		case <-ctx.Done():
@@ -142,15 +142,14 @@ func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) 
 	return d, target, policy, err
 }
 
-// answer is the result of a background look-up.
 type answer struct {
 	look timedLookUp
 	err  error
 }
 
-// saveHealth stores a directory's health. A failure is only logged, because the answer is still valid.
+// saveHealth stores a directory's health. It only logs a storage error, because the caller can still use the lookup's result.
 func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, look oracle.LookUp) {
-	saveCtx, cancel := jobs.SaveContext(ctx) // the lookup may have used up ctx
+	saveCtx, cancel := jobs.SaveContext(ctx) // ctx may have expired during the lookup
 	defer cancel()
 	if err := c.store.SaveHealth(saveCtx, d, look, clock.Now()); err != nil {
 		c.logError("the health of a directory could not be stored", "directory", d.Name, "error", err)
@@ -197,7 +196,7 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 	verification, err := c.verifier.Verify(ctx, user, by, func(ctx context.Context) (Attempt, error) {
 		d, target, policy, err := load(ctx)
 		subject := account.Subject{IntegrationID: d.ID, LoginRevision: d.LoginRevision}
-		if d.Written { // a refusal is no evidence against the stored secret
+		if d.Written { // the secret being tested is not stored yet, so a refusal says nothing about the stored secret
 			subject = account.Subject{}
 		}
 		return Attempt{
@@ -216,7 +215,7 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 	return look, verification.Decision, err
 }
 
-// checkClient logs an identity domain's client in with its secret, even if it is held.
+// checkClient tests an identity domain's client secret. It first clears the client's failed logins, so that no hold blocks the test.
 func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()

@@ -51,7 +51,7 @@ type Engine struct {
 	rotator      *Rotator
 	writer       *Writer
 	sweeper      *sweep.Sweeper
-	locks        keylock.Locks[string] // serializes rechecks, and calls to Vault's rotation manager
+	locks        keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
 	close        func()
 
 	scheduleMu    sync.Mutex
@@ -95,8 +95,8 @@ type services struct {
 	tokens      *tokens.Manager
 }
 
-// Start starts the scheduler on the node that may write. Vault calls it again after it restarts a crashed plugin. Unsealing
-// waits for Start, so it does not wait for storage or the network.
+// Start starts the scheduler if this node may write to storage. Vault calls Start again after restarting a crashed plugin. Start
+// must not wait for storage or the network, because it blocks Vault's unsealing.
 func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) error {
 	if !e.vault.WriteSafeReplicationState() {
 		return nil
@@ -168,7 +168,7 @@ func (e *Engine) Resume(ctx context.Context, owner account.Owner, o RotateOption
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Resume(ctx, owner, o) })
 }
 
-// rotateWait is how long a request waits for its rotation. It leaves time to read the status before the request times out.
+// rotateWait is how long an API request waits for its rotation. The request needs its remaining time to read the status.
 const rotateWait = 40 * time.Second
 
 // RotateNow starts a requested rotation and waits up to rotateWait for the result.

@@ -68,8 +68,8 @@ func randomJitter() float64 {
 	return account.MinRetryJitter + rand.Float64()*(account.MaxRetryJitter-account.MinRetryJitter) //nolint:gosec // G404: it spreads retries and keeps no secret
 }
 
-// draw generates a password. If the directory's cached rules allow none, it reads them again, because they may have been
-// corrected.
+// draw generates a password. If no password satisfies the directory's cached password rules, draw fetches the rules again, because
+// an administrator may have corrected them.
 func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Value, error) {
 	username := cred.Rotating().Username
 	password, err := r.source.Draw(ctx, cred, username)
@@ -88,8 +88,8 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Val
 	return r.source.Draw(ctx, cred, username)
 }
 
-// redrawn replaces the prepared password if the directory's rules have changed. A password that was ever sent is kept, because it
-// may already be valid.
+// redrawn generates the rotation's new password again if the directory's password rules have changed. It never replaces a password
+// that was already sent, because Oracle may have set that password.
 func (r *Rotator) redrawn(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
 	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
 		return cred, nil

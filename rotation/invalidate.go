@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// CheckInvalidate returns an error if the engine may not replace the passwords of an integration with unknown ones.
+// CheckInvalidate returns an error if Invalidate is not allowed for the integration.
 func (e *Engine) CheckInvalidate(name string) error {
 	switch s, _ := e.cache.Snapshot(name); {
 	case s.Integration.Directory == "":
@@ -23,8 +23,8 @@ func (e *Engine) CheckInvalidate(name string) error {
 	return nil
 }
 
-// Invalidate makes the removed passwords of a token-only integration stop working: its directory sets new ones, which are not
-// stored. Applications use tokens throughout, so after a crash or a lost answer it is simply called again.
+// Invalidate disables the former passwords of a token-only integration. It sets random passwords through the directory and does
+// not store them. No application uses these passwords, so it is safe to call Invalidate again after a crash or a lost answer.
 func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	entry, _ := e.cache.EntryOf(name)
@@ -35,7 +35,7 @@ func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
 		return nil
 	}
 	users := []string{entry.Username}
-	// The former standby is left alone if another entry has taken it over.
+	// Include the former standby user, unless another integration or directory now uses that account.
 	if entry.RetiredStandby != "" && !e.cache.UsesAccount(account.IDOf(entry.RetiredStandby, entry.ServerURL)) {
 		users = append(users, entry.RetiredStandby)
 	}

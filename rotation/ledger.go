@@ -8,7 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// open reads a ledger and corrects timestamps in the future. It stores the correction, or else each read would restart the hold.
+// open reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
+// every read would reset those timestamps to the current time, which would keep extending a hold on logins.
 func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
@@ -24,7 +25,7 @@ func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, e
 	return ledger, nil
 }
 
-// amend applies a change to the stored ledger. The caller holds the account's lock.
+// amend applies a change to the stored ledger. The caller must hold the account's lock.
 func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.Ledger) account.Ledger) error {
 	ledger, err := v.store.LoadLedger(ctx, user)
 	if err != nil {
@@ -36,7 +37,6 @@ func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.L
 	return nil
 }
 
-// update locks the account and calls amend.
 func (v *Verifier) update(ctx context.Context, user account.ID, change func(account.Ledger) account.Ledger) error {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
@@ -46,8 +46,8 @@ func (v *Verifier) update(ctx context.Context, user account.ID, change func(acco
 	return v.amend(ctx, user, change)
 }
 
-// PasswordWritten records an unverified password, so that a scheduled check may try it once on the operator's budget. It returns
-// false if Oracle recently refused that password.
+// PasswordWritten records that an operator stored a password without testing it. A scheduled check may then try the password once,
+// using the operator's login budget. PasswordWritten returns false if Oracle recently refused the password.
 func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {
@@ -79,7 +79,7 @@ func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy accou
 	return v.amend(ctx, user, func(l account.Ledger) account.Ledger { return l.CountReset(policy, clock.Now()) })
 }
 
-// Forget deletes a user's ledger, unless it has a login that Oracle may still count.
+// Forget deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.
 func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {

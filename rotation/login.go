@@ -41,11 +41,11 @@ type Attempt struct {
 	IntegrationID     string          // identifies the password, together with CredentialVersion
 	CredentialVersion int
 	Endpoint          oracle.Endpoint
-	Fingerprint       account.Fingerprint // of the password
+	Fingerprint       account.Fingerprint // the password's fingerprint
 	NotIfRejected     bool                // skip a password that Oracle refused recently
 	NotIfReplaced     bool                // skip a password that a rotation has replaced
-	Rotation          bool                // a rotation set the password, or may have
-	Owner             string              // set if several owners may share the user
+	Rotation          bool                // the password may have been set by a rotation
+	Owner             string              // ID of the entry that logs in; set if several entries may share the user
 	Policy            account.Policy
 	Login             func(ctx context.Context) oracle.Findings // sends the login
 	Permit            sweep.Permit                              // optional; held while requests are sent
@@ -53,22 +53,21 @@ type Attempt struct {
 	Look              Look                                      // nil without a directory
 	// PasswordSet means that the engine may just have changed the password, so earlier observations are outdated.
 	PasswordSet bool
-	// Stored is the time of this attempt's last write, which proves that the node was still active.
-	// It is zero if nothing was written.
+	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
 	Stored time.Time
 	// Released means that an operator reported the account as repaired, and only the stored password can be valid.
 	Released bool
-	// Change means that the request changes the password, logging in with one that was just verified.
+	// Change means that the request changes the password. The request authenticates with the old password, which was just verified.
 	Change bool
-	// BeforeSend, if not nil, is called after the charge is stored. It cancels the login by returning an error
-	// if another process has taken over. That process writes before it reads the ledger, so one
-	// of the two always sees the other.
+	// BeforeSend, if not nil, is called after the login is recorded in the ledger. It cancels the login by returning an error if
+	// another process has taken over the rotation. Both processes write to storage before they read, so at least one of them notices
+	// the other.
 	BeforeSend func(ctx context.Context) error
-	// WatchRoles makes a token check query the directory, because no password check does.
+	// WatchRoles makes a token check look up the user's roles. It is for integrations that have no password check to do so.
 	WatchRoles bool
 }
 
-// minLoginTime is the least time that must remain to start a login. With less, it might be canceled and count as unanswered.
+// minLoginTime is the time that must remain before the deadline to start a login. A login that is cut off counts as unanswered.
 const minLoginTime = 20 * time.Second
 
 // Verify tests a credential with at most one failed login. It locks the account and then calls prepare. The context must have a
@@ -123,7 +122,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 		verification.Decision = a.allow(ctx, verification.Ledger, by)
 	}
 	switch {
-	case verification.Decision.Denial == account.Allowed: // the observation is stored together with the charge
+	case verification.Decision.Denial == account.Allowed: // v.login below stores the directory's answer
 	case verification.Asked:
 		return verification, v.saveObservation(ctx, user, verification.Ledger)
 	default:
@@ -149,7 +148,8 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 // errAnotherLogin prevents a password change while another process is logging in.
 var errAnotherLogin = errors.New("another process is logging in as this user: try again in a minute")
 
-// change sends a login that sets a password. It skips the guard, because the old password was just verified under the same lock.
+// change sends a request in which a user changes its own password. It skips the lockout guard, because the caller has just
+// verified the old password and still holds the account's lock.
 func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error {
 	stored, err := v.open(ctx, user)
 	if err != nil {
@@ -182,7 +182,7 @@ func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.In
 	return decision
 }
 
-// login records a charge in the ledger, logs in, and records the result.
+// login records the attempt in the ledger, sends the login, and then records the result.
 func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verification *account.Verification) error {
 	deadline, _ := ctx.Deadline()
 	charge := account.Charge{
@@ -205,7 +205,6 @@ func (v *Verifier) login(ctx context.Context, user account.ID, a Attempt, verifi
 	return err
 }
 
-// beforeSend waits for the permit and calls a.BeforeSend.
 func (a Attempt) beforeSend(ctx context.Context) error {
 	if err := a.takePermit(ctx); err != nil {
 		return err
@@ -260,8 +259,8 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	return ledger, nil
 }
 
-// VerifyToken probes a pod with a token, and counts a refusal as a failed login. After several refusals, it first asks the
-// directory whether another could lock the account.
+// VerifyToken probes a pod with a token, and counts a refusal as a failed login. If several tokens were already refused, it first
+// queries the directory to learn whether one more refusal could lock the account.
 func (v *Verifier) VerifyToken(
 	ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings,
 ) (oracle.Findings, account.Decision, error) {
@@ -274,7 +273,7 @@ func (v *Verifier) VerifyToken(
 	if err != nil {
 		return oracle.Findings{}, account.Decision{}, err
 	}
-	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // a lookup is ignored while a login is in flight
+	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // the ledger ignores lookups made during a login
 	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && (a.WatchRoles || ledger.TokenNeedsLookup()) {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err

@@ -13,20 +13,20 @@ import (
 const (
 	// lookupTimeout limits a lookup, so that a hanging directory leaves time for the login.
 	lookupTimeout = 8 * time.Second
-	// activeNodeWindow is how long a write proves that this node is active. A failover takes at least as long.
+	// activeNodeWindow is how long this node is assumed to stay active after a storage write. No Vault failover is faster.
 	activeNodeWindow = 5 * time.Second
 )
 
 // A Look queries a directory about the attempt's user, and reports whether it answered.
 type Look func(ctx context.Context) (Seen, bool)
 
-// Seen is a user's status in a directory, with the time of the answer. A suspended process may store it much later.
+// Seen is a user's status in a directory. It includes the time of the answer, because a suspended process may store it much later.
 type Seen struct {
 	Status oracle.UserStatus
 	At     time.Time
 }
 
-// lookOnly queries the directory and stores the answer. The caller holds the account's lock.
+// lookOnly queries the directory and stores the answer. The caller must hold the account's lock.
 func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) error {
 	stored, err := v.open(ctx, user)
 	if err != nil {
@@ -39,8 +39,8 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 	return v.saveObservation(ctx, user, ledger)
 }
 
-// firstLook queries the directory before a login, and returns the updated ledger without storing it. It writes to storage first,
-// so that a node that is no longer active sends no request.
+// firstLook queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node
+// may send the query. Unless a.Stored is recent, firstLook therefore starts with a storage write, which fails on other nodes.
 func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	if clock.Now().Sub(a.Stored) > activeNodeWindow {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
@@ -50,18 +50,17 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 	return v.look(ctx, user, a, a.applicable(stored), nil)
 }
 
-// secondLook queries the directory after a login. If that fails, the login's result stands.
+// secondLook queries the directory after a login. A failed query does not affect the login's result.
 func (v *Verifier) secondLook(
 	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
 ) {
-	a.PasswordSet = false // already stored with the charge
+	a.PasswordSet = false // the login has already recorded the password change in the ledger
 	after, _, err := v.look(ctx, user, a, verification.Ledger, saw)
 	if err == nil && v.saveObservation(ctx, user, after) == nil {
 		verification.Ledger = after
 	}
 }
 
-// saveObservation stores a ledger after a look-up.
 func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger account.Ledger) error {
 	if err := v.store.StoreLedger(ctx, user, ledger); err != nil {
 		return fmt.Errorf("note what the directory said on the login ledger: %w", err)
@@ -69,8 +68,8 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 	return nil
 }
 
-// look queries the directory and applies the answer to a freshly read ledger. Without an answer, the last observation stops
-// counting. If saw is not nil, it records whether the directory noticed the preceding login.
+// look queries the directory, reloads the ledger, and adds the answer to it. If there is no answer, look marks the previous answer
+// as outdated. The optional saw callback records whether the directory noticed the preceding login.
 func (v *Verifier) look(
 	ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
 ) (ledger account.Ledger, answered bool, err error) {
@@ -96,7 +95,7 @@ func (v *Verifier) look(
 	return ledger, answered, nil
 }
 
-// applicable returns the ledger without the observations that do not apply to this attempt.
+// applicable returns l with the last directory answer invalidated if it predates a password change or is from another directory.
 func (a Attempt) applicable(l account.Ledger) account.Ledger {
 	if a.PasswordSet {
 		l = l.PasswordSet()

@@ -13,14 +13,14 @@ import (
 
 var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its address at the same time: read it, then move again")
 
-// Move gives an integration or fusion directory the address and certificate authority that an administrator has permitted.
-// Unlike a write, it keeps all passwords and their age. The entry is stored only if its logins work at the new address.
+// Move switches an integration or fusion directory to the URL and certificate authority that an administrator has approved. Unlike
+// a write, it keeps all passwords and their age. The entry is stored only if its logins work at the new URL.
 //
-// An account moves without a login if its rotation is unfinished or its password is known not to work. Its repair needs the
-// new address, because the old one may be gone. Its status shows the problem as before.
+// Move skips the login if an account's rotation is unfinished or its password is known not to work. The old URL may be gone, so
+// the account needs the new URL before it can be repaired. The account's status continues to show the problem.
 func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
 	users := w.movingUsers(move, ref)
-	// Ledgers are kept by address, but Oracle counts a user's failed logins at all addresses together.
+	// Copy the failed logins to the new URL's ledger, because Oracle counts them per user, whichever URL was used.
 	for _, user := range users {
 		if err := w.copyCharges(ctx, account.IDOf(user, move.From), account.IDOf(user, move.To)); err != nil {
 			return err
@@ -65,7 +65,7 @@ func (w *Writer) CheckMove(move store.Move, ref store.Reference) error {
 	change, err := w.movedIntegration(move, ref.Name, old)
 	directory, _ := w.cache.Directory(old.Directory)
 	if _, movesToo := move.Target(directory.Entry); movesToo {
-		change.Entry.Directory = "" // it serves the new address only after its own move
+		change.Entry.Directory = "" // skip the directory check: the directory still has the old URL
 	}
 	change.Entry.StrictAddress = old.StrictAddress || move.From != move.To
 	return cmp.Or(err, store.CheckIntegration(w.cache, ref.Name, old, change.Entry))
@@ -80,7 +80,7 @@ func (w *Writer) movedIntegration(move store.Move, name string, old store.Integr
 	s, _ := w.cache.Snapshot(name)
 	change := IntegrationChange{
 		Entry:               old.Clone(),
-		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()), // a pair rotates its standby
+		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()), // a pair's rotation affects only the standby
 		StandbyVerification: old.Standby != nil && s.Standby != nil && idle && !s.Standby.PasswordUnusable(time.Now()),
 		TokenVerification:   old.Signer != "",
 	}
@@ -100,7 +100,7 @@ func (w *Writer) movedDirectory(move store.Move, name string, old store.Director
 	return change, nil
 }
 
-// movingUsers returns the users of an entry that no entry has at the new address yet.
+// movingUsers returns the entry's user names, except those that are already in use at the new URL.
 func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []string) {
 	integration, _ := w.cache.EntryOf(ref.Name)
 	logins := integration.Logins()
@@ -123,7 +123,8 @@ func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
 	return w.verifier.update(ctx, to, func(l account.Ledger) account.Ledger { return l.WithChargesOf(source) })
 }
 
-// leaveAddress keeps a user's charges only at the stored address, where a successful login or an operator can clear them.
+// leaveAddress clears a user's failed logins from the ledger of the unused URL: the old URL if the move succeeded, otherwise the
+// new URL. They remain in the ledger of the URL in use, where a successful login or an operator can clear them.
 func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string, moved bool) error {
 	left := account.IDOf(user, move.From)
 	if !moved {

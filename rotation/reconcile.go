@@ -37,7 +37,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
-			// Sending a password does not claim an unlock, so a refusal starts a normal hold.
+			// An operator who supplies a password is not saying that the account was unlocked, so p.fresh rules out p.released.
 			p.released = !p.fresh && cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
 		verified, err := r.verify(ctx, cred, p)

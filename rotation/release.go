@@ -21,8 +21,8 @@ type ReleaseOptions struct {
 	CountReset bool // the operator states that Oracle has reset its failure counts
 }
 
-// ReleasePod tests each held account of a pod with one login from the operator budget. It returns the integrations that were
-// released, and those that are still held when it stops waiting.
+// ReleasePod tries to lift the holds on a pod's accounts, with one login each from the operator's login budget. It waits up to
+// rotateWait, and returns the integrations that are no longer on hold and those that still are.
 func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOptions) (released, held []string, err error) {
 	if err := e.cache.Load(ctx); err != nil {
 		return nil, nil, err
@@ -55,7 +55,7 @@ func (e *Engine) ReleasePod(ctx context.Context, serverURL string, o ReleaseOpti
 	return released, held, err
 }
 
-// heldAccounts returns the accounts of an integration that wait for a release. A paused integration has none.
+// heldAccounts returns the integration's accounts whose logins are on hold. It returns nil for a paused integration.
 func (e *Engine) heldAccounts(name string) (held []account.Snapshot) {
 	s, _ := e.cache.Snapshot(name)
 	for _, one := range []*account.Snapshot{&s, s.Standby} {
@@ -88,7 +88,7 @@ func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseO
 	return nil
 }
 
-// releaseDirectories tests the held fusion directories of a pod.
+// releaseDirectories tests the login of each of the pod's fusion directories that is on hold.
 func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o ReleaseOptions) error {
 	for _, name := range e.cache.DirectoryNames() {
 		known, _ := e.cache.Directory(name)
@@ -118,7 +118,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	directory.Fingerprint = "" // a release also tries a secret that was refused recently
+	directory.Fingerprint = "" // without a fingerprint, Verify does not skip a recently refused secret
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
 	look, decision, err := e.directories.Verify(limited, directory, target, policy, directory.ProbeUser)

@@ -25,8 +25,8 @@ type RotateOptions struct {
 	Permitted func(account.Credential) error
 }
 
-// Rotate changes an owner's password, or continues an unfinished rotation. Work left when ctx ends is resumed later. An error
-// means that storage failed or that the rotation did not start.
+// Rotate changes the password of an integration or directory, or continues an unfinished rotation. Work that remains when ctx ends
+// is resumed later. An error means that storage failed or that the rotation did not start.
 func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptions) (Outcome, error) {
 	return r.with(ctx, owner, account.SideStandby, func(cred account.Credential) (Outcome, error) {
 		if o.Permitted != nil {
@@ -56,8 +56,8 @@ func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (account.
 	return ledger.ObservedBy(cred.Watcher()), nil
 }
 
-// prepare stores the new password before it is sent. It reuses a password whose request was never answered, to keep the number of
-// possibly valid passwords low.
+// prepare stores the new password and then sends it. If an earlier change request was never answered, prepare reuses that
+// request's password, to limit the number of passwords that may be valid.
 func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o RotateOptions, drawn int) (Outcome, error) {
 	now := clock.Now()
 	var password secret.Value
@@ -98,14 +98,14 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
 		return Outcome{}, err
 	}
-	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // the new password could not be verified
+	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // no login would be able to verify the new password
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
 	cred, err = r.redrawn(ctx, cred, before, seen.Status)
 	if err != nil {
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil)
 	}
-	if cred.Method == account.MethodSelf { // the lookup logged in with the stored password
+	if cred.Method == account.MethodSelf { // r.find has just logged in with the stored password, so mark it as verified
 		cred = cred.Cloned()
 		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
 	}
@@ -117,8 +117,8 @@ func blocksLogins(status oracle.UserStatus) bool {
 	return status.Locked == oracle.Yes || status.Active == oracle.No
 }
 
-// recordLockState records a lock or unlock in the ledger, so that the delay after an unlock applies even if the next look-up
-// fails. The argument before is the ledger from before the look-up.
+// recordLockState records in the ledger that the directory showed the user as locked or unlocked. The engine then observes the
+// delay after an unlock even if the next lookup fails. The caller passes the ledger as it was before the lookup.
 func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before account.Ledger, seen Seen) error {
 	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
@@ -168,12 +168,13 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	return r.notSet(ctx, sent, outcome)
 }
 
-// notSet handles a request that certainly set no password. An earlier unanswered request may still have set it.
+// notSet handles a request that definitely did not set the password. If the request was a retry, the earlier unanswered request
+// may have set the password, so notSet logs in to find out.
 func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.Sends > 1 {
 		return r.byLogin(ctx, cred)
 	}
-	cred.Progress.Sends = 0 // the password was never set, so it does not become a candidate
+	cred.Progress.Sends = 0 // Oracle never set the new password, so do not keep it as possibly valid
 	if outcome.Error == account.PolicyRefused && cred.Progress.Drawn < maxDrawn {
 		o := RotateOptions{By: cred.Progress.By, Actor: cred.Progress.Actor}
 		return r.prepare(ctx, cred, o, cred.Progress.Drawn)
@@ -208,7 +209,7 @@ func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored
 	}
 	p := verification{by: by, stored: stored, twice: cred.Awaited() && by == account.ByPerson}
 	if cred.Policy.OperatorLoginBudget == 1 && account.Allow(cred.Ledger, cred.Policy, account.BySettling, clock.Now()).Denial == account.Allowed {
-		p.by, p.twice = account.BySettling, false // keep the operator's only login for a repair
+		p.by, p.twice = account.BySettling, false // use the engine's login budget; the operator may need their only login for a repair
 	}
 	if cred.Awaited() && !p.twice && !jobs.Sleep(ctx, propagationDelay) {
 		return r.stillUnverified(ctx, cred, Outcome{})
@@ -226,12 +227,12 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 	if err != nil || !p.twice || result.Decision.Denial != account.Allowed || result.Findings.Login != oracle.LoginRefused {
 		return result, err
 	}
-	p.by = account.BySettling // keep an operator login for the repair
+	p.by = account.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
 	if account.Allow(result.Ledger, cred.Policy, p.by, clock.Now()).Denial != account.Allowed || !jobs.Sleep(ctx, propagationDelay) {
 		return result, nil
 	}
 	again, err := r.verify(ctx, cred, p)
-	if err == nil && again.Decision.Denial != account.Allowed { // the directory has since ruled out a second login
+	if err == nil && again.Decision.Denial != account.Allowed { // the guard denied the retry after a new directory lookup
 		return result, nil
 	}
 	return again, err
@@ -241,12 +242,12 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p verification) (Outcome, error) {
 	passwords := *cred.Rotating()
 	p.passwords, p.password, p.set = passwords, cred.Progress.Password, true
-	if p.password.IsZero() { // already served, because Oracle confirmed the change
+	if p.password.IsZero() { // the new password became the stored password when Oracle confirmed the change
 		p.password = passwords.Stored
 	}
-	// An operator's retry may come before an unlock takes effect.
+	// An operator may retry before Oracle has applied an unlock. Such an early refusal does not prove the password wrong.
 	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
-	// A second refusal counts against the stored password.
+	// If the new password is already in use and was refused once, record another refusal as a failure of the stored password.
 	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {
 		p.subject = cred.Subject(passwords)
 	}

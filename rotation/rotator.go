@@ -16,12 +16,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// ErrRunning is returned if a rotation of the same owner is running.
+// ErrRunning is returned if the same integration or directory is already being rotated.
 var ErrRunning = usererror.New(usererror.RotationOpen, "a rotation of this name is already running: try again when it has ended")
 
 // PasswordSource supplies a rotation with passwords and jitter.
 type PasswordSource interface {
-	// Draw generates a password according to the owner's policy.
+	// Draw generates a password according to cred.Policy.
 	Draw(ctx context.Context, cred account.Credential, username string) (secret.Value, error)
 	// Jitter returns a factor from 0.75 to 1.25 for the delay before a retry.
 	Jitter() float64
@@ -56,15 +56,15 @@ type Outcome struct {
 	Fault  error // the cause of Error, if no request was sent
 }
 
-// Running reports whether a rotation of this owner is under way in this process.
+// Running reports whether this process is rotating the given integration or directory.
 func (r *Rotator) Running(owner account.Owner) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.running[owner]
 }
 
-// with calls work with the owner's credential, while it excludes other rotations of the owner and other logins of the account on
-// the given side.
+// with loads the credential of an integration or directory and passes it to work. While work runs, other rotations of that entry
+// fail with ErrRunning, and other logins to the account selected by side have to wait.
 func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Side, work func(cred account.Credential) (Outcome, error)) (Outcome, error) {
 	r.mu.Lock()
 	if r.running[owner] {
@@ -91,7 +91,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		return Outcome{}, err
 	}
 	defer unlock()
-	cred, err = r.store.LoadCredential(ctx, owner) // it may have changed during the wait
+	cred, err = r.store.LoadCredential(ctx, owner) // reload: the credential may have changed while waiting for the lock
 	if err != nil {
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 	}
@@ -125,15 +125,15 @@ type verification struct {
 	passwords account.Passwords
 	password  secret.Value
 	by        account.Initiator
-	subject   account.Subject // zero if a refusal is no evidence against the stored password
+	subject   account.Subject // zero if a refusal would say nothing about the stored password
 	set       bool            // the password was just set, or may have been
-	stored    time.Time       // when this call stored the phase "sent", or zero
-	fresh     bool            // supplied by an operator; skipped if Oracle refused it recently
+	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
+	fresh     bool            // an operator supplied the password; skip it if Oracle refused it recently
 	released  bool            // see Attempt.Released
-	twice     bool            // retry a refusal after propagationDelay
+	twice     bool            // if Oracle refuses the login, retry once after propagationDelay
 }
 
-// verify sends one login under the guard. The caller holds the account's lock.
+// verify sends one login if the lockout guard allows it. The caller must hold the account's lock.
 func (r *Rotator) verify(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
 	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
 	defer cancel()

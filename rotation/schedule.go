@@ -14,13 +14,13 @@ import (
 )
 
 const (
-	// stateSaveDelay postpones storing a state change until a running check has ended.
+	// stateSaveDelay is how long to postpone storing a state change while a check or rotation is running.
 	stateSaveDelay = time.Minute
 	// stateSaveTimeout limits the time to store a state change that needed no check.
 	stateSaveTimeout = 10 * time.Second
 )
 
-// Do implements sweep.Work. It runs the due check or rotation, or stores a state change caused by time.
+// Do implements sweep.Work. It runs the check or rotation that is due, or else stores a state change such as an expiry.
 func (e *Engine) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
 	result := sweep.Result{Name: name, Action: account.ActionSkip}
 	if err := e.cache.Load(ctx); err != nil {
@@ -65,7 +65,7 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 	for {
 		err := e.cache.Load(ctx)
 		if err == nil {
-			e.due(time.Now()) // schedules all entries
+			e.due(time.Now()) // called for its side effect of scheduling all entries
 			return true
 		}
 		e.vault.Logger().Error("the sweep could not read the mount and tries again", "error", err)
@@ -77,8 +77,7 @@ func (e *Engine) loadForSweep(ctx context.Context) bool {
 	}
 }
 
-// due returns the entries whose work or state change may be due. After each load of the cache, it first schedules all entries
-// again.
+// due returns the entries that may have work or a state change due. If the cache was reloaded, it reschedules all entries first.
 func (e *Engine) due(now time.Time) []string {
 	e.scheduleMu.Lock()
 	if load := e.cache.LoadCount(); e.scheduledLoad != load {
@@ -114,7 +113,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	return sweep.Times{Host: snapshot.Integration.ServerURL, Due: due, Wake: wake, Slot: snapshot.NextSlot(now)}, true
 }
 
-// busy reports whether a check or rotation is running. Its intermediate states must not become events.
+// busy reports whether a check or rotation is running. Callers use it to keep intermediate states out of the event history.
 func (e *Engine) busy(name string) bool {
 	return e.checker.Running(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
 }
@@ -137,7 +136,6 @@ func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit swe
 	return e.withState(result), err
 }
 
-// withState adds the integration's current state to result.
 func (e *Engine) withState(result sweep.Result) sweep.Result {
 	if after, found := e.cache.Snapshot(result.Name); found {
 		_, verdict := account.StateAt(after, time.Now())
@@ -196,7 +194,7 @@ func (e *Engine) sweepRotation(ctx context.Context, result sweep.Result, permit 
 	return e.withState(result), err
 }
 
-// errNotDue means that a rotation was done or postponed while this one waited for the lock.
+// errNotDue means that a scheduled rotation stopped being due while it waited for the account's lock.
 var errNotDue = errors.New("the rotation is not due any more")
 
 // stillDue returns errNotDue if the rotation is no longer due, for example because an operator has just rotated.

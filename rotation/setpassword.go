@@ -85,7 +85,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 	return found(look)
 }
 
-// set sends the new password once. An uncertain result is oracle.SetUnknown.
+// set sends the new password once. The result is oracle.SetUnknown if it is unclear whether Oracle applied the change.
 func (r *Rotator) set(ctx context.Context, cred account.Credential) (oracle.Setting, error) {
 	limited, cancel := context.WithDeadline(ctx, cred.Progress.Deadline)
 	defer cancel()
@@ -115,10 +115,10 @@ func (r *Rotator) setSelf(ctx context.Context, cred account.Credential) (oracle.
 	if err != nil && setting.Result == oracle.SetNotDone {
 		return setting, err
 	}
-	return setting, nil // Oracle's answer counts even if the ledger could not be updated
+	return setting, nil // return Oracle's answer even if the ledger could not be updated
 }
 
-// setPassword sends a password through the directory, after checking the permission again. An error means that nothing was sent.
+// setPassword sets a user's password through the directory, if that is still permitted. An error means that nothing was sent.
 func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i account.Integration, userID string, password secret.Value) (oracle.Setting, error) {
 	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
@@ -132,7 +132,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 	}
 	setting := oracle.Setting{Result: oracle.SetNotDone}
 	verification, err := c.verifier.Verify(ctx, d.Account(), account.ByEngine, func(ctx context.Context) (Attempt, error) {
-		if d, target, policy, err = c.permitted(ctx, i); err != nil { // the directory's password may have changed during the wait
+		if d, target, policy, err = c.permitted(ctx, i); err != nil { // reload: the directory's password may have changed while waiting for the lock
 			return Attempt{}, err
 		}
 		return Attempt{
@@ -145,7 +145,7 @@ func (c *DirectoryClient) setPassword(ctx context.Context, setter Setter, i acco
 		}, nil
 	})
 	switch {
-	case setting.Answer.Outcome != "": // the request's result counts even if storing it failed
+	case setting.Answer.Outcome != "": // the request was attempted, so return its result even if the ledger update failed
 		c.saveHealth(ctx, d, oracle.LookUp{Login: setting.Login, Answer: setting.Answer})
 		return setting, nil
 	case err != nil:

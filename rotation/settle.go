@@ -25,7 +25,7 @@ func (r *Rotator) resume(ctx context.Context, cred account.Credential, o RotateO
 		return r.resumePrepared(ctx, cred, now)
 	case account.PhaseSent, account.PhaseUnresolved:
 		if at := cred.Progress.SettlesAt(); now.Before(at) {
-			return Outcome{Error: account.AnswerLost, Until: at}, nil // another process may still send the request
+			return Outcome{Error: account.AnswerLost, Until: at}, nil // another process may still be sending the password change
 		}
 		if cred.Progress.InPhase() == account.PhaseSent {
 			return r.settle(ctx, cred)
@@ -65,7 +65,7 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 
 // settle finds out whether an unanswered request set the password, with as few logins as possible.
 func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome, error) {
-	cred.Progress.Lost = true // no process has recorded an answer
+	cred.Progress.Lost = true // the phase is still "sent", so Oracle's answer was never stored
 	if cred.Method != account.MethodDirectory {
 		return r.byLogin(ctx, cred)
 	}
@@ -77,7 +77,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 	switch {
 	case err != nil:
 		return Outcome{}, err
-	case outcome.Error != account.NoFailure: // the directory is unavailable, so only logins can decide
+	case outcome.Error != account.NoFailure: // the lookup failed, so only a login can show which password is valid
 		return r.byLogin(ctx, cred)
 	}
 	if err := r.recordLockState(ctx, cred, before, seen); err != nil {
@@ -115,7 +115,7 @@ func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by acco
 		if err != nil || !next {
 			return outcome, err
 		}
-		if tried = true; by == account.ByPerson { // a release uses only one login
+		if tried = true; by == account.ByPerson { // an operator's request may send only one login
 			return r.postpone(ctx, cred, Outcome{Error: account.OutcomeUnknown})
 		}
 	}
@@ -139,7 +139,7 @@ func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 	})
 }
 
-// tryOne logs in once with a password that may be valid. next reports whether Oracle refused it.
+// tryOne logs in once with a password that may be valid. It returns true if Oracle refused it and the caller should try another.
 func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Rotating()
 	p := verification{passwords: passwords, password: password, by: by}
@@ -168,7 +168,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 		}
 		done := cred.Settled()
 		*done.Rotating() = done.Rotating().Verified(result.Began)
-		done.Rotating().LoginRevision = done.NextLoginRevision() // discards earlier check results
+		done.Rotating().LoginRevision = done.NextLoginRevision() // a new revision invalidates earlier check results
 		outcome, err = r.fail(ctx, cred, done, Outcome{Error: account.NotApplied}, &result)
 		return outcome, false, err
 	case oracle.LoginRefused:
@@ -208,8 +208,9 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 	return outcome, err
 }
 
-// TryKept tries the candidates that Oracle may have set late, newest first, within the engine's budget. It calls stillRefused
-// after locking, because an operator may have repaired the password.
+// TryKept tries the passwords of earlier unanswered change requests, which Oracle may have applied late. It starts with the newest
+// and stays within the engine's login budget. It calls stillRefused after locking the account, because an operator may have
+// repaired the stored password in the meantime.
 func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
 	return r.with(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)

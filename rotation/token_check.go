@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// tokenChecker checks that an integration's tokens open its pod.
+// tokenChecker checks that an integration's pod accepts its tokens.
 type tokenChecker struct{ services }
 
 // checkToken checks token access, stores the result, and schedules the next check.
@@ -64,8 +64,8 @@ type TokenSurveyor interface {
 
 var errTokenYields = errors.New("no token is tested before the password")
 
-// tokenCheckLimit limits both the wait for a token and the probes with it, so that a hanging domain leaves time for the password
-// check.
+// tokenCheckLimit is the timeout for getting a token and, separately, for probing the pod with it. It leaves time for the password
+// check if the identity domain hangs.
 const tokenCheckLimit = 15 * time.Second
 
 // tokenVerification is the result of a token check.
@@ -84,8 +84,8 @@ func unasked(err error) tokenVerification {
 	}}
 }
 
-// verifyByToken probes the modules with the user's token. If the pod refuses a cached token, which may be revoked, it tries a new
-// one.
+// verifyByToken probes the modules with the user's token. If the pod refuses a cached token, that token may have been revoked, so
+// verifyByToken retries with a new token.
 func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.IntegrationEntry, name string, plans []oracle.Plan) tokenVerification {
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()

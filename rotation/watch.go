@@ -8,27 +8,27 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// recheckWait limits how long a reader waits for the check that its report started.
+// recheckWait limits how long a client that reports a refused password waits for the engine to check that password.
 const recheckWait = 5 * time.Second
 
-// maxReported caps a reader's reported failures, to limit storage writes. A higher count would change no decision.
+// maxReported caps the failed logins that a client can report, to limit storage writes. Higher counts do not affect any decision.
 const maxReported = 3
 
-// A Refusal is a reader's report that Oracle refused the password.
+// A Refusal is a client's report that Oracle refused the password.
 type Refusal struct {
 	Actor   string
 	Version int // the credential version, or 0 if there is no report
-	Logins  int // the reader's logins that have failed or may still fail
+	Logins  int // number of the client's logins that have failed or may still fail
 }
 
-// WatchPassword returns an integration and the state of its password. If the reader reports a refusal of it, the
-// engine first checks the password, so that all readers learn of a refusal from one login.
+// WatchPassword returns an integration and the state of its password. If the client reports that Oracle refused the password, the
+// engine checks it first. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal) (store.IntegrationEntry, account.PasswordState, error) {
 	reported := time.Now()
 	if refused.Version > 0 {
 		e.recheck(ctx, name, refused)
 	}
-	// Record the watch before reading the entry: either the rotation sees this reader, or the reader sees the rotation.
+	// Record the watch before reading the entry, so that a concurrent rotation either sees this client or is seen by it.
 	e.store.RecordWatch(name)
 	entry, err := e.store.Served(ctx, name)
 	if err != nil {
@@ -48,14 +48,14 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal
 	return entry, state, nil
 }
 
-// recheck checks a password that a reader reported as refused, within the engine's login budget.
+// recheck checks a password that a client reported as refused, within the engine's login budget.
 func (e *Engine) recheck(ctx context.Context, name string, refused Refusal) {
 	if !e.vault.WriteSafeReplicationState() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, recheckWait)
 	defer cancel()
-	// The read succeeds without the check: the reader then gets no verdict, and reports again.
+	// Ignore errors. If the check fails to run, the client's read still succeeds, and the client reports the refusal again.
 	_, _ = e.runDetached(ctx, func(detached context.Context) (Outcome, error) {
 		unlock, err := e.locks.Lock(ctx, "recheck/"+name)
 		if err != nil {
@@ -67,7 +67,7 @@ func (e *Engine) recheck(ctx context.Context, name string, refused Refusal) {
 			return Outcome{}, nil
 		}
 		if n := min(refused.Logins, maxReported); n > s.Ledger.ReaderFailures {
-			// Store the reader's failed logins, so that the engine's second try is not the one that locks.
+			// Oracle counts the client's failed logins too. Record them, so that a retry by the engine does not lock the account.
 			err = e.verifier.update(detached, s.Integration.Account(), func(l account.Ledger) account.Ledger {
 				l.ReaderFailures = n
 				return l

@@ -24,7 +24,7 @@ type Write struct {
 	Name, Actor string
 	Verify      bool // log in before storing anything
 	Import      bool // never try a password that Oracle has refused, however long ago
-	HasCAS      bool // the request has cas, so it may restore a replaced password
+	HasCAS      bool // the request has the cas (check-and-set) parameter, so it may restore a password that a rotation replaced
 }
 
 // IntegrationChange is a proposed integration, with the verifications that it needs.
@@ -34,14 +34,14 @@ type IntegrationChange struct {
 	Entry        store.IntegrationEntry
 	NewPassword  bool // the password differs from the stored one
 	NewStandby   bool // the standby password differs from the stored one
-	Verification bool // a field that affects the login has changed
+	Verification bool // a login test is needed, because a field that affects the login has changed
 	// StandbyVerification is like Verification, for the standby account.
 	StandbyVerification bool
-	TokenVerification   bool // a field that affects token access has changed
+	TokenVerification   bool // a token test is needed, because a field that affects token access has changed
 	RemovesPassword     bool // the integration keeps only token access
 	AgeAssumed          bool // the request did not state when the password was set
 	Warnings            []string
-	NextRotation        time.Time // as of the write; the scheduler may start it before the response is built
+	NextRotation        time.Time // computed during the write, because the rotation may start before the response is built
 }
 
 // WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -123,10 +123,11 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 	return made, nil
 }
 
-// commit stores the entry and then its record. After a crash in between, the integration shows as unchecked until its next check.
+// commit stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
 func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name
-	// Lock the referenced entries too, so that they are not deleted and no other integration takes the same user of the signer.
+	// Also lock the entries that the integration refers to, so that they cannot be deleted. The signer's lock also stops another
+	// integration from claiming the same user with that signer.
 	return w.store.Update(ctx, func(tx *store.Tx) error {
 		if err := w.checkUnchanged(ctx, name, seen, m.Entry); err != nil {
 			return err
@@ -161,7 +162,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 	}, append([]store.Reference{store.IntegrationRef(name)}, m.Entry.References()...)...)
 }
 
-// checkUnchanged repeats a write's checks under the lock, and returns an error after a concurrent write.
+// checkUnchanged returns an error if the integration was written concurrently or is no longer valid. The caller must hold its lock.
 func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next store.IntegrationEntry) error {
 	stored, _, err := store.Optional(w.store.Integration(ctx, name))
 	if err != nil {
@@ -176,7 +177,7 @@ func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next sto
 	return w.claimAll(next, name)
 }
 
-// permitTry lets a scheduled check try an unverified password during a hold, on the operator's budget.
+// permitTry lets a scheduled check try an untested password once, even if logins are on hold. It uses the operator's login budget.
 func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange) {
 	policy, _ := w.cache.Policy(m.Entry.Policy)
 	user := account.IDOf(passwords.Username, m.Entry.ServerURL)
@@ -204,7 +205,7 @@ func (w *Writer) claimAll(entry store.IntegrationEntry, name string) error {
 	return nil
 }
 
-// errAccountTaken returns the error for an account that another integration owns. Two owners would use up each other's login budget.
+// errAccountTaken returns the error for an account that another integration uses. The two would use up each other's login budget.
 func errAccountTaken(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
@@ -268,7 +269,6 @@ func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChang
 	return after
 }
 
-// afterStandby updates the standby account's record after a write.
 func (w *Writer) afterStandby(after *account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) {
 	switch {
 	case after.Standby == nil:
@@ -306,8 +306,8 @@ func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.Inte
 	return nil
 }
 
-// replaced denies a password that a rotation has replaced. It also compares the previous password, which older releases did not
-// record in the ledger.
+// replaced returns DenyReplaced if the password in next is an old password that a rotation has replaced. It checks old.Previous as
+// well as the ledger, because older versions of the plugin did not record replaced passwords in the ledger.
 func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL string, next store.PasswordsEntry, nextURL string) (account.Decision, error) {
 	user := account.IDOf(next.Username, nextURL)
 	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(next.Password))

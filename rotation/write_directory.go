@@ -19,7 +19,7 @@ type DirectoryChange struct {
 	Unconfirmed  error
 	Entry        store.DirectoryEntry
 	Changed      bool // a field that affects the login has changed
-	Verification bool // Changed, or the secret was sent again to lift a hold
+	Verification bool // a login test is needed: Changed is true, or the operator resent the secret to lift a hold
 	Warnings     []string
 }
 
@@ -79,7 +79,8 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	defer cancel()
 	policy := w.cache.DirectoryPolicy(m.Entry)
 	directory := m.Entry.ToAccount(req.Name)
-	if m.Changed { // an unchanged secret is tried even after a refusal, to lift the hold
+	// Verify skips a recently refused secret by its fingerprint. An unchanged secret gets none, so resending it can lift a hold.
+	if m.Changed {
 		var err error
 		if directory, err = w.store.Fingerprinted(ctx, req.Name, m.Entry); err != nil {
 			return nil, err
@@ -166,7 +167,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 	}, append(m.Entry.References(), store.DirectoryRef(name))...)
 }
 
-// permitDirectory lets the next check try an unverified secret during a hold.
+// permitDirectory lets the next check try an untested secret once, even if the directory's logins are on hold.
 func (w *Writer) permitDirectory(ctx context.Context, name string, m *DirectoryChange) {
 	policy := w.cache.DirectoryPolicy(m.Entry)
 	tried := true

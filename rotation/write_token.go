@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// verifyTokens verifies the signer for each account that a write affects, and returns the result for the current one.
+// verifyTokens tests token access for each account that a write affects. It returns the result for the current account.
 func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
 	stored, _ := w.cache.Snapshot(req.Name)
 	// Removing a password cannot be undone, so verify the token again even if it worked before.
@@ -65,13 +65,13 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 	return &verified, nil
 }
 
-// tokensProven reports whether a token has opened a module with the entry and the signer as they will be stored.
+// tokensProven reports whether a token has successfully accessed a module with the settings that are about to be stored.
 func tokensProven(c *store.Cache, name string, m *IntegrationChange, verified *tokenVerification) bool {
 	cached, _ := c.Cached(name)
 	cached.Entry = m.Entry
 	snapshot := c.SnapshotOfCached(name, cached)
 	signer := snapshot.Token.Signer
-	// Changing the signer resets its health, so a success before Health.Since may have used other settings.
+	// Editing a signer resets Health.Since. A token that worked before that time may have used the signer's old settings.
 	outdated := m.TokenVerification || snapshot.TokenRecord().LastSuccess.Before(signer.Health.Since)
 	snapshot.Token.Record = verified.after(snapshot, time.Now())
 	return (verified != nil || !outdated) && !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()

@@ -19,7 +19,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.Integra
 	integration := w.cache.SnapshotWith(req.Name, w.withFormerDirectory(old, m.Entry)).Integration
 	subject := account.Subject{}
 	if stored := old.ToAccount(req.Name); !m.NewPassword && stored.Account() == integration.Account() {
-		subject = stored.Subject() // the write tests the stored password, so a refusal counts against it
+		subject = stored.Subject() // the login uses the stored password, so record a refusal as that password's failure
 	}
 	verification, err := w.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
 	if err != nil && verification != nil && verification.Findings.Login == oracle.LoginAccepted && subject != (account.Subject{}) {
@@ -76,7 +76,7 @@ func (w *Writer) verifyAccount(
 		return nil, err
 	}
 	if verification.Decision.Denial != account.Allowed {
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // includes a password replaced during the wait
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // also reached if a rotation replaced the password while Verify waited for the lock
 	}
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err
@@ -85,7 +85,7 @@ func (w *Writer) verifyAccount(
 	return &verification, nil
 }
 
-// checkSoon makes a check due, because a rejected write has shown that the stored password works.
+// checkSoon schedules a check right away. It is called when a write was rejected although its login with the stored password worked.
 func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledger) {
 	snapshot, found := w.cache.Snapshot(name)
 	if !found {
@@ -101,8 +101,8 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledg
 	}
 }
 
-// withFormerDirectory returns next with the directory that the write removes. Otherwise one write could bypass a lock that the
-// directory shows.
+// withFormerDirectory returns next with the old directory restored if the write removes it. The write's login test must still
+// consult that directory. Otherwise the test could log in to an account that the directory reports as locked.
 func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.IntegrationEntry {
 	if next.Directory == "" && old.Account() == next.Account() {
 		next.Directory = old.Directory

@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// LoginTimeout limits one check, from the charge to the last answer. Together with SaveTimeout it fits into one request.
+	// LoginTimeout limits the duration of one check. LoginTimeout plus SaveTimeout must fit within the timeout of a Vault request.
 	LoginTimeout = 36 * time.Second
 	// SaveTimeout limits the time to store the result of a request to Oracle.
 	SaveTimeout = 4 * time.Second
 	// rotationTimeout allows for two requests that set a password, one verification, and their look-ups.
 	rotationTimeout = 4 * time.Minute
-	// stopGrace lets running logins finish, because a canceled login counts against the lockout guard's budget.
+	// stopGrace is how long Stop lets running logins finish. The lockout guard has to count a canceled login as possibly failed.
 	stopGrace = 600 * time.Millisecond
-	// cancelGrace lets canceled logins update the ledger. Otherwise they would block the next login until their deadline.
+	// cancelGrace is how long Stop lets canceled logins store their result. A login without a result blocks others until its deadline.
 	cancelGrace = 300 * time.Millisecond
 )
 
@@ -54,8 +54,8 @@ func (g *Group) Go(job func()) error {
 	return nil
 }
 
-// Loop calls setup and starts the mount's main loop, unless the loop was started or stopped before. Stop cancels the loop's first
-// context at once, and the second after a grace period.
+// Loop calls setup and starts the mount's main loop, unless Loop or Stop was called before. The loop receives two contexts: Stop
+// cancels the first immediately, and the second after a grace period.
 func (g *Group) Loop(ctx context.Context, setup func(), loop func(running, work context.Context)) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -110,8 +110,9 @@ func SaveContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(context.WithoutCancel(ctx), SaveTimeout)
 }
 
-// WithOwnIndex returns a context with its own copy of Vault's storage index, which the SDK updates without a lock. Call ended
-// after waiting for the work: it merges the index back, so that Vault Enterprise gives the client no older data.
+// WithOwnIndex gives a goroutine its own copy of the Vault storage index in ctx, because the SDK updates the index without a lock.
+// Call the returned function after the goroutine has finished, to merge the copy back. Vault Enterprise uses the index to avoid
+// serving stale data to the client.
 func WithOwnIndex(ctx context.Context) (own context.Context, ended func()) {
 	request := logical.IndexStateFromContext(ctx)
 	if request == nil {
@@ -124,7 +125,7 @@ func WithOwnIndex(ctx context.Context) (own context.Context, ended func()) {
 	}
 }
 
-// Sleep reports whether d passed before ctx ended.
+// Sleep waits for d. It returns false if ctx ends first.
 func Sleep(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-time.After(d):

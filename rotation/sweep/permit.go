@@ -17,12 +17,11 @@ type Permit interface {
 }
 
 const (
-	// maxAhead is the number of jobs that may prepare while all permits are taken, so that a freed permit is used at once. It
-	// equals the default number of permits, and is small because each waiting job has already charged a login to its account's
-	// budget.
+	// maxAhead is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at once. It
+	// equals the default number of permits. Keep it small: each waiting job has already used one login of its account's budget.
 	maxAhead = 16
-	// aheadWindow is how long jobs may prepare ahead after a permit was released. While pods hang no permit is released, so no
-	// further job charges a login only to wait.
+	// aheadWindow is how long after the release of a permit extra jobs may start (see maxAhead). If pods hang, permits are not
+	// released and the window closes. This stops more jobs from using their login budget only to wait.
 	aheadWindow = time.Second
 	// maxPermitWait limits the wait for a permit, so that most of a check's time remains for its login.
 	maxPermitWait = 5 * time.Second
@@ -33,7 +32,7 @@ var ErrNoPermit = errors.New("too many logins are running: try again later")
 
 // permits counts the jobs that are preparing, sending requests and storing results. Sweeper.mu guards it.
 type permits struct {
-	ready   int // launched, without a permit yet
+	ready   int // number of jobs that have started but have no permit yet
 	asking  int
 	storing int
 	freed   time.Time // when the last permit came free
@@ -48,7 +47,7 @@ func (p *permits) admits(total int, now time.Time) bool {
 	return p.ready+p.asking < total || p.ready < maxAhead && now.Sub(p.freed) < aheadWindow
 }
 
-// pass hands a released permit to the first waiting job, unless the limit was lowered below the number in use.
+// pass hands a released permit to the first waiting job, unless more permits are in use than the current limit allows.
 func (p *permits) pass(total int, now time.Time) {
 	p.freed = now
 	p.storing++
@@ -147,7 +146,7 @@ func (s *Sweeper) noteTaken(p *permit) {
 	p.took = time.Now()
 }
 
-// leave releases a job's permit and its place at the host. Storing the result needs neither.
+// leave releases a job's permit and stops counting the job towards its host's limit. The job may still be storing its result.
 func (s *Sweeper) leave(p *permit) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

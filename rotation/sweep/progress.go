@@ -22,8 +22,8 @@ type Progress struct {
 	Results                                           []Result // sorted by name
 }
 
-// Begin adds at most limit planned jobs to the running sweep, starting one if necessary. A limit of 0 means all. Scheduled jobs may
-// run in addition.
+// Begin adds the planned jobs to the running sweep, and starts a sweep if there is none. A positive limit caps the number of jobs
+// added. The limit does not apply to jobs that the scheduler starts by itself.
 func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -58,7 +58,8 @@ func (s *Sweeper) Begin(planned []Result, limit int) *Sweep {
 	return sweep
 }
 
-// awaitRunning adds the running jobs to the sweep. A plan omits a rotation that has sent its password, because that is no longer due.
+// awaitRunning makes the sweep wait for jobs that are already running. The plan passed to Begin can miss such jobs, because a
+// rotation stops being due as soon as it has sent its password.
 func (s *Sweeper) awaitRunning(now time.Time) {
 	for _, name := range s.schedule.upTo(now) {
 		if e := s.entries[name]; e.running && e.checkDue(now) {

@@ -7,7 +7,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// notInHeap is the index of an entry that is not in the heap.
 const notInHeap = -1
 
 // entry is the scheduling state of one job.
@@ -71,7 +70,6 @@ func (q *dueQueue) untilNext(now time.Time) time.Duration {
 	return min(maxSleep, max(0, q.entries[0].at().Sub(now)))
 }
 
-// entryHeap implements heap.Interface.
 type entryHeap []*entry
 
 func (h entryHeap) Len() int           { return len(h) }

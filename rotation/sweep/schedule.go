@@ -9,7 +9,6 @@ import (
 // about a whole mount use it to visit only the entries whose time has come.
 type schedule struct{ entries scheduleHeap }
 
-// put inserts or moves an entry.
 func (s *schedule) put(e *entry, times Times) {
 	s.remove(e)
 	if e.earliest = times.earliest(); !e.earliest.IsZero() {
@@ -23,7 +22,7 @@ func (s *schedule) remove(e *entry) {
 	}
 }
 
-// upTo returns the names of the entries whose time is not after now, in any order. It skips the subtrees of later entries.
+// upTo returns the names of the entries whose time is not after now, in any order. It skips heap subtrees whose root is after now.
 func (s *schedule) upTo(now time.Time) []string {
 	var names []string
 	for next := []int{0}; len(next) > 0; {
@@ -49,7 +48,7 @@ func (t Times) earliest() time.Time {
 	return first
 }
 
-// Due returns the names whose plan or status may have changed with time since they were last rescheduled.
+// Due returns the names of the jobs for which any of Times.Due, Times.Wake and Times.Slot has been reached.
 func (s *Sweeper) Due(now time.Time) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -57,7 +56,6 @@ func (s *Sweeper) Due(now time.Time) []string {
 	return s.schedule.upTo(now)
 }
 
-// scheduleHeap implements heap.Interface.
 type scheduleHeap []*entry
 
 func (h scheduleHeap) Len() int           { return len(h) }

@@ -55,10 +55,10 @@ type Sweeper struct {
 	mu       sync.Mutex
 	queue    dueQueue
 	schedule schedule
-	queues   map[string][]*entry // per host, first come first served
+	queues   map[string][]*entry // waiting jobs by host, oldest first
 	order    []string            // hosts with waiting jobs, in round-robin order
-	running  map[string]int      // per host
-	slow     map[string]bool     // hosts whose last job took long
+	running  map[string]int      // number of running jobs by host
+	slow     map[string]bool     // hosts whose last job took at least slowJob
 	permits  permits
 	latest   time.Time // latest wall-clock time seen
 	entries  map[string]*entry
@@ -102,7 +102,7 @@ func (s *Sweeper) RescheduleAll(names []string) {
 	s.wake()
 }
 
-// Run starts due jobs until ctx is done, then waits for the running ones. Jobs run with the context work.
+// Run starts due jobs until ctx is done, then waits for the running jobs. The second context is passed to the jobs.
 func (s *Sweeper) Run(ctx, work context.Context) {
 	s.ending = ctx.Done()
 	for {

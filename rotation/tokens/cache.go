@@ -13,13 +13,13 @@ import (
 )
 
 const (
-	// requestInterval is how long a new token or a failure is returned to all readers of a user, whatever lifetime they request.
+	// requestInterval is how long the result of a token request is reused, even if it failed or a caller wants a longer-lived token.
 	requestInterval = 15 * time.Second
 	// A token is replaced when 1/refreshDivisor of its lifetime is left, so that readers do not notice short outages.
 	refreshDivisor = 3
 	// maxUserTokens limits the size of each map in the cache. It exceeds the number of integrations in any mount.
 	maxUserTokens = 100_000
-	// crossCheckPause is the minimum time between a signer's cross-checks, which test whether a refusal affects other users too.
+	// crossCheckPause is the minimum time between a signer's cross-checks. A cross-check retries a refused request with other users.
 	crossCheckPause = time.Minute
 )
 
@@ -28,16 +28,16 @@ type userTokens struct {
 	mu           sync.Mutex
 	byUser       map[tokenOwner]*cachedToken
 	pacers       map[string]*pacer     // by the domain's URL
-	crossChecked map[string]*time.Time // by signer ID
+	crossChecked map[string]*time.Time // time of the last cross-check, by signer ID
 	results      map[signerUser]*userResult
-	stored       map[string]*int64  // by signer ID, the sequence number of the request that last set its health
+	stored       map[string]*int64  // sequence number of the last request that updated a signer's health, by signer ID
 	sequence     atomic.Int64       // numbers requests in the order in which they begin
-	requests     singleflight.Group // keyed by the address of the cachedToken that a request fills
+	requests     singleflight.Group // running token requests, keyed by *cachedToken pointer
 }
 
-// tokenOwner identifies a cached token. A token of another revision of the signer is not served.
+// tokenOwner is the cache key of a token. It includes the signer's revision, so that editing a signer invalidates its tokens.
 type tokenOwner struct {
-	signer   string // its ID
+	signer   string // the signer's ID
 	revision int64
 	user     string
 }
@@ -58,20 +58,20 @@ type cachedToken struct {
 	err      error // the error of the last failed request
 
 	delayedUntil time.Time // when the rate limit lets the running request proceed
-	delayErr     error     // for readers who cannot wait so long
+	delayErr     error     // returned to callers that cannot wait until delayedUntil
 }
 
 func (k cachedToken) valid() bool { return k.token.Left(time.Now()) > 0 }
 
-// serves reports whether the token can be returned without a request: it is valid for long enough, or it is valid and the last
-// request was within requestInterval.
+// serves reports whether the cached token can be returned without requesting a new one. Normally the token must have enough
+// lifetime left. Within requestInterval of the last request, any unexpired token will do.
 func (k cachedToken) serves(atLeast time.Duration) bool {
 	left := k.token.Left(time.Now())
 	enough := left >= atLeast && left > k.token.Expires.Sub(k.received)/refreshDivisor
 	return left > 0 && (enough || time.Since(k.failed) < requestInterval || time.Since(k.received) < requestInterval)
 }
 
-// slotOf returns the value of a key, and adds a zero value if there is none. A full map starts empty again.
+// slotOf returns the value for key, adding a zero value if there is none. If the map is full, slotOf empties it before adding.
 func slotOf[K comparable, V any](m *map[K]*V, key K) *V {
 	value, found := (*m)[key]
 	if !found {
@@ -90,7 +90,6 @@ func (t *userTokens) of(owner tokenOwner) *cachedToken {
 	return slotOf(&t.byUser, owner)
 }
 
-// peek returns a copy of a cache entry.
 func (t *userTokens) peek(cached *cachedToken) cachedToken {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -121,7 +120,8 @@ func (t *userTokens) pacerOf(domainURL string) *pacer {
 	return slotOf(&t.pacers, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
 }
 
-// claimCrossCheck reports whether a signer's cross-check is due. If so, the caller must run it.
+// claimCrossCheck reports whether crossCheckPause has passed for the signer. If so, it restarts the pause, and the caller must run
+// the cross-check.
 func (t *userTokens) claimCrossCheck(signerID string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

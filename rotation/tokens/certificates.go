@@ -17,7 +17,7 @@ type CertificateKeeper interface {
 	RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool)
 }
 
-// importKey imports the next certificate through the signer's directory. A failed import is retried after an hour.
+// importKey uploads the certificate of the signer's next key to the identity domain. A failed import is retried after an hour.
 func (m *Manager) importKey(ctx context.Context, name string, now time.Time) error {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil {
@@ -48,13 +48,12 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		}
 		return s, nil
 	})
-	if usererror.Is(err) && done { // the signer was deleted meanwhile, which would orphan the certificate
+	if usererror.Is(err) && done { // the signer was deleted during the import, so do not leave its certificate behind
 		m.removeCertificate(ctx, signer, key)
 	}
 	return err
 }
 
-// certRemovalTimeout limits the time spent removing certificates.
 const certRemovalTimeout = 20 * time.Second
 
 // removeCertificates tries to remove all of a signer's certificates from its domain, and returns those that remain.
@@ -81,7 +80,7 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// withDirectoryToken calls do with the signer's directory, which logs in first if it has no token.
+// withDirectoryToken runs the callback with the signer's directory. If no token is cached, it logs in and runs the callback again.
 func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
 	do func(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool),
 ) oracle.Answer {

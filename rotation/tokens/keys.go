@@ -19,14 +19,13 @@ import (
 )
 
 const (
-	// signingBits is the RSA key size that guides for identity domains use.
+	// signingBits is the RSA key size. It follows the setup guides for identity domains.
 	signingBits = 2048
-	// serialBits is the size of a certificate's serial number.
-	serialBits = 127
+	serialBits  = 127
 	// certificateBackdate allows for a domain whose clock is behind Vault's.
 	certificateBackdate = time.Hour
-	// maxAliasName limits the part of an alias taken from the signer's name. Oracle's limit is unknown, but 50 characters in total are
-	// safe.
+	// maxAliasName is how many characters of the signer's name go into a certificate alias. Oracle's length limit is unknown, but
+	// aliases of up to 50 characters are safe.
 	maxAliasName = 24
 )
 

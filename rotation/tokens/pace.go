@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// An identity domain allows 40 token requests a second and 1,000 a minute. The pace leaves room for the logins of directories, and
-// for requests that the network delays.
+// An identity domain allows 40 token requests a second and 1,000 a minute. These limits are lower, to leave room for directory
+// logins and for requests that arrive together after a network delay.
 const (
 	burstSize   = 8
 	burstPeriod = time.Second / 4
@@ -20,7 +20,7 @@ const (
 )
 
 const (
-	// minResponseTime is the least time that a request is given for its answer after it has waited.
+	// minResponseTime is the time that must remain before a request's deadline after it has waited for the rate limit.
 	minResponseTime = 5 * time.Second
 	// longThrottle is how long a domain may answer nothing but 429 before that counts as an outage.
 	longThrottle = 5 * time.Minute
@@ -29,7 +29,7 @@ const (
 	firstBackoff  = time.Second / 4
 )
 
-// PacedError reports that the domain's rate limit left no time for a token request. It is no evidence about the signer or the user.
+// PacedError reports that the domain's rate limit left no time for a token request. It does not mean that the signer or user is bad.
 type PacedError struct{ RetryAt time.Time }
 
 func (e PacedError) Error() string {
@@ -40,10 +40,10 @@ func (e PacedError) Error() string {
 // pacer schedules the token requests to one identity domain. Its zero value is ready.
 type pacer struct {
 	mu             sync.Mutex
-	slots          []time.Time   // the last perMinute reservations, in order
+	slots          []time.Time   // send times of the most recent reservations, in order; at most perMinute
 	pausedUntil    time.Time     // set by a 429 or by Retry-After
 	pauseCause     oracle.Answer // the answer that set pausedUntil
-	throttledSince time.Time     // the first of an unbroken series of 429s
+	throttledSince time.Time     // when the current run of HTTP 429 answers began, or zero
 }
 
 // reserve returns the time at which a request may be sent. If that is too near the deadline, it reserves nothing and returns an error.
@@ -87,7 +87,7 @@ func (p *pacer) paused(now time.Time) bool {
 	return now.Before(p.pausedUntil)
 }
 
-// observe pauses all requests if an answer asks for it. Without Retry-After, the pause grows as long as the 429s last.
+// observe pauses all requests after an HTTP 429 or a Retry-After header. Without the header, the pause grows while the 429s continue.
 func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -106,15 +106,15 @@ func (p *pacer) observe(answer oracle.Answer, now time.Time) {
 	}
 }
 
-// pacedClient requests tokens at a domain's pace. Its contexts must have a deadline.
+// pacedClient requests tokens within a domain's rate limit. Contexts passed to its methods must have a deadline.
 type pacedClient struct {
 	client   Issuer
 	pacer    *pacer
-	attempts int                              // per token, not counting 429s
-	onDelay  func(until time.Time, err error) // optional; err is for readers who give up meanwhile
+	attempts int                              // maximum requests per token, not counting those answered with HTTP 429
+	onDelay  func(until time.Time, err error) // optional; called before a wait, with the error for callers that cannot wait
 }
 
-// token requests one token, with new assertions for each attempt.
+// token requests one token and retries after transient failures. Each attempt signs new JWT assertions.
 func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (oracle.UserToken, error) {
 	for failures := 0; ; {
 		if err := c.wait(ctx); err != nil {

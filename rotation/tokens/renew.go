@@ -29,7 +29,7 @@ func (m *Manager) StepSigner(ctx context.Context, name string) error {
 		if step == account.SignerIdle || at.After(now) {
 			return nil
 		}
-		limited, cancel := m.jobs.LoginContext(ctx) // for each step, so that a slow one does not fail the next
+		limited, cancel := m.jobs.LoginContext(ctx) // each step gets its own timeout, so that a slow step cannot starve the next
 		err := m.runStep(limited, name, step, now)
 		cancel()
 		if err != nil || ctx.Err() != nil {
@@ -62,7 +62,7 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 		if hasNext && !s.Signer.Stale(next.SigningKey, now) {
 			return s, ErrSignerChanged
 		}
-		if !next.ImportTried.IsZero() { // its certificate may be in the domain
+		if !next.ImportTried.IsZero() { // the stale key's certificate may have been imported, so schedule its removal
 			s = s.WithState(s.ToAccount().Discarded(next.Alias, now))
 		}
 		s.Keys = slices.DeleteFunc(slices.Clone(s.Keys), func(k store.SigningKey) bool { return k.Phase == account.KeyNext })
@@ -76,8 +76,8 @@ func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) e
 	return err
 }
 
-// RenewSigner creates the next key. An existing next key is kept, unless discard is set: then it is destroyed in the same write,
-// its alias is returned, and its certificate is removed later.
+// RenewSigner creates the signer's next key, unless there already is one. If discard is true, it replaces an existing next key in
+// a single write and returns the discarded key's alias. That key's certificate is removed from the domain later.
 func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (discarded string, err error) {
 	if err := m.cache.Load(ctx); err != nil {
 		return "", err
@@ -100,8 +100,8 @@ func (m *Manager) RenewSigner(ctx context.Context, name string, discard bool) (d
 	return discarded, err
 }
 
-// destroyKeys destroys the retired keys whose tokens have expired. The signer's directory removes their certificates from the domain;
-// without one, the signer's message asks a person to.
+// destroyKeys destroys the retired keys whose tokens have expired, and removes their certificates from the domain through the
+// signer's directory. If the signer has no directory, its status message asks an operator to remove the certificates.
 func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) error {
 	signer, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		for i, k := range s.Keys {
@@ -149,20 +149,20 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 	return err
 }
 
-// interrupted reports whether a step was cancelled, as by a change of leader. The next process repeats it without a delay.
+// interrupted reports whether a step was canceled, for example by a Vault failover. Such a step is retried without a delay.
 func interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }
 
 // SignerTrial is the result of a trial of a signer's keys.
 type SignerTrial struct {
-	Warnings []string // one for each key that got no token, or why the domain was not asked
+	Warnings []string // why each failed key got no token, or why no request was sent
 }
 
-// TrySigner requests a token with the next key, which becomes current if it gets one, and otherwise with the current key.
+// TrySigner requests a token with the signer's next key, and makes that key current on success. Otherwise it tries the current key.
 func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, error) {
 	return m.trySignerAs(ctx, name, "")
 }
 
-// trySignerAs is like TrySigner, but tries user first unless it is empty.
+// trySignerAs is like TrySigner, but starts with the given user, if any.
 func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTrial, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {
@@ -182,13 +182,13 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 	defer cancel()
 	var result SignerTrial
 	var paced PacedError
-	var notBefore time.Time // an unfinished trial leaves keys due, and must not be repeated in a loop
+	var notBefore time.Time // delays the retry of an unfinished trial, which would otherwise run in a busy loop
 	if err := trial.tryUsers(limited, users); errors.As(err, &paced) {
 		result.Warnings, notBefore = []string{paced.Error()}, paced.RetryAt.UTC()
 	} else if err != nil {
 		notBefore = clock.Now().Add(time.Minute)
 	}
-	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial is no evidence about the domain
+	if err := ctx.Err(); errors.Is(err, context.Canceled) && !trial.issued { // a canceled trial says nothing about the domain
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
 	for _, key := range signer.Keys {

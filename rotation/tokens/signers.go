@@ -13,7 +13,7 @@ import (
 // ErrSignerChanged means that a change was dropped because the signer was written meanwhile.
 var ErrSignerChanged = errors.New("the signer was written meanwhile")
 
-// WriteSigner applies change to a signer and stores the result. A new signer gets its first key. A new address replaces all keys.
+// WriteSigner applies change to a signer and stores the result. A new signer gets its first key. Changing the URL replaces all keys.
 func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old store.SignerEntry, found bool) (store.SignerEntry, error)) error {
 	if err := m.cache.Load(ctx); err != nil {
 		return err
@@ -31,7 +31,7 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 			return err
 		}
 		if next.Signer.URL != old.Signer.URL {
-			next.Keys = nil // the new address could use their assertions at the old domain
+			next.Keys = nil // the new server could replay assertions signed with these keys to the old domain
 		}
 		if len(next.Keys) == 0 {
 			if next, err = withNewKey(next, name, time.Now()); err != nil {
@@ -82,8 +82,9 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	return left, err
 }
 
-// PinPod stores in a signer the first pod that has accepted its tokens, as the records of its integrations show. It also runs
-// before an integration is changed or deleted, so that the evidence is not lost after a crash or an upgrade.
+// PinPod binds a signer to the first pod that accepted its tokens. It finds that pod in the check results of the signer's
+// integrations. A crash or upgrade can leave a signer unbound, so PinPod also runs before a write or delete discards those
+// results.
 func (m *Manager) PinPod(ctx context.Context, name string) error {
 	if signer, found := m.cache.Signer(name); !found || signer.Signer.Pod != "" {
 		return nil
@@ -107,8 +108,8 @@ func (m *Manager) TryPinPod(ctx context.Context, name string) {
 	}
 }
 
-// MovePod stores a pod's new address in a signer, once none of the signer's integrations uses the old one. After a failure,
-// tokens still work, because allowed_server_hosts lists the new address exactly.
+// MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. A failure is only logged:
+// tokens still work, because allowed_server_hosts lists the new host by its exact name.
 func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
 	if signer, _ := m.cache.Signer(name); signer.Signer.Pod != move.From || len(m.cache.NamesWith(notMoved)) > 0 {

@@ -44,8 +44,9 @@ func (e NoTokenError) Error() string {
 	return fmt.Sprintf("the identity domain issued no token (%s)", detail)
 }
 
-// UserToken returns a token of an integration's user that is valid for atLeast, from the cache or the domain. All readers of a user
-// share one request, which outlives them. If it fails, the cached token is served until it expires.
+// UserToken returns a token for an integration's user, from the cache or the domain; atLeast is the desired remaining lifetime.
+// Concurrent callers for the same user share one request, which continues even if they give up. If the request fails, UserToken
+// returns the cached token until that expires.
 func (m *Manager) UserToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
 	for {
 		signer, err := m.permittedSigner(ctx, name, entry)
@@ -64,15 +65,15 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 		if err != nil {
 			return oracle.UserToken{}, err
 		}
-		// The signer may have been written during the wait.
+		// Start over if the signer was changed while waiting for the token.
 		if signer, err = m.permittedSigner(ctx, name, entry); err == nil && ownerOf(signer, entry) == owner {
 			return token, nil
 		}
 	}
 }
 
-// await waits for a request and returns the token that is valid then. It gives up shortly before the deadline, so that the error
-// still reaches the reader.
+// await waits for a token request to finish, and returns the cached token if it is valid. It gives up shortly before the deadline
+// of ctx, so that there is still time to send the error to the client.
 func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-chan singleflight.Result) (oracle.UserToken, error) {
 	const replyTime = 100 * time.Millisecond
 	limit := jobs.LoginTimeout + jobs.SaveTimeout
@@ -150,7 +151,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	})
 	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
 	if _, changed := decide(signer.ToAccount()); changed {
-		// The token is valid whether or not this can be stored.
+		// Only log a storage error, because it does not affect the token.
 		if err := m.saveTrial(ctx, entry.Signer, trial, decide); err != nil && !errors.Is(err, ErrSignerChanged) {
 			m.vault.Logger().Error("the health of a signer could not be stored", "signer", entry.Signer, "error", err)
 		}
@@ -172,8 +173,8 @@ func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserT
 	})
 }
 
-// saveTrial stores what decide concludes from a trial, on the node that may write. If the trial got a token, the cached failures of
-// the signer's users are dropped.
+// saveTrial updates the stored signer with the decide callback, if this node may write to storage. If the trial got a token,
+// saveTrial also drops the cached failures of the signer's users.
 func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
 	asked := trial.signer.Signer
 	if trial.issued {
@@ -193,7 +194,7 @@ func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, d
 		before, _ := s.Key(account.KeyCurrent)
 		if current, _ := next.Key(account.KeyCurrent); current.Alias != before.Alias {
 			m.vault.Logger().Info("the identity domain trusts the next key of a signer", "signer", name, "alias", current.Alias)
-		} else if !latest { // a slow answer must not overwrite a newer one
+		} else if !latest { // a newer request has already updated the signer's health
 			next.Health = s.Signer.Health
 		}
 		if next.Health.State != s.Signer.Health.State {

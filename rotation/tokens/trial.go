@@ -25,14 +25,15 @@ type keyTrial struct {
 	client  pacedClient
 	request func(store.SignerEntry, store.SigningKey, string) oracle.TokenRequest
 
-	keys     []store.SigningKey           // those still worth trying, in order
+	keys     []store.SigningKey           // the keys that are still worth trying, in order
 	results  map[string]account.KeyResult // the last answer for each key, by alias
 	users    []string                     // the users tried so far
 	issued   bool
-	sequence int64 // of the last request
+	sequence int64 // sequence number of the last request
 }
 
-// tryUser returns a user's token from the first key that gets one. If all are refused, it returns the first refusal.
+// tryUser requests a user's token with each key in turn until one works. If the domain refuses all keys, it returns the first
+// refusal.
 func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserToken, error) {
 	t.users = append(t.users, username)
 	user := signerUser{t.signer.Signer.ID, username}
@@ -53,7 +54,7 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 		t.results[key.Alias] = account.KeyResult{User: username, Refusal: none.Refusal, Answer: none.Answer}
 		switch {
 		case none.Refusal == oracle.NotRefused:
-			for _, untried := range keys[i+1:] { // the domain is down for them too
+			for _, untried := range keys[i+1:] { // the domain is unavailable, so record the same failure for the remaining keys
 				t.results[untried.Alias] = t.results[key.Alias]
 			}
 			return token, err
@@ -67,8 +68,8 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
 }
 
-// tryUsers tries each user in turn as long as the refusals may concern only the user. If a request fails for another reason, it
-// drops those inconclusive refusals and returns the error.
+// tryUsers tries each user in turn until the domain issues a token or no key is left to try. If a request fails without a refusal,
+// as in an outage, tryUsers returns the error. It then discards earlier refusals that may have been specific to a user.
 func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 	for _, username := range usernames {
 		if t.issued || len(t.keys) == 0 || len(t.users) == maxTrialUsers {
@@ -94,7 +95,8 @@ func (t *keyTrial) dropUserRefusals() {
 	}
 }
 
-// tokenFor returns a reader's token. After a refusal it cross-checks with other users, so that only results about the keys remain.
+// tokenFor requests a token for a user. After a refusal it may try other users, to learn whether the user or the key is at fault.
+// It leaves only results about the keys in t.results.
 func (t *keyTrial) tokenFor(ctx context.Context, username string, candidates func() []string) (oracle.UserToken, error) {
 	token, err := t.tryUser(ctx, username)
 	if !isTokenRefusal(err) || len(t.keys) == 0 || !t.cache.claimCrossCheck(t.signer.Signer.ID) {
@@ -102,7 +104,7 @@ func (t *keyTrial) tokenFor(ctx context.Context, username string, candidates fun
 		return token, err
 	}
 	users := candidates()
-	_ = t.tryUsers(ctx, users) // the reader is told of the refusal either way
+	_ = t.tryUsers(ctx, users) // only fills t.results; the caller gets the original refusal either way
 	if len(t.users) == 1 && (len(users) == 0 || t.signer.Signer.Health.WorkedRecently(time.Now())) {
 		t.dropUserRefusals()
 	}
@@ -114,8 +116,8 @@ func isTokenRefusal(err error) bool {
 	return errors.As(err, &none) && none.Refusal != oracle.NotRefused
 }
 
-// candidates returns the permitted users, starting with those who got a token most recently and ending with those refused most
-// recently. It derives no names from patterns.
+// candidates returns the users with which the signer's keys can be tested. Users who recently got a token come first, and users
+// who were recently refused come last. Wildcard patterns in AllowedUsernames are skipped.
 func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	var users []string
 	last := map[string]userResult{}
@@ -155,12 +157,10 @@ func (t *keyTrial) candidates(mount *store.Cache, signerName string) []string {
 	return users
 }
 
-// signerEndpoint returns the connection settings for a signer's domain.
 func (m *Manager) signerEndpoint(s store.SignerEntry) oracle.Endpoint {
 	return oracle.Endpoint{ServerURL: s.Signer.URL, CACert: s.CACert, AllowedHosts: m.cache.Settings().AllowedHosts, Timeout: s.Timeout}
 }
 
-// tokenRequest builds the request for a user's token with one of the signer's keys.
 func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, username string) oracle.TokenRequest {
 	return oracle.TokenRequest{
 		Endpoint: m.signerEndpoint(s), ClientID: s.Signer.ClientID, Scope: s.Signer.Scope, Audience: s.Signer.Audience,
@@ -168,11 +168,11 @@ func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, userna
 	}
 }
 
-// EstablishTrust tries a signer's first key with this integration's user. A signer that allows only patterns has no user to try
-// before that.
+// EstablishTrust tests a signer's first key with the integration's user. If the signer's allowed user names are all wildcard
+// patterns, the key cannot be tested until an integration supplies a real name.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
-	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // otherwise UserToken reports the error
+	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, UserToken reports the error later
 	if _, trusted := signer.Key(account.KeyCurrent); trusted || !permitted {
 		return nil
 	}
