@@ -17,7 +17,7 @@ import (
 
 // Engine is the part of the engine's API that the daemon uses.
 type Engine interface {
-	// Report returns one page of the changes since a revision, or of the full report if since is empty.
+	// Report returns one page of a mount's changes since the given revision. An empty revision requests the full report.
 	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error)
 	History(ctx context.Context, mount, name string) ([]estate.Event, error)
@@ -41,7 +41,7 @@ type Options struct {
 // Agent is the daemon. It is safe for use by several goroutines.
 type Agent struct {
 	options Options
-	phase   float64 // random offset of the ticks, from 0 to 1; see nextTick
+	phase   float64 // random value from 0 to 1 that offsets this agent's polling times; see nextTick
 
 	reloadMu sync.Mutex // serializes reloads
 
@@ -49,7 +49,7 @@ type Agent struct {
 	generation *generation
 	mounts     []mountState // in configuration order; callers get copies
 	updatedAt  time.Time
-	lastTick   time.Time // start of the last tick, on the monotonic clock
+	lastTick   time.Time // when the main loop last started polls, on the monotonic clock
 	ready      bool
 	reloadOK   bool // false if the last reload failed
 }
@@ -81,8 +81,8 @@ func (a *Agent) History(ctx context.Context, mount, name string) ([]estate.Event
 	return a.current().link.Engine.History(ctx, mount, name)
 }
 
-// Healthy reports whether the main loop is running. It ignores Vault and Oracle, so that an outage does not restart the agent that
-// has to report it.
+// Healthy reports whether the main loop is running. It ignores outages of Vault and Oracle, because a failed health check would
+// restart the agent just when it has to report the outage.
 func (a *Agent) Healthy() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -11,7 +11,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	var work sync.WaitGroup
 	defer work.Wait()
 	var session *link
-	stop := func() {} // the last session is stopped by ctx
+	stop := func() {} // stops the current Vault session; at shutdown, ctx stops it instead
 	for ctx.Err() == nil {
 		g := a.current()
 		if session != g.link {
@@ -31,7 +31,7 @@ func start(ctx context.Context, work *sync.WaitGroup, run func(context.Context))
 	return stop
 }
 
-// serve polls the mounts until g is replaced, then cancels the polls that are still running.
+// serve polls the mounts until a reload replaces g, then cancels the polls that are still running.
 func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) {
 	ctx, end := context.WithCancel(ctx)
 	defer end()

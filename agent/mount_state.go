@@ -38,7 +38,7 @@ func (m mountState) after(result pollResult) mountState {
 	return m
 }
 
-// statesFor returns one state for each of mounts, reusing the previous state where there is one.
+// statesFor returns a state for each mount path. Mounts that were already configured keep their previous state.
 func statesFor(before []mountState, mounts []string) []mountState {
 	var all []mountState
 	for _, path := range mounts {
@@ -48,7 +48,7 @@ func statesFor(before []mountState, mounts []string) []mountState {
 		kept := mountState{mount: estate.Mount{Path: path, Fault: "the mount has not been read yet"}}
 		if i := slices.IndexFunc(before, func(m mountState) bool { return m.mount.Path == path }); i >= 0 {
 			kept = before[i]
-			kept.busy = false // polls under the old configuration are discarded
+			kept.busy = false // a poll that began before the reload is discarded, so it will not clear this flag
 		}
 		all = append(all, kept)
 	}

@@ -7,9 +7,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// pager collects the pages of a report. It is immutable: with returns an updated copy.
+// pager collects the pages of a report. It is immutable, so adding a page returns an updated copy.
 type pager struct {
-	since string // base revision, or empty for a full report
+	since string // the revision whose later changes are requested, or empty for a full report
 	pages []estate.Report
 }
 
@@ -23,8 +23,8 @@ func (p pager) next() (since, after string) {
 
 // with adds a page and reports whether it was the last one.
 //
-// An engine that no longer knows the base revision answers with a full report. If that happens after the first page, the pages so
-// far are discarded and the report is read again from the start.
+// If the engine no longer knows the revision p.since, it answers with a full report. If that happens after the first page, the pages
+// so far are discarded and the report is read again from the start.
 func (p pager) with(page estate.Report) (next pager, done bool, err error) {
 	if p.since != "" && page.Full {
 		p.since = ""

@@ -13,15 +13,15 @@ const (
 	// maxConcurrentPolls limits the load that many mounts put on one Vault.
 	maxConcurrentPolls = 8
 
-	// slotTimeout is how long a poll counts against maxConcurrentPolls. A slower poll continues without its slot, so that mounts that
-	// hang do not block the others.
+	// slotTimeout is how long a poll counts against maxConcurrentPolls. A slower poll keeps running but no longer counts, so that
+	// hanging mounts do not block the other mounts.
 	slotTimeout = 5 * time.Second
 
 	// requestTimeout limits one request. The engine's own deadline is 45 seconds.
 	requestTimeout = time.Minute
 
-	// loginGrace is the time that a new session gets to log in. During that time a denied poll is retried, with delays from
-	// minRetryDelay to maxRetryDelay. Without a token, these retries send no request.
+	// loginGrace is the time that a new session gets to log in to Vault. During that time a denied poll is retried, with delays from
+	// minRetryDelay to maxRetryDelay. Until the session has a token, polls fail locally and put no load on Vault.
 	loginGrace    = 10 * time.Second
 	minRetryDelay = 100 * time.Millisecond
 	maxRetryDelay = time.Second
@@ -80,12 +80,11 @@ func fetch(ctx context.Context, conn Engine, t target) pollResult {
 	return pollResult{pages: pages, fault: err, sweep: sweepErr}
 }
 
-// worthReading reports whether to read the report after a sweep failed with kind. If Vault is unavailable, that would fail too.
+// worthReading reports whether to read the report after a sweep error of this kind. Reading is pointless if Vault is unavailable.
 func worthReading(kind engine.Kind) bool {
 	return kind != engine.Unreachable && kind != engine.Sealed && kind != engine.Standby
 }
 
-// readReport returns all pages of a report, or an error.
 func readReport(ctx context.Context, conn Engine, t target) ([]estate.Report, error) {
 	report := pager{since: t.revision}
 	for done := false; !done; {

@@ -19,7 +19,7 @@ type generation struct {
 	replaced  chan struct{} // closed when a reload replaces this generation
 }
 
-// link is a Connection that several generations can share.
+// link is a Connection that can outlive a reload of the configuration.
 type link struct {
 	Connection
 	began time.Time // start of the session; set by Run before the first poll
@@ -54,8 +54,8 @@ func (a *Agent) Reload() error {
 	return nil
 }
 
-// open loads the configuration and prepares its connection. The files that it names are validated only on a reload, because a token
-// file may not exist yet at startup.
+// open loads the configuration and prepares its connection. Files named in the configuration are validated only on a reload, because
+// a token file may not exist yet at startup.
 func (a *Agent) open(before *generation) (*generation, error) {
 	loaded, err := a.options.Load()
 	if err != nil {
@@ -95,8 +95,8 @@ func (a *Agent) adopt(loaded *generation) {
 	close(before.replaced)
 }
 
-// keepsSession reports whether a reload can reuse the Vault session. Frequent reloads must not cause frequent logins or reset the
-// count of refusals. The session notices changed token and secret files by itself.
+// keepsSession reports whether a reload can reuse the Vault session. Reuse avoids a new login and preserves the count of refused
+// logins. Token and secret files need no comparison here, because the session watches them itself.
 func keepsSession(before, after *generation) bool {
 	return before.config.Vault == after.config.Vault && before.certStamp == after.certStamp
 }
@@ -105,14 +105,13 @@ func keepsSession(before, after *generation) bool {
 func certStamp(v config.Vault) string {
 	var text strings.Builder
 	for _, file := range []string{v.CACert, v.Auth.ClientCert, v.Auth.ClientKey} {
-		if info, err := os.Stat(file); err == nil { // the login reports missing files
+		if info, err := os.Stat(file); err == nil { // a missing file is reported later, when connecting to Vault
 			fmt.Fprintf(&text, "%d %s\n", info.Size(), info.ModTime())
 		}
 	}
 	return text.String()
 }
 
-// sameVault reports whether both configurations name the same server and namespace.
 func sameVault(before, after config.Vault) bool {
 	return before.Address == after.Address && before.Namespace == after.Namespace
 }

@@ -3,7 +3,7 @@ package agent
 import "time"
 
 const (
-	// The agent is unhealthy after healthyTicks intervals without a tick, plus healthyGrace for a busy or resumed machine.
+	// The agent is unhealthy if its loop stalls for healthyTicks intervals. healthyGrace adds time for a busy or resumed machine.
 	healthyTicks = 3
 	healthyGrace = 30 * time.Second
 
@@ -14,16 +14,15 @@ const (
 	shortestInterval = time.Second
 )
 
-// healthy reports whether the last tick is recent enough.
 func healthy(ticked time.Time, interval time.Duration, now time.Time) bool {
 	return now.Sub(ticked) <= healthyTicks*interval+healthyGrace
 }
 
-// nextTick returns the time of the first tick after now. Ticks follow first at whole intervals, offset by phase (0 to 1). Missed
-// ticks are skipped.
+// nextTick returns the time of the next tick, skipping any that were missed. Ticks come at whole intervals after the first tick,
+// delayed by phase*jitter of an interval. The phase is between 0 and 1.
 func nextTick(first time.Time, interval time.Duration, phase float64, now time.Time) time.Time {
 	interval = max(interval, shortestInterval)
 	start := first.Add(time.Duration(phase * jitter * float64(interval)))
-	passed := now.Sub(start) / interval // also zero if now is before start
+	passed := now.Sub(start) / interval // whole intervals elapsed; rounds to zero if start is still in the future
 	return start.Add((passed + 1) * interval)
 }

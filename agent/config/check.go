@@ -70,7 +70,6 @@ func (a Auth) faults() []Fault {
 	return faults
 }
 
-// methodsAllowing returns the methods that accept key.
 func methodsAllowing(key string) []Method {
 	return slices.DeleteFunc(Methods(), func(m Method) bool { return !slices.Contains(m.allowedKeys(), key) })
 }

@@ -42,7 +42,7 @@ type Auth struct {
 	RoleID          string `yaml:"role_id"`
 	RoleIDFile      string `yaml:"role_id_file"`
 	SecretIDFile    string `yaml:"secret_id_file"`
-	SecretIDWrapped bool   `yaml:"secret_id_wrapped"` // the file holds a response-wrapping token, not the SecretID
+	SecretIDWrapped bool   `yaml:"secret_id_wrapped"` // SecretIDFile holds a response-wrapping token, not the secret ID
 	Role            string `yaml:"role"`
 	JWTFile         string `yaml:"jwt_file"` // defaults to PodToken for the method kubernetes
 	ClientCert      string `yaml:"client_cert"`
@@ -50,7 +50,7 @@ type Auth struct {
 	CertName        string `yaml:"cert_name"` // if empty, Vault uses any matching role
 }
 
-// ListenNone is the value of listen that disables HTTP.
+// ListenNone is the value of Config.Listen that disables HTTP.
 const ListenNone = "none"
 
 // MinInterval is the shortest allowed interval. It limits the load on Vault.

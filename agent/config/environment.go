@@ -16,8 +16,8 @@ func PlainKeys() []string {
 // Variable returns the name of the environment variable for one of PlainKeys.
 func Variable(key string) string { return variablePrefix + strings.ToUpper(key) }
 
-// Set parses text as the value of one of PlainKeys; mounts are separated by commas. Errors name source, such as "--listen", as the
-// value's origin. Call Check afterwards to validate the value.
+// Set parses text as the value of one of PlainKeys; mounts are separated by commas. The source argument, such as "--listen", tells
+// error messages where the value came from. Call Check afterwards to validate the value.
 func (c *Config) Set(source, key, text string) error {
 	if problem := c.set(key, text); problem != "" {
 		return invalid(Fault{Place: source, Key: key, Text: problem})
@@ -56,7 +56,7 @@ func (c *Config) set(key, text string) string {
 	return ""
 }
 
-// readEnvironment sets the keys that the file omits. Like Vault, it ignores empty variables.
+// readEnvironment reads environment variables for the keys that the file omits. Like Vault, it ignores empty variables.
 func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	var faults []Fault
 	for _, key := range PlainKeys() {

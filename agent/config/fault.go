@@ -15,7 +15,7 @@ type Fault struct {
 	Key   string // such as receivers[0].url; empty if the fault concerns the whole file
 	Text  string // what is wrong, and what to do
 
-	// secondary marks a fault that another fault in the same section may have caused: a misspelled key is also a missing key.
+	// secondary marks a fault that may follow from another in the same section, such as a key that is missing because of a typo.
 	secondary bool
 }
 
@@ -85,7 +85,7 @@ func (o *origin) place(key string) string {
 	return o.file
 }
 
-// with returns a copy of o which records that source set key.
+// with returns a copy of o that records source as the origin of the key.
 func (o *origin) with(key, source string) *origin {
 	changed := origin{sources: map[string]string{}}
 	if o != nil {
@@ -100,13 +100,14 @@ func parent(key string) string {
 	return key[:max(0, strings.LastIndexAny(key, ".["))]
 }
 
-// under reports whether key is section or lies within it.
+// under reports whether the key equals the section or is nested inside it.
 func under(key, section string) bool {
 	rest, found := strings.CutPrefix(key, section)
 	return found && section != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// independentFaults returns the faults in second that no fault in first has caused. An unreadable key is not also reported as missing.
+// independentFaults filters the second list, dropping faults that only follow from a fault in the first list. For example, a key
+// that could not be parsed is not also reported as missing.
 func independentFaults(first, second []Fault) []Fault {
 	return slices.DeleteFunc(second, func(fault Fault) bool {
 		return slices.ContainsFunc(first, func(known Fault) bool {

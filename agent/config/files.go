@@ -19,8 +19,8 @@ const maxSecretFile = 64 << 10
 // ErrEmpty reports that a secret's file has no visible character.
 var ErrEmpty = errors.New("is empty")
 
-// ReadSecret returns the secret in a file, however an editor saved it. It removes white space and invisible characters around
-// each line, because a file may list several keys.
+// ReadSecret returns the secret in a UTF-8 or UTF-16 file. It trims white space and invisible characters that an editor may have
+// added. Each line is trimmed separately, because a file may list several keys.
 func ReadSecret(path string) (secret.Value, error) {
 	file, err := os.Open(path) //nolint:gosec // the operator names the file
 	if err != nil {
@@ -41,7 +41,7 @@ func ReadSecret(path string) (secret.Value, error) {
 	return secret.New(text), nil
 }
 
-// trimLines decodes a file and removes the invisible characters around it and around each line.
+// trimLines converts raw to UTF-8 and trims invisible characters from each line and from the whole text.
 func trimLines(raw []byte) string {
 	lines := strings.Split(string(Text(raw)), "\n")
 	for i, line := range lines {
@@ -60,12 +60,12 @@ func ReadPEM(path string) ([]byte, error) {
 
 var pemBoundary = regexp.MustCompile(`-----(BEGIN|END) [A-Z0-9 ]+-----`)
 
-// pemText puts each boundary on a line of its own, which files that were joined without a line break lack.
+// pemText puts each BEGIN and END marker on its own line. This repairs PEM files that were joined without a line break.
 func pemText(raw []byte) []byte {
 	return []byte(trimLines(pemBoundary.ReplaceAll(Text(raw), []byte("\n$0\n"))) + "\n")
 }
 
-// ReadKeyPair is tls.LoadX509KeyPair for the files that ReadPEM accepts.
+// ReadKeyPair is like tls.LoadX509KeyPair, but reads the files with ReadPEM.
 func ReadKeyPair(certificateFile, keyFile string) (tls.Certificate, error) {
 	certificate, err := ReadPEM(certificateFile)
 	if err != nil {

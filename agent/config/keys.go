@@ -9,7 +9,6 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// keyOf returns a field's YAML key, or "" if it has none.
 func keyOf(field reflect.StructField) string { return field.Tag.Get("yaml") }
 
 // keysOf returns the YAML keys of a struct type in declaration order.
@@ -67,7 +66,7 @@ func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 	t.fault(name, key, "is an unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
 }
 
-// inlineSecretAdvice returns the message for a key that would put a secret into the file, or "" for other keys.
+// inlineSecretAdvice returns the error text for a key that would put a secret into the configuration, or "" for other keys.
 func inlineSecretAdvice(section, name string) string {
 	const never = "secrets are not allowed in this file: "
 	receiver := strings.HasPrefix(section, "receivers[")
@@ -92,7 +91,6 @@ func inlineSecretAdvice(section, name string) string {
 	return ""
 }
 
-// normalizeName lowercases name and replaces hyphens with underscores.
 func normalizeName(name string) string {
 	return strings.ReplaceAll(strings.ToLower(name), "-", "_")
 }
@@ -120,7 +118,7 @@ func findSection(key string, section reflect.Type, path string) string {
 	return ""
 }
 
-// nearest returns the candidate that is closest to word, or "" if none is within two edits and a third of the word's length.
+// nearest returns the candidate that is closest to word, or "". A match may differ by one edit per three letters, and two at most.
 func nearest(word string, of []string) string {
 	best, least := "", min(2, len(word)/3)+1
 	for _, candidate := range of {

@@ -14,7 +14,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// maxSize limits the file's size in bytes. It is enough for hundreds of receivers.
+// maxSize limits the configuration file's size in bytes. It is enough for hundreds of receivers.
 const maxSize = 256 << 10
 
 // Load reads the configuration from the file at path, which may be empty. Missing keys come from the environment, then from the

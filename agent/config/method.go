@@ -38,8 +38,8 @@ func (m Method) allowedKeys() []string {
 	return nil
 }
 
-// requiredKeys returns the keys that the method needs. AppRole's choice of role_id or role_id_file is checked separately, and JWT
-// can use the mount's default_role.
+// requiredKeys returns the keys that the method needs. AppRole also needs role_id or role_id_file, which Auth.faults checks. JWT
+// does not need a role, because Vault can use the mount's default_role.
 func (m Method) requiredKeys() []string {
 	switch m {
 	case MethodToken:
@@ -69,7 +69,6 @@ func (a Auth) presentKeys() map[string]bool {
 	}
 }
 
-// withDefaults returns a copy with the method's defaults filled in.
 func (a Auth) withDefaults() Auth {
 	if a.Mount == "" && len(a.Method.allowedKeys()) > 1 {
 		a.Mount = string(a.Method)

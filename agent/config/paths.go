@@ -58,7 +58,7 @@ func (c Config) pathFaults() []Fault {
 	return faults
 }
 
-// resolvePaths resolves the relative paths from the configuration file against folder.
+// resolvePaths makes the relative paths in the configuration file absolute, using folder as their base.
 func (c *Config) resolvePaths(folder string) {
 	resolve := func(path string) string {
 		if whole, err := filepath.Abs(filepath.Join(folder, path)); err == nil && strings.HasPrefix(path, ".") {

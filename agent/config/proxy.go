@@ -23,15 +23,15 @@ const (
 // DefaultProxyListen is the default address of a proxy.
 const DefaultProxyListen = "127.0.0.1:9721"
 
-// Proxy lets programs that know only a user name and a password reach the server of one integration.
+// Proxy configures a proxy to one integration's Oracle server, for programs that support only a user name and password.
 type Proxy struct {
 	Name          string     `yaml:"name"`  // the integration's name
 	Mount         string     `yaml:"mount"` // optional if only one mount is configured
 	Listen        string     `yaml:"listen"`
 	Login         ProxyLogin `yaml:"login"`
 	WebConfigFile string     `yaml:"web_config_file"`
-	ServerCACert  string     `yaml:"server_ca_cert"` // further authorities for the server's certificate
-	PublicURL     string     `yaml:"public_url"`     // the address in links; defaults to the request's host
+	ServerCACert  string     `yaml:"server_ca_cert"` // file with additional CA certificates for the Oracle server
+	PublicURL     string     `yaml:"public_url"`     // base URL for links in responses; defaults to the request's host
 	MaxInFlight   int        `yaml:"max_in_flight"`  // 0 selects the default of package client
 }
 
@@ -39,7 +39,7 @@ const maxInFlight = 256
 
 var publicURL = regexp.MustCompile(`^https?://([A-Za-z0-9._-]+|\[[0-9A-Fa-f:.]+\])(:[0-9]{1,5})?/?$`)
 
-// Warning returns a sentence if other machines can use the proxy without a login or without TLS, and otherwise "".
+// Warning returns a warning if other machines can use the proxy without a login or without TLS. Otherwise it returns "".
 func (p Proxy) Warning() string {
 	host, _, _ := net.SplitHostPort(p.Listen)
 	if isSocket(p.Listen) || strings.EqualFold(host, "localhost") || net.ParseIP(host).IsLoopback() {
@@ -52,7 +52,7 @@ func (p Proxy) Warning() string {
 		} `yaml:"tls_server_config"`
 	}
 	if text, err := os.ReadFile(p.WebConfigFile); err == nil {
-		_ = yaml.Unmarshal(text, &web) // the listener reports errors in this file
+		_ = yaml.Unmarshal(text, &web) // an invalid file is reported when the proxy starts to listen
 	}
 	listens := fmt.Sprintf("the proxy of %s listens on %s", p.Name, p.Listen)
 	switch {

@@ -55,7 +55,6 @@ func (r *Receiver) setDefaults() {
 	r.MinSeverity, r.RepeatInterval, r.SendResolved = account.SeverityWarning, 24*time.Hour, true
 }
 
-// keyRule says whether a key is forbidden, optional or required.
 type keyRule int
 
 const (
@@ -66,7 +65,7 @@ const (
 
 // typeRules holds the rules for the keys that depend on the receiver's type.
 type typeRules struct {
-	url        keyRule // applies to url and url_file together
+	url        keyRule // whether a URL is needed, from either url or url_file
 	urlFile    bool    // the URL is a secret, so only url_file is allowed
 	secret     keyRule
 	routingKey keyRule

@@ -30,7 +30,6 @@ func (c *Config) readTree(node *yaml.Node) []Fault {
 // maxFaults limits the number of syntax faults that are reported.
 const maxFaults = 200
 
-// maxList limits the number of entries in a list.
 const maxList = 1000
 
 func (t *tree) fault(node *yaml.Node, key, format string, args ...any) {
@@ -78,7 +77,6 @@ func (t *tree) section(key string, node *yaml.Node, into reflect.Value) {
 	}
 }
 
-// value reads one key's value.
 func (t *tree) value(key string, node *yaml.Node, into reflect.Value) {
 	if node.Kind == yaml.ScalarNode && (node.Tag == "!!null" || node.Value == "") {
 		t.fault(node, key, "has no value: set one, or remove the line")

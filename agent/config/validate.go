@@ -32,7 +32,7 @@ func (c Config) Validate() error {
 	return invalid(append(faults, without(ofFiles, faults)...)...)
 }
 
-// without removes the faults whose key already has a fault in known.
+// without returns the faults, except those whose key already has a known fault.
 func without(faults, known []Fault) []Fault {
 	return slices.DeleteFunc(faults, func(f Fault) bool {
 		return slices.ContainsFunc(known, func(k Fault) bool { return k.Key == f.Key })
@@ -76,8 +76,8 @@ func (c Config) fileProblem(key, path string) string {
 // maxFile limits the bytes that are read from a file. It is larger than any CA bundle.
 const maxFile = 4 << 20
 
-// readRegular returns the content of a file, or a description of the problem. For pipes and other special files it returns neither,
-// because they can be read only once.
+// readRegular returns the content of a file, or a description of the problem. It skips pipes and other special files and returns
+// zero values for them, because reading would consume their content.
 func readRegular(path string) (content []byte, problem string) {
 	info, err := os.Stat(path)
 	switch {

@@ -19,7 +19,7 @@ type approleLogin struct {
 	auth  config.Auth
 
 	wrapping  secret.Value // the last wrapping token
-	unwrapped secret.Value // the secret ID that it contained
+	unwrapped secret.Value // the secret ID from the last wrapping token
 }
 
 var _ api.AuthMethod = (*approleLogin)(nil)
@@ -55,7 +55,7 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	if read.Equal(a.wrapping) {
 		return a.unwrapped, nil
 	}
-	// Unwrap sets the wrapping token as the client's token if the client has none.
+	// Unwrapping leaves the wrapping token set on a client that had no token, so clear it afterwards.
 	defer client.ClearToken()
 	response, err := client.Logical().UnwrapWithContext(ctx, read.Reveal())
 	if err != nil {

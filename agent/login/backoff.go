@@ -4,28 +4,28 @@ import "time"
 
 // Delays between login attempts.
 const (
-	// firstWait is long enough for a change of Vault's active node.
+	// firstWait is the delay before the first retry. It is long enough for a change of Vault's active node.
 	firstWait = time.Second
-	// maxWait caps the delay while Vault is unavailable. It equals the default interval, so a recovery is noticed within one tick.
+	// maxWait caps the delay while Vault is unavailable, so that a recovery is noticed within one default polling interval.
 	maxWait = time.Minute
-	// firstRefusedWait and maxRefusedWait apply to refusals that cannot lock a role; for the others see refusals.go. They can be
-	// long, because a changed credential file ends the wait.
+	// firstRefusedWait and maxRefusedWait bound the delay after a refused login. Long delays are harmless, because a changed credential
+	// file ends the wait. Refusals that can lock an AppRole role use the delays in refusals.go instead.
 	firstRefusedWait = 2 * time.Minute
 	maxRefusedWait   = 10 * time.Minute
 	// jitter is the random fraction of a delay. It keeps agents from retrying at the same time.
 	jitter = 0.25
-	// minTokenLife is the lifetime below which the end of a token counts as a failure and causes a backoff. Otherwise a role with a
-	// TTL of one second would log in every second.
+	// minTokenLife is how long a token must last for the next login to happen without a backoff. Without this limit, a TTL of one
+	// second would make the agent log in every second.
 	minTokenLife = 5 * time.Second
 )
 
-// backoff returns the delay after a number of consecutive failures. The value of random is between 0 and 1.
+// backoff returns the delay after a number of consecutive failures. The random argument must be between 0 and 1.
 func backoff(reason Reason, failures int, random float64) time.Duration {
 	delay, longest := firstWait, maxWait
 	if reason == Refused || reason == Unready {
 		delay, longest = firstRefusedWait, maxRefusedWait
 	}
-	for n := 1; n < failures && delay < longest; n++ { // a shift could overflow
+	for n := 1; n < failures && delay < longest; n++ { // double in a loop, because delay << failures could overflow
 		delay *= 2
 	}
 	return time.Duration(float64(min(delay, longest)) * (1 - jitter*random))

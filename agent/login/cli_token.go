@@ -48,7 +48,6 @@ func tokenMethod(openBao bool) (method, error) {
 	return method{AuthMethod: &tokenLogin{command: source}, external: true, files: nonEmpty(source.file), hint: hint}, nil
 }
 
-// vaultToken returns the token source of the vault command.
 func vaultToken() (*cliToken, error) {
 	source := &cliToken{fromEnv: secret.New(os.Getenv(api.EnvVaultToken))}
 	if home, err := os.UserHomeDir(); err == nil && source.fromEnv.IsZero() {
@@ -98,7 +97,7 @@ func (c *cliToken) missing(cause error) *Failure {
 	if c.helper != "" {
 		text = "cannot log in: the token helper " + c.helper + " has no token: run " + c.command + " login, or set " + c.variable
 	}
-	if c.badConfig { // omit the parse error: the file may belong to Ansible and hold a password
+	if c.badConfig { // do not quote the parse error: Ansible users may keep a password in ~/.vault
 		text += "; the agent cannot look for a token helper, because Vault's configuration file (~/.vault) is invalid: run vault token lookup to see the reason"
 	}
 	return &Failure{Reason: Unready, Text: text, cause: cause}

@@ -76,8 +76,8 @@ func isBareDenial(response *api.ResponseError) bool {
 	return response != nil && response.StatusCode == http.StatusForbidden && ResponseText(response) == "permission denied"
 }
 
-// countsToLockout reports whether Vault counts the failure towards a role's lockout. It does not count a failed unwrap, or a login
-// from an address that the role forbids.
+// countsToLockout reports whether Vault counts the failure towards locking an AppRole role. Vault does not count a failure to unwrap
+// the secret ID, or a login from an IP address that the role forbids.
 func countsToLockout(failure *Failure) bool {
 	var response *api.ResponseError
 	return failure.Reason == Refused && errors.As(failure.cause, &response) && strings.HasSuffix(response.URL, "/login") &&
@@ -95,7 +95,7 @@ func isTransport(err error) bool {
 // NotVault is the message for a response that cannot come from Vault.
 const NotVault = "the server that answered is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
 
-// responseFailure implements Unavailable for an error response.
+// responseFailure returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
 func responseFailure(response *api.ResponseError) *Failure {
 	message := ResponseText(response)
 	fail := func(reason Reason, format string, values ...any) *Failure {
@@ -125,7 +125,7 @@ func isStandby(status int, message string) bool {
 		strings.Contains(message, "Vault is in standby mode") || strings.Contains(message, "active cluster node not found")
 }
 
-// transportFailure implements Unavailable for a network error.
+// transportFailure converts a network error to a Failure with advice.
 func transportFailure(err error) *Failure {
 	cause := withoutURL(err)
 	text := "cannot connect to Vault (" + oneLine(cause.Error()) + "): check that it is running, and check vault.address (or VAULT_ADDR)"

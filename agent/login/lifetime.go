@@ -13,20 +13,21 @@ const (
 	stepEnd    step = "end"   // use the token until it expires
 )
 
-// The times of the steps, as fractions of the remaining TTL.
+// When to renew, replace or look up a token, as fractions of its remaining TTL.
 const (
 	// Renewal leaves at least a third of the TTL, to survive an outage of Vault.
 	renewFrom, renewTo = 0.5, 2.0 / 3
-	// A login costs more than a renewal, so it comes later.
+	// A new login costs more than a renewal, so it is put off until closer to the expiry.
 	logInFrom, logInTo = 0.8, 0.9
-	// lookupAt is early enough to see Vault Agent's renewal, at two thirds of the TTL, before the old expiry raises an alert.
+	// Vault Agent renews a token at two thirds of its TTL. Repeated lookups at half of the remaining TTL find the new expiry time
+	// before the outdated time raises an alert.
 	lookupAt = 0.5
 )
 
-// minRenewalRatio detects the max TTL: a token has reached it when a renewal grants less than this fraction of its first TTL.
+// minRenewalRatio detects a token near its max TTL. Renewals stop once Vault grants less than this fraction of the original TTL.
 const minRenewalRatio = 0.5
 
-// next returns the next step and its time. The value of random, between 0 and 1, spreads the load of many agents.
+// next returns the token's next step and when it is due. The random argument, from 0 to 1, spreads the load of many agents.
 func (t token) next(now time.Time, m method, random float64) (step, time.Time) {
 	left := t.expiry.Sub(now)
 	part := func(from, to float64) time.Time {
@@ -45,10 +46,9 @@ func (t token) next(now time.Time, m method, random float64) (step, time.Time) {
 	return stepLogIn, part(logInFrom, logInTo)
 }
 
-// renewedElsewhere reports whether another program renews the token.
 func (t token) renewedElsewhere(m method) bool { return m.renewedElsewhere || t.value.IsZero() }
 
-// renewed returns the token after a renewal that granted a TTL of seconds.
+// renewed returns the token updated with the TTL that a renewal granted.
 func (t token) renewed(now time.Time, seconds int) token {
 	if seconds > 0 {
 		t.expiry = now.Add(time.Duration(seconds) * time.Second)
@@ -59,7 +59,7 @@ func (t token) renewed(now time.Time, seconds int) token {
 	return t
 }
 
-// withTTL returns the token with the TTL from a lookup. It ignores zero, which Vault also reports in a token's last second.
+// withTTL returns the token with the TTL from a lookup. It ignores 0, which can mean either no expiry or under a second left.
 func (t token) withTTL(now time.Time, seconds int) token {
 	if seconds > 0 {
 		t.expiry, t.expires = expiryAfter(now, seconds)

@@ -17,14 +17,14 @@ import (
 type method struct {
 	api.AuthMethod
 	name config.Method
-	// files hold the credentials. A refused login is retried as soon as one of them changes.
+	// files lists the credential files. A refused login is retried as soon as a file changes.
 	files []string
-	// external means that the token was supplied to the agent, which cannot get another by logging in.
+	// external means that the token was supplied to the agent, so the agent cannot log in to get a new token.
 	external bool
 	// renewedElsewhere means that another program renews the token.
 	renewedElsewhere bool
-	hint             string // advice after a refusal
-	// role identifies the role that Vault locks after refusals. It is empty for methods without a lockout.
+	hint             string // advice for the user after a refused login
+	// role identifies the AppRole role, which Vault locks after repeated failed logins. It is empty for other methods.
 	role       string
 	lockedHint string // advice if the role may be locked
 }
@@ -67,7 +67,6 @@ func newMethod(auth config.Auth, openBao bool) (method, error) {
 	return method{}, fmt.Errorf("unknown auth method %q: use token, token_file, approle, kubernetes, jwt or cert", auth.Method)
 }
 
-// readFile returns the secret in a file, or a Failure.
 func readFile(path string) (secret.Value, error) {
 	value, err := config.ReadSecret(path)
 	if err != nil {

@@ -21,15 +21,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// useOpenBao reports whether the session reads OpenBao's environment variables in place of Vault's. The two sets are never mixed,
-// because they may describe different servers. The note explains the choice after a failed login; it is empty without OpenBao.
+// useOpenBao reports whether to read the BAO_ environment variables instead of the VAULT_ variables. The two sets are never mixed,
+// because they may describe different servers. The returned note explains the choice in login errors. It is empty if no OpenBao
+// address or token is set.
 func useOpenBao(address string) (use bool, note string) {
 	server, agent := os.Getenv("BAO_ADDR"), os.Getenv("BAO_AGENT_ADDR")
 	if server+agent+os.Getenv("BAO_TOKEN") == "" {
 		return false, ""
 	}
 	const ignored = "the BAO_ variables are ignored, because "
-	// A list, not a prefix: Kubernetes sets VAULT_PORT and others for any service named vault.
+	// Do not match every VAULT_ variable: Kubernetes sets VAULT_PORT and similar variables for any service named vault.
 	for _, name := range []string{
 		api.EnvVaultAddress, api.EnvVaultAgentAddr, api.EnvVaultToken, api.EnvVaultNamespace, api.EnvVaultHeaders, "VAULT_CONFIG_PATH",
 		api.EnvVaultCACert, api.EnvVaultCACertBytes, api.EnvVaultCAPath, api.EnvVaultClientCert, api.EnvVaultClientKey,
@@ -48,7 +49,7 @@ func useOpenBao(address string) (use bool, note string) {
 	return true, "the agent reads BAO_ variables in place of VAULT_ variables"
 }
 
-// readOpenBaoEnvironment applies OpenBao's connection variables. Vault's client reads only its own.
+// readOpenBaoEnvironment applies the BAO_ connection variables, which Vault's client library does not read.
 func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (err error) {
 	settings.Address, settings.AgentAddress = cmp.Or(os.Getenv("BAO_ADDR"), settings.Address), os.Getenv("BAO_AGENT_ADDR")
 	tls := api.TLSConfig{
@@ -70,15 +71,15 @@ func readOpenBaoEnvironment(settings *api.Config, transport *http.Transport) (er
 	if text := cmp.Or(os.Getenv("BAO_PROXY_ADDR"), os.Getenv("BAO_HTTP_PROXY")); text != "" {
 		proxy, err := url.Parse(text)
 		if err != nil {
-			return errors.New("BAO_PROXY_ADDR or BAO_HTTP_PROXY must be a URL") // err may quote a password
+			return errors.New("BAO_PROXY_ADDR or BAO_HTTP_PROXY must be a URL") // omit err, which may quote a password
 		}
 		transport.Proxy = http.ProxyURL(proxy)
 	}
 	return settings.ConfigureTLS(&tls)
 }
 
-// openBaoToken returns the token source of the bao command. It never uses Vault's token helper, but by default both commands store
-// their token in ~/.vault-token.
+// openBaoToken returns the token source of the bao command. It never uses Vault's token helper. The default token file is
+// ~/.vault-token, which the bao and vault commands share.
 func openBaoToken() (*cliToken, error) {
 	if token := secret.New(os.Getenv("BAO_TOKEN")); !token.IsZero() {
 		return &cliToken{fromEnv: token}, nil

@@ -21,12 +21,13 @@ const (
 
 // The agent's own limits on refused logins.
 const (
-	// resetDelay is long enough to reset Vault's count, with a minute for clock differences.
+	// resetDelay is the wait after which Vault has reset its count of failed logins. The extra minute allows for clock differences.
 	resetDelay = lockoutReset + time.Minute
-	// maxRefusals is how many different secret IDs the agent tries in a row. The remaining attempts are left to other clients.
+	// maxRefusals is how many secret IDs the agent tries in a row. It is below lockoutThreshold, to leave attempts for other clients.
 	maxRefusals = 3
-	// sameSecretDelay is the wait before a refused secret ID is sent again. Up to four agents with the same outdated ID cannot lock
-	// their role: two of any five refusals come from one agent, so one of the gaps between them is at least resetDelay.
+	// sameSecretDelay is the wait before a refused secret ID is sent again. It keeps up to four agents with the same outdated ID from
+	// locking their role. A lock takes five refusals, so one agent must be refused twice, at least sameSecretDelay apart. One of the
+	// four gaps between the refusals is then at least resetDelay, which resets Vault's count.
 	sameSecretDelay = (lockoutThreshold - 1) * resetDelay
 )
 
@@ -37,7 +38,6 @@ type refusals struct {
 	Hash   string    `json:"shown"` // shortHash of the last refused credentials
 }
 
-// with returns r with one more refusal.
 func (r refusals) with(now time.Time, hash string) refusals {
 	if now.Sub(r.Last) >= resetDelay {
 		r.InARow = 0
@@ -61,7 +61,8 @@ func (r refusals) next(now time.Time, hash string) time.Time {
 // shortHash returns two bytes of a hash: enough to notice a new secret, but too few to identify it.
 func shortHash(hash [sha256.Size]byte) string { return hex.EncodeToString(hash[:2]) }
 
-// ledger stores the refusals of one role. It uses a file, because a process that is restarted often would otherwise lock the role.
+// ledger stores the refused logins of one AppRole role in a file. Otherwise an agent that restarts often would lose count and lock
+// the role.
 type ledger struct {
 	file     string   // optional
 	inMemory refusals // used if file is empty
@@ -153,7 +154,7 @@ func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 	return &Failure{Reason: Refused, Text: text, until: until}
 }
 
-// recordRefusal counts a refused login and sets the earliest time for a retry in failure.
+// recordRefusal counts a refused login and sets failure.until to the earliest time for a retry.
 func (s *Session) recordRefusal(failure *Failure, now time.Time, hash string) {
 	refused := s.refused.read().with(now, hash)
 	failure.until = refused.next(now, hash)

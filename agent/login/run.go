@@ -20,8 +20,8 @@ const (
 	endReplaced endReason = "its file has a new token"
 )
 
-// Run renews the token and logs in again as needed, until ctx ends. It starts with the token from Login, if there is one. A valid
-// token stays in use until it has a replacement. Each change is logged once.
+// Run renews the token and logs in again as needed, until ctx ends. It starts with the token from an earlier Login, if any. A valid
+// token stays in use until a new login succeeds. Token changes are logged, and a repeated error is logged only once.
 func (s *Session) Run(ctx context.Context) {
 	defer s.closeIdle()
 	failures, lastError := 0, ""
@@ -60,7 +60,6 @@ func randomFraction() float64 {
 	return rand.Float64() //nolint:gosec // jitter needs no cryptographic randomness
 }
 
-// retryDelay returns the wait after a failed login.
 func retryDelay(now time.Time, err error, failures int, random float64) time.Duration {
 	var failure *Failure
 	switch {
@@ -114,7 +113,7 @@ func (s *Session) pause(ctx context.Context, delay time.Duration, hash [sha256.S
 func (s *Session) hashFiles() [sha256.Size]byte {
 	all := sha256.New()
 	for _, path := range s.method.files {
-		read, _ := readFile(path) // the login reports the error
+		read, _ := readFile(path) // Login reads the file too, and reports any error
 		sum := sha256.Sum256([]byte(read.Reveal()))
 		all.Write(sum[:])
 	}

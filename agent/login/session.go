@@ -19,17 +19,17 @@ import (
 
 // Session is a login to Vault. Login and Run must be called from one goroutine; the other methods are safe for concurrent use.
 //
-// Logins, renewals and lookups use a second client with its own connections, which each login closes first. So a login presents the
-// newest client certificate, and a renewal presents the same one as its login.
+// Logins, renewals and lookups use authClient, which has its own connections. Each login closes those connections first, so that a
+// new TLS handshake presents the newest client certificate. Renewals reuse the login's connection, and so its certificate.
 type Session struct {
 	log         hclog.Logger
 	method      method
 	client      *api.Client
-	authClient  *api.Client   // has no token
+	authClient  *api.Client   // for logins, renewals and lookups; has no token between requests
 	closeIdle   func()        // closes the idle connections of authClient
 	rejected    chan struct{} // signals a 403; several signals are merged
-	lastRelogin time.Time     // time of the last login caused by a denied lookup
-	refused     ledger        // refusals that count towards the role's lockout
+	lastRelogin time.Time     // when the agent last logged in again because Vault denied a token lookup
+	refused     ledger        // refused logins that count towards locking the AppRole role
 	envNote     string        // added to login failures; see useOpenBao
 
 	mu      sync.Mutex
@@ -128,7 +128,7 @@ func (s *Session) Login(ctx context.Context) error {
 			string(s.method.name) + ", and that it does not require MFA, which the agent does not support"})
 	}
 	if s.method.role != "" {
-		s.saveRefusals(refusals{}) // Vault resets its count too
+		s.saveRefusals(refusals{}) // a successful login also resets Vault's count of failed logins
 	}
 	current := &token{value: secret.New(response.Auth.ClientToken), renewable: response.Auth.Renewable, lifetime: response.Auth.LeaseDuration}
 	current.expiry, current.expires = expiryAfter(now, current.lifetime)
@@ -139,7 +139,7 @@ func (s *Session) Login(ctx context.Context) error {
 	return nil
 }
 
-// fail records failure for Client, and returns it.
+// fail stores and returns the failure. Session.Client reports it while there is no valid token.
 func (s *Session) fail(failure *Failure) error {
 	if s.envNote != "" {
 		failure.Text += "; " + s.envNote

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// tokenLogin uses an existing token. Its Login only looks the token up.
+// tokenLogin uses an existing token. Its Login method only asks Vault whether the token is valid.
 type tokenLogin struct {
 	file    string // read again at every login
 	command *cliToken
@@ -33,7 +33,7 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 	case err == nil:
 	case token.IsZero() && Unavailable(err) == nil && errors.As(err, &response):
 		return nil, t.command.missing(err)
-	case token.IsZero() || !lookupDenied(err): // a token that may not look itself up is accepted unchecked
+	case token.IsZero() || !lookupDenied(err): // a token that only lacks permission for lookup-self skips this case and is accepted
 		return nil, err
 	}
 	return &api.Secret{Auth: &api.SecretAuth{
@@ -78,13 +78,13 @@ func lookUp(ctx context.Context, client *api.Client, token secret.Value) (tokenI
 	return info, nil
 }
 
-// tokenGone reports whether the token has expired or was revoked. Since 1.11, Vault adds that to its "permission denied".
+// tokenGone reports whether err says that the token has expired or was revoked. Vault 1.11 and later say so in the text of a 403.
 func tokenGone(err error) bool {
 	response, denied := denial(err)
 	return denied && (strings.Contains(ResponseText(response), "invalid token") || strings.Contains(ResponseText(response), "bad token"))
 }
 
-// lookupDenied reports whether Vault denied a lookup without calling the token invalid.
+// lookupDenied reports whether err is a 403 that does not say that the token is invalid.
 func lookupDenied(err error) bool {
 	_, denied := denial(err)
 	return denied && !tokenGone(err)

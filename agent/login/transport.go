@@ -6,8 +6,8 @@ import (
 	"net/http"
 )
 
-// maxResponseBytes limits a response, so that an agent with 128 MB survives any server. The largest real response, a page of 500
-// statuses, has about 1 MB.
+// maxResponseBytes limits the size of a response, so that no server can exhaust an agent with 128 MB of memory. The largest real
+// response, a page of 500 statuses, is about 1 MB.
 const maxResponseBytes = 32 << 20
 
 // ErrTooLarge reports a response that is too large to come from Vault.

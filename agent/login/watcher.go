@@ -8,24 +8,24 @@ import (
 const (
 	// pollEvery is how often credential files are checked for changes. It limits how long a replaced token stays in use.
 	pollEvery = 5 * time.Second
-	// minLookupInterval limits token lookups. A missing policy causes a 403 at every tick, and each 403 requests a lookup.
+	// minLookupInterval is the minimum time between token lookups. Without it, a missing policy would cause a lookup at every poll.
 	minLookupInterval = time.Minute
-	// minReloginInterval limits logins after a 403 if the token may not look itself up. The token may have expired, but a missing
-	// policy is far more likely.
+	// minReloginInterval is the minimum time between logins when Vault denies both a request and the token's lookup. The token may have
+	// expired, but a missing policy is far more likely, and a new login would not fix that.
 	minReloginInterval = 15 * time.Minute
 )
 
 // watcher renews and monitors one token.
 //
-// It replaces api.LifetimeWatcher, which in vault/api v1.23.0 retries without any pause once its backoff has run out, until shortly
-// before the token expires.
+// It replaces api.LifetimeWatcher because of a flaw in vault/api v1.23.0: once its backoff has run out, LifetimeWatcher retries
+// without any pause until shortly before the token expires.
 type watcher struct {
 	*Session
 	step       step
 	timer      *time.Timer // fires when step is due
 	failures   int         // consecutive renewals that Vault did not answer
 	lastLookup time.Time   // time of the last lookup after a 403
-	logged     bool        // the missing permission has been logged
+	logged     bool        // a 403 caused by a missing permission has been logged
 }
 
 // watch renews the token until it can no longer be used, and returns the reason.
@@ -163,7 +163,7 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 	return ""
 }
 
-// handleDeniedLookup handles a 403 for a token that may not look itself up. A new login may not help, so it is tried rarely.
+// handleDeniedLookup decides whether to log in again after Vault denied lookup-self. A login may not help, so it is rate-limited.
 func (w *watcher) handleDeniedLookup(now time.Time) endReason {
 	if w.method.external || now.Sub(w.lastRelogin) < minReloginInterval {
 		return ""

@@ -49,7 +49,7 @@ func (j *jwtLogin) Login(ctx context.Context, client *api.Client) (*api.Secret, 
 	}
 	data := map[string]any{"jwt": token.Reveal()}
 	if j.auth.Role != "" {
-		data["role"] = j.auth.Role // otherwise Vault uses the mount's default role
+		data["role"] = j.auth.Role // without a role, Vault uses the mount's default role
 	}
 	response, err := client.Logical().WriteWithContext(ctx, "auth/"+j.mount+"/login", data)
 	return response, scrubbed(err, token)
@@ -72,7 +72,7 @@ func (c *certLogin) Login(ctx context.Context, client *api.Client) (*api.Secret,
 	}
 	data := map[string]any{}
 	if c.auth.CertName != "" {
-		data["name"] = c.auth.CertName // otherwise Vault tries all trusted certificates
+		data["name"] = c.auth.CertName // without a name, Vault tries all trusted certificates
 	}
 	return client.Logical().WriteWithContext(ctx, "auth/"+c.mount+"/login", data)
 }

@@ -28,7 +28,7 @@ type Waiting struct {
 	Since    time.Time // time of the oldest message, or zero if there is none
 }
 
-// Notification counts the messages to one receiver that had one result.
+// Notification is the number of messages for one combination of receiver and delivery result.
 type Notification struct {
 	Receiver string
 	Result   string
@@ -118,7 +118,7 @@ func (s scrape) mount(label string, mount estate.Mount) {
 	s.tokenMigration(label, mount)
 }
 
-// tokenMigration emits the metrics on signers and on the move from passwords to tokens. Older engines do not report them.
+// tokenMigration emits the metrics on signers and on the migration from passwords to tokens. Older engines do not report this data.
 func (s scrape) tokenMigration(label string, mount estate.Mount) {
 	if mount.Access != nil {
 		for _, access := range account.Accesses() {

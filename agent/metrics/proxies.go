@@ -10,7 +10,7 @@ func NewProxyRequests() *prometheus.CounterVec {
 	}, []string{"mount", "name", "result"})
 }
 
-// A Proxy reports the state of its queue and its holds.
+// A Proxy reports how many requests are queued, and how many URL paths it is blocking after a 401 from Oracle.
 type Proxy interface {
 	Waiting() int
 	HeldPaths() int

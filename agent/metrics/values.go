@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// sweepLag returns the delay of the most overdue work, which is unknown before the first report. While the mount is down, the age
-// of the last report is added, because a frozen value would look healthy during the whole outage.
+// sweepLag returns how late the most overdue check or rotation is. The lag is unknown before the first report. While the mount is
+// down, the age of the last report is added, because a frozen value would look healthy during the whole outage.
 func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool) {
 	if mount.Revision == "" {
 		return 0, false
@@ -22,8 +22,8 @@ func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool)
 	return lag, true
 }
 
-// held reports whether the lockout guard holds logins at now. The engine does not resend a row when a hold runs out, so the end
-// time is checked here. A hold without an end time lasts until an operator releases it.
+// held reports whether the engine has suspended logins to avoid locking the account. The engine does not resend a status when this
+// hold expires, so the end time is checked here. A hold without an end time lasts until an operator releases it.
 func held(status estate.Status, now time.Time) bool {
 	return status.Held && (status.HeldUntil == nil || now.Before(*status.HeldUntil))
 }

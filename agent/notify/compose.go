@@ -42,12 +42,12 @@ func (p *planner) announceGroup(all []Incident) {
 	switch open := known && !before.Resolved; {
 	case before.inCooldown(group.fingerprint(), group.Severity, p.now):
 		return // the same group was announced a moment ago
-	case open && len(p.remaining(group.Key, before)) == 0: // the group is flapping, and its end has not been sent
+	case open && len(p.remaining(group.Key, before)) == 0: // the problem is back before the group's resolved message was sent
 		before.Members, before.Gone = keysOf(group.Members), time.Time{}
 		p.ledger.Entries[group.Key] = before
 		p.join(group.Key, all)
 		return
-	case open: // the open group has other members, so start a second one
+	case open: // an earlier group with this key still has members, so use a new key
 		group.Key = fmt.Sprintf("%s/%d", group.Key, p.now.Unix())
 	}
 	e := p.openEntry(group, fmt.Sprintf("%s/%d", group.Key, p.now.Unix()))
@@ -57,7 +57,7 @@ func (p *planner) announceGroup(all []Incident) {
 	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, p.now))
 }
 
-// join records that the group's message covers the incidents.
+// join records the incidents in the ledger as announced by the group's message.
 func (p *planner) join(group string, all []Incident) {
 	for _, i := range all {
 		own := p.ledger.Entries[i.Key].hasOwnAlert()
@@ -131,7 +131,7 @@ func (p *planner) resolved(key string, e Entry) receiver.Message {
 	}
 }
 
-// ended returns a repeat of a resolved message, with the original end time.
+// ended rebuilds the resolved message of an alert for resending. The message keeps the original end time.
 func (p *planner) ended(key string, e Entry, ending Ending) receiver.Message {
 	m := p.resolved(key, e)
 	m.Was, m.Time = ending.AlertClass, ending.At
@@ -167,10 +167,9 @@ func (p *planner) resolvedText(key string, e Entry) string {
 	return fmt.Sprintf("The problem (%s) is resolved for all of them. It began at %s.", problemName(e.State, e.Reason), stamp(e.Since))
 }
 
-// reminderID returns the message ID of the latest reminder.
 func (e Entry) reminderID() string { return fmt.Sprintf("%s/r%d", e.ID, e.Repeats) }
 
-// baseID returns the stem of an incident's message IDs. For an integration it contains the engine's event number, so that two
+// baseID returns the prefix of an incident's message IDs. An integration's prefix contains the engine's event number, so that two
 // agents produce the same ID. It also contains the start time, because a recreated integration reuses event numbers.
 func baseID(i Incident, now time.Time) string {
 	switch {
@@ -225,7 +224,7 @@ func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 		}
 		i, active := p.current[key]
 		switch {
-		case e.Resolved, e.Group != "", e.Day != "": // expiry reminders are sent only once
+		case e.Resolved, e.Group != "", e.Day != "": // e.Day marks an expiry reminder, which is never resent
 			continue
 		case len(e.Members) > 0:
 			i = p.groupIncident(key, e, p.remaining(key, e))

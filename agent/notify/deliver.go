@@ -33,7 +33,7 @@ func (n *Notifier) Run(ctx context.Context) {
 	for _, d := range running {
 		<-d.ended
 	}
-	stopWriting() // triggers the final write
+	stopWriting() // makes writeLoop store the state one last time
 	pause(context.WithoutCancel(ctx), written, storeTimeout)
 }
 
@@ -79,7 +79,7 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 	}
 }
 
-// watch calls Look periodically until g is replaced.
+// watch checks for new notifications periodically, until a reload replaces g.
 func (n *Notifier) watch(ctx context.Context, g *generation) {
 	ticker := time.NewTicker(n.options.Every)
 	defer ticker.Stop()
@@ -125,7 +125,7 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 	}
 }
 
-// pause waits until wake fires, ctx ends or wait has passed. A wait of zero means no time limit.
+// pause blocks until the wake channel fires, ctx ends or the duration has passed. A zero duration means no time limit.
 func pause(ctx context.Context, wake <-chan struct{}, wait time.Duration) {
 	var over <-chan time.Time
 	if wait > 0 {

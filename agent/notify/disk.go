@@ -25,10 +25,10 @@ const (
 	badName    = fileName + ".bad"
 )
 
-// maxBad limits the number of unreadable files that are kept. After that the newest one is overwritten.
+// maxBad is how many unreadable state files SetAside keeps. At the limit, it overwrites the newest file.
 const maxBad = 10
 
-// staleTempAge is the age at which a temporary file must have been left by a killed process.
+// staleTempAge is the age at which a temporary file is assumed to be left over from a killed process.
 const staleTempAge = time.Minute
 
 // folderMode keeps the record of notifications private.

@@ -10,13 +10,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// stillDue reports whether the password still expires on day, and has not expired yet.
+// stillDue reports whether the password with this key still expires on the given day, and has not expired yet.
 func (p *planner) stillDue(key, day string) bool {
 	at, found := slices.BinarySearchFunc(p.seen.Expiries, key, func(e Expiring, key string) int { return strings.Compare(e.Key, key) })
 	return found && p.seen.Expiries[at].day() == day
 }
 
-// expiries adds expiry reminders, once for each date and threshold. If several thresholds were missed, only the last is sent.
+// expiries adds one reminder for each expiry date and threshold. If several thresholds have passed, only the latest gets a reminder.
 func (p *planner) expiries() {
 	if p.quiet || severityRank(account.SeverityWarning) < severityRank(p.to.MinSeverity) {
 		return
@@ -41,28 +41,29 @@ func (p *planner) expiries() {
 	}
 }
 
-// postponed reports whether an expiry reminder should wait for a worse problem to end. It waits during a critical incident, and
-// while the pod is unreachable unless the date is close.
+// postponed reports whether an expiry reminder should wait for a worse problem to end. The reminder waits during a critical
+// incident. It also waits while the pod is unreachable or the signer is failing, unless the password expires within urgentDays.
 func (p *planner) postponed(due Expiring) bool {
 	_, covered := p.seen.Covered[due.Key]
 	i, troubled := p.current[due.Key]
 	critical := func(severity account.Severity, state string) bool {
 		return severity == account.SeverityCritical && state != string(account.StateExpiring)
 	}
-	e := p.ledger.Entries[due.Key] // the receiver may still regard an incident as open
+	e := p.ledger.Entries[due.Key] // check the ledger too: the receiver may not have been told yet that an incident ended
 	return troubled && critical(i.Severity, i.State) || !e.Resolved && critical(e.Severity, e.State) || covered && due.Threshold > urgentDays
 }
 
-// urgentDays is the threshold from which an expiry is announced even if the pod is unreachable.
+// urgentDays is how many days before an expiry reminders are sent even if the pod is unreachable.
 const urgentDays = 3
 
-// announcedToday reports whether key had its own message within the last day. That message already showed the expiry date.
+// announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert shows the expiry date.
 func (p *planner) announcedToday(key string) bool {
 	e, known := p.ledger.Entries[key]
 	return known && e.hasOwnAlert() && e.Group == "" && e.Day == "" && elapsed(e.Changed, p.now) < account.Day
 }
 
-// remindExpiry adds the reminder for one password. Without an open incident, it opens one that ends when the date changes.
+// remindExpiry adds the expiry reminder for one password. If the integration has no open ledger entry, remindExpiry creates an
+// entry, which is resolved when the expiry date changes or passes.
 func (p *planner) remindExpiry(due Expiring) {
 	m := receiver.Message{
 		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// Message states that the agent adds to those of integrations, directories and signers.
+// States that the agent itself reports in messages. All other states come from integrations, directories and signers.
 const (
 	StateSourceDown   = "source_down"   // a mount cannot be read
 	StateSweepLate    = "sweep_late"    // a mount's scheduled work is overdue
@@ -17,7 +17,7 @@ const (
 
 // Incident is a current problem. It does not depend on the receiver.
 type Incident struct {
-	Key      string // identifies the affected entry, pod or mount
+	Key      string // identifies the affected integration, directory, signer, host or mount
 	Event    string // the engine's event number, if there is one
 	State    string
 	Reason   string
@@ -27,7 +27,7 @@ type Incident struct {
 	Since    time.Time // zero if unknown
 	Mount    string
 	Name     string // empty for a group or a mount
-	URL      string // address of the pod or identity domain
+	URL      string // URL of the pod or identity domain
 	About    receiver.About
 	Expiry   *time.Time
 	Members  []Member // set for a group, sorted by name
@@ -71,13 +71,14 @@ type Expiring struct {
 // day returns the expiry date without the time, so that a small correction of the time causes no new reminder.
 func (e Expiring) day() string { return e.At.UTC().Format(time.DateOnly) }
 
-// Findings is the result of Look.
+// Findings holds the problems that the Look function found in a snapshot.
 type Findings struct {
 	Incidents []Incident // sorted by key
 	Expiries  []Expiring // sorted by key
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// Covered maps an entry's key to the pod or signer incident that hides its state. The entry's own incident stays open.
+	// Covered maps the key of an integration, directory or signer to the key of the host or signer incident that hides its real state.
+	// An earlier incident of a covered key stays open.
 	Covered map[string]string
 	// Unread is the set of mounts that have not been read yet. Their incidents stay open.
 	Unread map[string]bool

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// Ledger records the messages for one receiver. It is immutable: Next returns an updated copy.
+// Ledger records what one receiver has been notified of. It is immutable: Next returns an updated copy.
 type Ledger struct {
 	Entries  map[string]Entry    `json:"entries,omitempty"`  // by incident key
 	Expiries map[string]Reminded `json:"expiries,omitempty"` // by incident key
@@ -23,7 +23,7 @@ type Ledger struct {
 // Entry records the latest messages about one incident key.
 type Entry struct {
 	ID          string           `json:"id"`             // ID of the message that opened the incident
-	Base        string           `json:"base"`           // the stem of ID; see baseID
+	Base        string           `json:"base"`           // the prefix of ID; see baseID
 	Turn        int              `json:"turn,omitempty"` // number of earlier messages with the same Base
 	Fingerprint string           `json:"facts"`          // see Incident.fingerprint
 	State       string           `json:"state"`
@@ -46,7 +46,7 @@ type Entry struct {
 	Flaps int `json:"flaps,omitempty"`
 	// Recent holds the time at which each fingerprint was announced during the last day. It is used to suppress flapping.
 	Recent map[string]time.Time `json:"recent,omitempty"`
-	// Group is the key of the group that announced this incident. The group's resolved message covers its members.
+	// Group is the key of the group in whose message this incident was announced. The group also shares one resolved message.
 	Group string `json:"group,omitempty"`
 	// Own means that this group member also had its own message, so it needs its own resolved message.
 	Own bool `json:"own,omitempty"`
@@ -72,12 +72,12 @@ func (e Entry) alert() receiver.AlertClass {
 	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
 }
 
-// withEnding returns the recent endings plus a new one for alert.
+// withEnding returns the recently ended alerts, plus the given alert as ending now.
 func (e Entry) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
 	return append(e.recentlyEnded(now, alert), Ending{AlertClass: alert, At: now})
 }
 
-// recentlyEnded returns the endings that must still be resent. It omits any ending that matches except.
+// recentlyEnded returns the ended alerts that must still be resent, leaving out the given alert class.
 func (e Entry) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending {
 	var recent []Ending
 	for _, ending := range e.Ended {
@@ -91,7 +91,7 @@ func (e Entry) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending
 // Reminded records the last expiry reminder for a password.
 type Reminded struct {
 	Day       string `json:"day"`
-	Threshold int    `json:"threshold"` // the smallest threshold sent so far
+	Threshold int    `json:"threshold"` // the smallest threshold that has had a reminder, in days
 	Mount     string `json:"mount"`
 }
 
@@ -110,7 +110,7 @@ func (l Ledger) clone() Ledger {
 	return next
 }
 
-// markSent returns the entry after a message with this fingerprint.
+// markSent returns a copy of e that records a message with this fingerprint as sent now.
 func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 	recent := map[string]time.Time{fingerprint: now}
 	for fact, at := range e.Recent {
@@ -122,7 +122,7 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 	return e
 }
 
-// hasOwnAlert reports whether an alert is open under the entry's own key, and not only under a group's.
+// hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
 func (e Entry) hasOwnAlert() bool { return e.ID != "" && !e.Resolved && (e.Group == "" || e.Own) }
 
 // countFlap increments Flaps if the fingerprint was announced within the last day, and resets it otherwise.
@@ -163,7 +163,7 @@ func (e Entry) withNewID(base string) Entry {
 // clockSlack is how far a recorded time may lie in the future and still count as recent.
 const clockSlack = time.Hour
 
-// elapsed returns the time since at. A time far in the future came from a wrong clock, and counts as very old.
+// elapsed returns the age of a timestamp. A timestamp far in the future came from a wrong clock, and counts as very old.
 func elapsed(at, now time.Time) time.Duration {
 	gone := now.Sub(at)
 	if gone < -clockSlack {

@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// SourceDownAfter is how long a mount may be unreadable without an incident. A failover of Vault takes less time.
+	// SourceDownAfter is how long a mount may be unreadable before that becomes an incident. A failover of Vault takes less time.
 	SourceDownAfter = 5 * time.Minute
 
-	// SweepLateAfter is how long work may be overdue without an incident. The Prometheus rules use the same value.
+	// SweepLateAfter is the delay at which an overdue check or rotation becomes an incident. The Prometheus rules use the same value.
 	SweepLateAfter = 15 * time.Minute
 )
 
@@ -104,8 +104,8 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	if status.Severity == account.SeverityOK {
 		return
 	}
-	if signer := status.FaultySigner(); signers[signer] { // the signer has its own incident
-		if status.State != account.StateOK && status.State != account.StateExpiring { // the signer's fault hides the real state
+	if signer := status.FaultySigner(); signers[signer] { // reported once for the signer, not for each of its integrations
+		if status.State != account.StateOK && status.State != account.StateExpiring { // the integration's real state is unknown
 			f.Covered[key] = keyOf("signer", status.Mount, signer)
 		}
 		return
@@ -159,7 +159,7 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 	f.Incidents = append(f.Incidents, incident)
 }
 
-// addHost adds one incident for all unreachable entries of a host.
+// addHost adds one incident for all unreachable integrations, directories and signers on a host.
 func (f *Findings) addHost(mount, host string, troubled []Incident) {
 	first := troubled[0]
 	group := Incident{
@@ -194,7 +194,7 @@ func aboutOf(status estate.Status) receiver.About {
 	return receiver.About{Owner: status.Owner, Description: status.Description}
 }
 
-// sharedAbout returns the owner of a group whose members all have the same one. A group of one keeps its description too.
+// sharedAbout returns the Owner field if all members agree on it. For a single member, it returns the Description too.
 func sharedAbout(members []Member) receiver.About {
 	switch {
 	case len(members) == 1:
@@ -205,7 +205,7 @@ func sharedAbout(members []Member) receiver.About {
 	return receiver.About{Owner: members[0].Owner}
 }
 
-// problemName returns the words for a problem in titles. That is the state, unless the state alone would mislead.
+// problemName returns a problem's name for message titles. It uses the state, or the reason where the state would mislead.
 func problemName(state, reason string) string {
 	switch {
 	case reason == string(account.ReasonDisabled):
@@ -216,7 +216,7 @@ func problemName(state, reason string) string {
 	return withSpaces(state)
 }
 
-// reachedThreshold returns the smallest of Thresholds that a future expiry has reached.
+// reachedThreshold returns the smallest of Thresholds within which the expiry falls. It reports false for past or distant expiries.
 func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
 		return 0, false
@@ -236,7 +236,7 @@ func keyOf(kind, mount string, name ...string) string {
 
 func titleOf(name, state string) string { return name + ": " + strings.ReplaceAll(state, "_", " ") }
 
-// hostOf returns the host and port of a URL, or the address itself if it has no host.
+// hostOf returns the host and port of a URL, or the whole string if it has no host.
 func hostOf(address string) string {
 	parsed, err := url.Parse(address)
 	if err != nil {

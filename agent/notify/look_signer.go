@@ -8,7 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// addSigners adds one incident for each failing signer and returns their names. That incident also covers the signer's integrations.
+// addSigners adds an incident for each failing signer and returns the signers' names. Integrations that fail because of a signer do
+// not get separate incidents.
 func (f *Findings) addSigners(mount estate.Mount, hosts map[string][]Incident, now time.Time) (troubled map[string]bool) {
 	troubled = map[string]bool{}
 	if len(mount.Signers) == 0 {

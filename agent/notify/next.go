@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// Cooldown is the minimum time between equal messages about one key. Critical incidents are never delayed for longer.
+	// Cooldown is the minimum time between identical messages about one incident. Critical incidents are never delayed for longer.
 	Cooldown = 15 * time.Minute
 
 	// FlapThreshold is the number of recurrences, each within a day of the last, at which an incident counts as flapping.
@@ -21,7 +21,7 @@ const (
 	// FlapCooldown is how long a flapping incident must be absent to be resolved. Until then it stays open.
 	FlapCooldown = 4 * time.Hour
 
-	// GroupAbove is the largest number of similar new incidents on one host that get separate messages.
+	// GroupAbove is the threshold for grouping: if a host has more similar new incidents than this, they share one message.
 	GroupAbove = 10
 )
 
@@ -135,7 +135,7 @@ func (p *planner) endings() {
 	}
 }
 
-// end resolves an incident, unless the message must wait. During quiet hours only critical incidents are resolved.
+// end resolves an incident, unless a cooldown or quiet hours delay the message. Quiet hours do not apply to critical incidents.
 func (p *planner) end(key string, e Entry) {
 	if e.Gone.IsZero() {
 		e.Gone = p.now

@@ -23,8 +23,8 @@ type Result string
 const (
 	Delivered Result = "delivered" // the receiver accepted the message
 	Failed    Result = "failed"    // an attempt failed and will be retried
-	Dropped   Result = "dropped"   // a newer message replaced it, or the queue was full
-	Unstored  Result = "unstored"  // it was sent without being stored, so a crash could have lost it
+	Dropped   Result = "dropped"   // a newer message replaced the message, or the queue was full
+	Unstored  Result = "unstored"  // the message was sent before it was stored, so a crash could have lost it
 )
 
 // Results lists every result.
@@ -59,7 +59,7 @@ type Options struct {
 type Notifier struct {
 	options Options
 
-	lookMu sync.Mutex // serializes Look; must be locked before mu
+	lookMu sync.Mutex // serializes calls of Notifier.Look; must be locked before mu
 	down   Outages
 
 	mu              sync.Mutex // never held during planning or I/O
@@ -79,7 +79,7 @@ type generation struct {
 	replaced chan struct{}
 }
 
-// newGeneration returns a generation that reuses the wake channels in before, because their goroutines may keep running.
+// newGeneration returns a generation for the receivers. It reuses their wake channels, on which running goroutines may be waiting.
 func newGeneration(to []To, before map[string]chan struct{}) *generation {
 	g := &generation{to: slices.Clone(to), wake: map[string]chan struct{}{}, replaced: make(chan struct{})}
 	for _, one := range to {
@@ -150,7 +150,7 @@ func (n *Notifier) Fault() string {
 	return n.store.fault
 }
 
-// update is the result of one Look for one receiver.
+// update holds the new messages and the new ledger of one receiver.
 type update struct {
 	name    string
 	ledger  Ledger
@@ -175,12 +175,12 @@ func (n *Notifier) Look(now time.Time) {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.generation == g { // otherwise Run calls Look again for the new receivers
+	if n.generation == g { // if the receivers changed meanwhile, the updates are dropped and Run computes them again
 		n.enqueue(all, now)
 	}
 }
 
-// updateFor plans the messages for one receiver. It needs no lock, because only Look changes ledgers.
+// updateFor plans the messages for one receiver. It does not need n.mu, because only its caller, Notifier.Look, changes ledgers.
 func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) update {
 	box, known := state.Receivers[to.Settings.Name]
 	s := update{name: to.Settings.Name}
@@ -194,7 +194,7 @@ func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) u
 	return s
 }
 
-// enqueue adds the updates to the outboxes, and wakes the goroutines that store and send them.
+// enqueue adds the updates to the outboxes, and wakes the goroutines that store and send them. The caller must hold n.mu.
 func (n *Notifier) enqueue(all []update, now time.Time) {
 	var names []string
 	for _, s := range all {
@@ -237,7 +237,6 @@ func (n *Notifier) overflow(name string, waiting, lost int) {
 	}
 }
 
-// link adds the URL of the status page to each message.
 func (n *Notifier) link(messages []receiver.Message) {
 	if n.options.Link == nil {
 		return

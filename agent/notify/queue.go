@@ -10,15 +10,16 @@ import (
 )
 
 const (
-	// firstWait and maxWait bound the backoff of a failed message. They spare a struggling receiver, and still deliver within minutes
-	// after an outage. Other messages wait for firstWait, or for Retry-After up to maxWait.
+	// firstWait and maxWait bound the backoff of a failed message. The values avoid overloading a struggling receiver, yet resume
+	// delivery within minutes of an outage. A failure also delays the receiver's other messages, by firstWait or by Retry-After (at
+	// most maxWait).
 	firstWait = 5 * time.Second
 	maxWait   = 5 * time.Minute
 	// maxFailures is the number of failures at which the backoff reaches maxWait.
 	maxFailures = 7
-	// refusedWait is the retry delay after a permanent refusal. An operator may have corrected the address or secret by then.
+	// refusedWait is the retry delay after a permanent refusal. An operator may have corrected the receiver's URL or secret by then.
 	refusedWait = time.Hour
-	// maxLoggedRefusals limits the log entries for refused messages, because a wrong address makes all of them fail.
+	// maxLoggedRefusals limits how many refused messages are logged, because a wrong URL makes every message fail.
 	maxLoggedRefusals = 10
 	// maxRetryAfter caps a receiver's Retry-After for the failed message.
 	maxRetryAfter = time.Hour
@@ -30,8 +31,8 @@ const (
 //
 // Each message has its own backoff, because a receiver may reject one message and accept all others.
 type queue struct {
-	nextSend  time.Time        // earliest time for any message
-	nextRetry time.Time        // earliest time for any retry, so that a receiver that is down is not called for each message
+	nextSend  time.Time        // earliest time to send any message
+	nextRetry time.Time        // earliest time to retry any message; limits requests to a receiver that is down
 	logged    bool             // a failure has been logged since the last success
 	retries   map[string]retry // failed messages, by ID
 }
@@ -40,8 +41,8 @@ type queue struct {
 type retry struct {
 	failures int       // consecutive transient failures; 0 after a permanent refusal
 	until    time.Time // earliest time of the next attempt
-	// keepDelay means that the success of another message no longer cancels this delay. It is set after one such early retry, or if
-	// the receiver sent Retry-After.
+	// A successful delivery of another message normally cancels this message's delay. keepDelay prevents that. It is set once the delay
+	// has been cancelled before, or if the receiver sent Retry-After.
 	keepDelay bool
 	logged    bool
 }
@@ -54,8 +55,9 @@ func (r retry) before(other retry) bool {
 	return r.until.Before(other.until)
 }
 
-// next returns the message to send now, or else the time to wait, which is zero if nothing is pending. Messages with the same key
-// keep their order, because a resolved message that arrived first would leave the alert open. New messages go before retries.
+// next returns the message to send now. If none is due, it returns the time to wait, or zero if nothing is pending. New messages go
+// before retries. Messages with the same key keep their order, because an alert would stay open if its resolved message arrived
+// before its announcement.
 func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
 	var soonest time.Time
 	var best retry
@@ -75,7 +77,7 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 			if soonest.IsZero() || at.Before(soonest) {
 				soonest = at
 			}
-		case !tried, r.failures > 0 && r.until.IsZero(): // after the receiver recovers, keep the original order
+		case !tried, r.failures > 0 && r.until.IsZero(): // new messages, and retries whose delay was cancelled, go in queue order
 			return queued, true, 0
 		case !found || r.before(best):
 			m, found, best = queued, true, r
@@ -87,7 +89,7 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 	return receiver.Message{}, false, soonest.Sub(now)
 }
 
-// after returns the queue after an attempt, and reports whether to log the result. The value of random is between 0 and 1.
+// after returns the queue updated with the result of a delivery, and whether to log it. The random argument is from 0 to 1.
 func (q queue) after(id string, err error, now time.Time, random float64) (next queue, shouldLog bool) {
 	before, tried := q.retries[id]
 	if err == nil {
@@ -144,7 +146,7 @@ func (q queue) loggedCount() (count int) {
 	return count
 }
 
-// afterSuccess returns the queue after a delivery. The receiver works again, so the other failed messages get one early retry.
+// afterSuccess returns the queue after a successful delivery. The receiver works again, so each failed message gets one early retry.
 func (q queue) afterSuccess(id string) queue {
 	next := queue{retries: map[string]retry{}}
 	for other, r := range q.retries {
@@ -177,7 +179,7 @@ func latest(times ...time.Time) time.Time { return slices.MaxFunc(times, time.Ti
 
 func backoff(failures int, random float64) time.Duration {
 	delay := firstWait
-	for n := 1; n < failures && delay < maxWait; n++ { // a shift could overflow
+	for n := 1; n < failures && delay < maxWait; n++ { // double in a loop, because delay << failures could overflow
 		delay *= 2
 	}
 	return time.Duration(float64(min(delay, maxWait)) * (1 - jitter*random))

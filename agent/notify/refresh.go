@@ -8,19 +8,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// refreshBatchSize limits the incidents in one request. A new message waits for at most one batch.
+// refreshBatchSize limits how many incidents are resent in one request. A new message waits for at most one such request.
 const refreshBatchSize = 200
 
-// maxMisses is the number of consecutive transient refusals after which the rest of a batch waits for the next round.
+// maxMisses limits consecutive failures while a refused batch is resent one by one. Beyond it, the rest waits for the next round.
 const maxMisses = 10
 
-// refresh is the state of resending open incidents to one receiver. A round continues after failures, because the receiver resolves
-// every incident that is not resent.
+// refresh tracks the periodic resending of open incidents to one receiver. Each round resends all of them in batches. A round
+// continues after a failure, because the receiver resolves every incident that is not resent.
 type refresh struct {
 	to     receiver.Refresher // nil if the receiver needs no refresh
 	name   string
 	at     time.Time // start of the next round
-	round  []string  // keys that remain in this round
+	round  []string  // keys of the incidents still to be resent in this round
 	single int       // number of keys to send one by one, because their batch was refused
 	failed int       // number of messages that failed in this round
 	misses int       // consecutive failed requests
@@ -40,7 +40,7 @@ func (r *refresh) due(now time.Time) bool {
 	return r.to != nil && (len(r.round) > 0 || !r.at.After(now))
 }
 
-// soonest returns the shorter of wait and the time until the next round. A wait of zero means no limit.
+// soonest caps the given wait at the time until the next round of resending. A wait of zero means no limit.
 func (r *refresh) soonest(wait time.Duration, now time.Time) time.Duration {
 	if r.to == nil {
 		return wait
@@ -71,7 +71,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	if len(r.round) == 0 {
 		r.at, r.single, r.failed, r.misses = time.Now().Add(r.to.Every()), 0, 0, 0
 		for _, m := range open {
-			if last := len(r.round) - 1; last < 0 || r.round[last] != m.Key { // open is sorted by key
+			if last := len(r.round) - 1; last < 0 || r.round[last] != m.Key { // the messages are sorted by key, so duplicates are adjacent
 				r.round = append(r.round, m.Key)
 			}
 		}
@@ -95,7 +95,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	}
 	var refused *receiver.Refused
 	answered := errors.As(err, &refused)
-	if answered && len(batch) > 1 { // one message may be the cause, so retry them one by one
+	if answered && len(batch) > 1 { // one bad message can fail a whole batch, so retry each key separately
 		r.round, r.single = append(append([]string(nil), keys...), r.round...), len(keys)
 		return
 	}
@@ -103,7 +103,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	if err != nil {
 		failed = len(batch)
 	}
-	if answered && !refused.Permanent && r.misses > maxMisses { // the receiver refuses everything
+	if answered && !refused.Permanent && r.misses > maxMisses { // the receiver seems to be down, so skip the rest of the batch
 		failed += r.single
 		r.round, r.single = r.round[r.single:], 0
 	}

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// roleChangeMaxAge is how long a change of roles can be announced. The engine reports a change for the same time.
+// roleChangeMaxAge is the age up to which a role change is announced. It matches how long the engine reports the change.
 const roleChangeMaxAge = 35 * account.Day
 
 // addRoleChange adds the last change of an integration's roles. Each change has its own key, so that its message neither replaces
@@ -39,8 +39,8 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	})
 }
 
-// roleChanges announces each change of roles once. During quiet hours the messages wait in the ledger, because the engine reports
-// only a user's last change, and a role that was granted and revoked overnight must still be announced.
+// roleChanges announces each role change once. During quiet hours it saves the messages in the ledger. They could not be built
+// later, because the engine reports only a user's last change: a role granted and revoked overnight would be missed.
 func (p *planner) roleChanges() {
 	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool { return p.now.Sub(at) > roleChangeMaxAge+account.Day })
 	var fresh []Incident

@@ -54,7 +54,6 @@ func (b Outbox) with(messages []receiver.Message) (next Outbox, replaced, lost i
 	return b, replaced, len(pending) - len(b.Pending)
 }
 
-// trimPending drops the messages that exceed MaxPending.
 func trimPending(pending []receiver.Message) []receiver.Message {
 	excess := len(pending) - MaxPending
 	if excess <= 0 {
@@ -108,7 +107,6 @@ func replaces(m, older receiver.Message) bool {
 	return false
 }
 
-// without returns the outbox without the message that has this ID.
 func (b Outbox) without(id string) Outbox {
 	b.Pending = slices.DeleteFunc(slices.Clone(b.Pending), func(m receiver.Message) bool { return m.ID == id })
 	return b

@@ -10,19 +10,20 @@ import (
 )
 
 const (
-	// storeTimeout is how long to wait for a write. After that, messages are sent unstored, and shutdown skips the last write.
+	// storeTimeout limits the wait for a disk write. After it, messages are sent without being stored, and a shutdown proceeds.
 	storeTimeout = 5 * time.Second
-	// storeDelay batches the writes after deliveries. A crash during the delay repeats those messages with the same IDs.
+	// storeDelay lets one disk write record several deliveries. After a crash during the delay, the delivered messages are sent again
+	// with the same IDs.
 	storeDelay = 250 * time.Millisecond
-	// storeDelayFactor stretches the delay to a multiple of the last write's duration, so that a large state is written less often.
+	// storeDelayFactor extends storeDelay to this multiple of the last write's duration, so that a large state is written less often.
 	storeDelayFactor = 4
 )
 
 var errDiskHangs = errors.New("the disk does not respond")
 
-// store tracks which version of the state is on disk. One goroutine writes the newest version, so that no other blocks on I/O.
+// store tracks which version of the state is on disk. Only writeLoop writes the state, so other goroutines never block on disk I/O.
 type store struct {
-	wanted   int64                       // the newest version
+	wanted   int64                       // the newest version of the state; incremented by each write request
 	tried    int64                       // the version of the last finished write, successful or not
 	ended    chan struct{}               // closed and replaced after each write
 	last     time.Time                   // when the last write finished
@@ -80,7 +81,7 @@ func (n *Notifier) writeLoop(ctx context.Context) {
 	n.write() // store changes that were made during the last write
 }
 
-// write stores the newest state. Messages are delivered even if it fails.
+// write stores the newest state. A failed write does not stop the delivery of messages.
 func (n *Notifier) write() {
 	n.mu.Lock()
 	state, wanted := n.state, n.store.wanted
@@ -104,7 +105,7 @@ func (n *Notifier) write() {
 	n.store.ended, n.store.last = make(chan struct{}), time.Now()
 }
 
-// markStored removes the messages up to a state version from the unstored set.
+// markStored records that all messages queued up to the given state version are on disk.
 func (s *store) markStored(state int64) {
 	for _, messages := range s.unstored {
 		for id, queued := range messages {

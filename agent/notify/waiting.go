@@ -7,8 +7,8 @@ import (
 // Waiting describes the pending messages of one receiver.
 type Waiting struct {
 	Receiver string
-	Count    int       // pending messages, plus open incidents whose refresh failed
-	Since    time.Time // time of the oldest one, or zero if Count is 0
+	Count    int       // pending messages, plus open incidents that could not be resent
+	Since    time.Time // time of the oldest message or failure, or zero if Count is 0
 }
 
 // refreshFailures counts the open incidents that could not be resent to a receiver.
@@ -36,7 +36,7 @@ func (n *Notifier) Waiting() []Waiting {
 	return all
 }
 
-// setRefreshFailures records the number of failures in a round. It keeps the time of the first round that failed.
+// setRefreshFailures records how many incidents could not be resent in the last round, and since when resending has been failing.
 func (n *Notifier) setRefreshFailures(name string, count int, now time.Time) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

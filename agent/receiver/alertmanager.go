@@ -20,7 +20,7 @@ const (
 	refreshEvery = 2 * time.Minute
 	// firesFor is how long an alert fires without a refresh. It is long enough to restart or replace the agent.
 	firesFor = 5 * refreshEvery
-	// oneTimeFiresFor is how long an alert fires that is sent only once. It is below Alertmanager's default repeat interval of 4h.
+	// oneTimeFiresFor is the lifetime of alerts that are never resent. It is below Alertmanager's default repeat interval of 4h.
 	oneTimeFiresFor = time.Hour
 )
 
@@ -41,7 +41,8 @@ type alert struct {
 	GeneratorURL string            `json:"generatorURL,omitempty"`
 }
 
-// alertmanager sends alerts. The severity is a label, for routing, so a change of severity has to end the previous alert.
+// alertmanager sends alerts to Alertmanager. The severity is a label, so that routes can match it. Labels identify an alert, so a
+// change of severity creates a new alert, and the previous alert has to be ended.
 type alertmanager struct {
 	*sender
 	mu     sync.Mutex
@@ -139,7 +140,8 @@ func alerts(m Message, before account.Severity, now time.Time) []alert {
 	return out
 }
 
-// endOf returns an alert's end time. It is the same at every refresh, so that an Alertmanager with a slow clock eventually reaches it.
+// endOf returns an alert's end time. It prefers the fixed m.Time to the current time. An end time that advanced with every resend
+// would always lie in the future for an Alertmanager with a slow clock.
 func endOf(m Message, now time.Time) time.Time {
 	if m.Time.IsZero() || m.Time.After(now) {
 		return now
@@ -147,8 +149,8 @@ func endOf(m Message, now time.Time) time.Time {
 	return m.Time
 }
 
-// alertsToEnd returns the alerts that a resolved message ends. If the previous severity is unknown, it returns one for each
-// severity; ending an alert that is not firing notifies no one.
+// alertsToEnd returns the alerts that a resolved message ends. If the previous severity is unknown, it returns an alert for each
+// severity. That is harmless, because ending an alert that is not firing notifies no one.
 func alertsToEnd(m Message, before account.Severity) []AlertClass {
 	switch {
 	case m.Was != AlertClass{}:
@@ -178,7 +180,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 		starts = ends // Alertmanager rejects an alert that starts after its end
 	}
 	out := alert{
-		// The label trouble distinguishes alerts with the same mount and name. It is a hash, so it contains no markup.
+		// The "trouble" label distinguishes alerts with the same mount and name. It is a hash, so it contains no markup.
 		Labels: map[string]string{
 			"alertname": alertName(as.Kind), "severity": string(as.Severity), "mount": m.Mount, "name": m.Name,
 			"trouble": dedupKey(m.Key)[:16],

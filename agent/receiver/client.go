@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// timeout limits one request. It is generous, because a receiver that creates a ticket before it answers would get duplicates.
+	// timeout limits one request. It is long, because some receivers create a ticket before answering, and a retry would duplicate it.
 	timeout = 30 * time.Second
 	// idleTimeout is short, because most messages are sent alone.
 	idleTimeout = 30 * time.Second
@@ -38,7 +38,6 @@ type proxyRefusedError struct{ status int }
 
 func (e *proxyRefusedError) Error() string { return proxyAdvice(e.status) }
 
-// checkConnect returns an error unless the proxy accepted the CONNECT request.
 func checkConnect(_ context.Context, _ *url.URL, _ *http.Request, answer *http.Response) error {
 	if answer.StatusCode == http.StatusOK {
 		return nil
@@ -46,7 +45,6 @@ func checkConnect(_ context.Context, _ *url.URL, _ *http.Request, answer *http.R
 	return &proxyRefusedError{answer.StatusCode}
 }
 
-// proxyAdvice returns the message for a proxy's refusal.
 func proxyAdvice(status int) string {
 	advice := "allow it to connect to the receiver's host"
 	if status == http.StatusProxyAuthRequired {
@@ -55,7 +53,7 @@ func proxyAdvice(status int) string {
 	return fmt.Sprintf("the proxy in HTTPS_PROXY answered %d, and the receiver was not contacted: %s, or add that host to NO_PROXY", status, advice)
 }
 
-// restrictClient returns a copy of client with a timeout and without cookies. It follows no redirects, which could leak secrets.
+// restrictClient returns a copy of client with a timeout and without cookies or redirects. A redirect could leak secrets.
 func restrictClient(client *http.Client) *http.Client {
 	own := *client
 	own.Jar = nil

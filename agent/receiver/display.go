@@ -11,13 +11,13 @@ import (
 // fact is one row in a message's table of details.
 type fact struct{ label, value string }
 
-// The labels of the facts that users write.
+// Labels of the detail rows that hold free text from users.
 const (
 	labelOwner       = "Owner"
 	labelDescription = "Description"
 )
 
-// key returns the label as a field name. The name "description" is taken by the message's text in Alertmanager.
+// key returns the label as a field name. It avoids "description", which holds the message's text in Alertmanager.
 func (f fact) key() string {
 	if f.label == labelDescription {
 		return "integration_description"
@@ -46,7 +46,6 @@ func (m Message) facts() []fact {
 	return facts
 }
 
-// severityText returns the severity, "resolved" or "test".
 func (m Message) severityText() string {
 	switch m.Kind {
 	case Resolved:
@@ -58,7 +57,6 @@ func (m Message) severityText() string {
 	return string(m.Severity)
 }
 
-// icon returns the emoji for the message's kind or severity.
 func (m Message) icon() string {
 	switch {
 	case m.Kind == Resolved:
@@ -87,7 +85,6 @@ func (m Message) heading() string {
 	return m.icon() + " " + m.Title
 }
 
-// stateText returns the state, followed by the reason if that differs.
 func (m Message) stateText() string {
 	if m.Reason == "" || m.Reason == m.State {
 		return m.State
@@ -95,7 +92,6 @@ func (m Message) stateText() string {
 	return strings.TrimSpace(m.State + " (" + m.Reason + ")")
 }
 
-// vaultPath returns the mount, followed by the entry's name if there is one.
 func (m Message) vaultPath() string {
 	if m.Name == "" {
 		return m.Mount
@@ -103,7 +99,7 @@ func (m Message) vaultPath() string {
 	return m.Mount + "/" + m.Name
 }
 
-// memberLines lists up to limit members of a group, followed by the number of the others.
+// memberLines returns a line for each group member, up to the limit. A final line counts the members that were left out.
 func (m Message) memberLines(limit int) []string {
 	var named []string
 	for _, member := range m.Members[:min(limit, len(m.Members))] {

@@ -32,7 +32,7 @@ type Message struct {
 	Key      string           `json:"key"` // identifies the problem across its announcement, reminders and end
 	Kind     Kind             `json:"kind"`
 	Severity account.Severity `json:"severity"`
-	Title    string           `json:"title"` // one line, such as gl-prod: locked
+	Title    string           `json:"title"` // one line, such as "gl-prod: locked"
 	Text     string           `json:"text"`  // the problem and the next step
 	Time     time.Time        `json:"time"`  // when the message was created
 	Since    time.Time        `json:"since"` // when the problem began, or zero if unknown
@@ -54,7 +54,7 @@ type Message struct {
 	Was AlertClass `json:"was,omitzero"`
 }
 
-// AlertClass distinguishes the alerts of one key in Alertmanager.
+// AlertClass distinguishes Alertmanager alerts that have the same Message.Key.
 type AlertClass struct {
 	Kind     Kind             `json:"kind"` // Trouble or Expiry
 	Severity account.Severity `json:"severity"`
@@ -68,7 +68,7 @@ type Member struct {
 	About
 }
 
-// About holds an integration's owner and description, which are free text. A group has an owner if all its members have the same.
+// About holds an integration's free-text owner and description. For a group, Owner is set only if all members have the same owner.
 type About struct {
 	Owner       string `json:"owner,omitempty"`
 	Description string `json:"description,omitempty"`
@@ -84,13 +84,13 @@ type Receiver interface {
 	Send(ctx context.Context, m Message) error
 }
 
-// EndsFor is how long resolved messages are resent to a Refresher, which may miss one because of a restart or a slow clock.
+// EndsFor is how long resolved messages are resent to a Refresher. A restart or a slow clock can make it miss the first delivery.
 const EndsFor = 15 * time.Minute
 
 // Refresher is a receiver that resolves a problem unless the problem is resent regularly. Only Trouble, Reminder and Resolved
 // messages are resent.
 type Refresher interface {
 	Every() time.Duration
-	// Refresh resends messages in one request, and returns errors like Send. One bad message can cause the refusal of all.
+	// Refresh resends messages in one request, and returns the same errors as Send. One bad message can fail the whole request.
 	Refresh(ctx context.Context, messages []Message) error
 }

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxRoutingKey limits an integration key, in bytes. Real keys have 32.
+// maxRoutingKey limits the length of a PagerDuty integration key, in bytes. Real keys are 32 bytes long.
 const maxRoutingKey = 128
 
 // pagerDutyEvent is an event in PagerDuty's Events API v2. Events with the same dedup_key belong to the same alert.

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// Length limits in characters. They are far above the engine's texts, and keep any input within the receivers' own limits.
+// Length limits in characters. The engine's texts are normally far shorter. The limits ensure that receivers accept any input.
 const (
 	maxQuote = 200 // text quoted from a receiver's response
 	maxTitle = 150 // the limit of Slack's header

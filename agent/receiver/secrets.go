@@ -29,7 +29,7 @@ func (s *sender) address() (secret.Value, error) {
 	return secret.New(address.String()), nil
 }
 
-// minSecretPart is the length in bytes from which a part of a secret is kept out of errors. Shorter parts are words such as "v2".
+// minSecretPart is the minimum length in bytes of a key or URL part that counts as secret. Shorter parts are words such as "v2".
 const minSecretPart = 4
 
 // secretParts returns the strings that must not appear in errors: the keys, and the parts of a URL from url_file.

@@ -23,8 +23,8 @@ type payload struct {
 // format describes the requests for one type of receiver.
 type format struct {
 	path    string // optional suffix of the URL
-	keyFile string // optional file with the secret that encode needs
-	advice  string // the next step after a permanent refusal
+	keyFile string // optional file with the secret for the encode function
+	advice  string // what the operator should do after a permanent refusal
 	encode  func(m Message, key secret.Value, now time.Time) (payload, error)
 }
 
@@ -115,7 +115,7 @@ const maxResponseBytes = 4 << 10
 func (s *sender) post(ctx context.Context, address, key secret.Value, p payload) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address.Reveal(), bytes.NewReader(p.body))
 	if err != nil {
-		return errors.New("its address is invalid: check that the file has the complete address and nothing else") // err would reveal the URL
+		return errors.New("its address is invalid: check that the file has the complete address and nothing else") // omit err, which would reveal the URL
 	}
 	request.Header.Set("User-Agent", "oracle-financials-agent")
 	for name, value := range p.header {
@@ -128,7 +128,7 @@ func (s *sender) post(ctx context.Context, address, key secret.Value, p payload)
 	defer func() { _ = response.Body.Close() }()
 	answer, _ := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes)) // a partial body is still useful
 	message := ""
-	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // HTML is usually a proxy's error page
+	if !strings.Contains(response.Header.Get("Content-Type"), "html") { // do not quote HTML, which is usually a proxy's error page
 		message = quotable(string(answer), s.secretParts(address, key))
 	}
 	return responseError(response.StatusCode, response.Header, message, s.format.advice, time.Now())

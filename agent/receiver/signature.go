@@ -18,8 +18,8 @@ const (
 	minSecret = 24
 )
 
-// signingSecrets parses a file with one secret on each line. A base64 line without the prefix whsec_ yields two keys, the text and
-// its decoded bytes, because the libraries of Standard Webhooks decode every secret.
+// signingSecrets parses a file with one secret on each line. A line that is valid base64 but lacks the whsec_ prefix yields two
+// keys: the text and its decoded bytes. Receivers that use a Standard Webhooks library decode the secret even without the prefix.
 func signingSecrets(file secret.Value) ([]secret.Value, error) {
 	var secrets []secret.Value
 	for line := range strings.Lines(file.Reveal()) {
@@ -31,7 +31,7 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 		if text, coded := strings.CutPrefix(line, secretPrefix); coded {
 			var err error
 			if key, err = base64.RawStdEncoding.DecodeString(strings.TrimRight(text, "=")); err != nil {
-				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again") // err would describe the secret
+				return nil, errors.New("the text after whsec_ in secret_file is not base64: copy the complete secret again") // omit err, which reveals details of the secret
 			}
 		}
 		if len(key) < minSecret {
@@ -48,7 +48,7 @@ func signingSecrets(file secret.Value) ([]secret.Value, error) {
 	return secrets, nil
 }
 
-// signatures returns the webhook-signature header. It signs with every secret, so that the receiver can switch at any time.
+// signatures returns the webhook-signature header. It signs with every secret, so that the receiver can change secrets at any time.
 func signatures(id, seconds string, body []byte, secrets []secret.Value) string {
 	signed := make([]string, len(secrets))
 	for i, key := range secrets {

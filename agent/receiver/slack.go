@@ -18,7 +18,7 @@ const (
 	slackField  = 2000
 )
 
-// slackMembers is the number of group members in one section, so that their names and owners fit into slackText.
+// slackMembers limits the group members in one Slack section, so that their lines fit into slackText characters.
 const slackMembers = 10
 
 type slackMessage struct {
@@ -72,7 +72,7 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// slackPlain returns a text object for text that users wrote. Slack's mrkdwn cannot escape *, _, ~ and `.
+// slackPlain returns a plain_text object. Text from users needs it, because Slack's mrkdwn format cannot escape *, _, ~ and `.
 func slackPlain(text string, limit int) *slackTextObject {
 	return &slackTextObject{Type: "plain_text", Text: slackEscaped(text, limit), Emoji: new(false)}
 }

@@ -102,7 +102,6 @@ func newTeamsMessage(m Message, named int) teamsMessage {
 	}}
 }
 
-// teamsText returns a paragraph made of runs.
 func teamsText(runs ...teamsRun) teamsBlock {
 	for i := range runs {
 		runs[i].Type = "TextRun"

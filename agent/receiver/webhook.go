@@ -101,8 +101,8 @@ func newEvent(m Message) event {
 // maxID limits the length of an ID in bytes, so that it fits into a header.
 const maxID = 255
 
-// quotedID percent-encodes all bytes except letters, digits, "_", "-" and "/". The result is safe in headers and URIs, and has no
-// dots, which separate the signed parts. An ID that becomes too long is replaced by its hash.
+// quotedID percent-encodes all bytes except letters, digits, "_", "-" and "/", for use in headers and URIs. Dots are encoded because
+// the webhook signature uses them as separators. An ID that becomes too long is replaced by its hash.
 func quotedID(id string) string {
 	var quoted strings.Builder
 	for _, b := range []byte(id) {

@@ -21,7 +21,7 @@ type Agent interface {
 	Reload() error
 }
 
-// New returns the handler for all paths of the agent. It passes /, /integrations/ and /assets/ to page.
+// New returns the agent's HTTP handler. Requests for /, /integrations/ and /assets/ go to the page handler.
 func New(agent Agent, page http.Handler, gatherer prometheus.Gatherer, log hclog.Logger) http.Handler {
 	mux := http.NewServeMux()
 	for _, path := range []string{"/{$}", "/integrations/", "/assets/"} {

@@ -24,7 +24,6 @@ func ready(w http.ResponseWriter, agent Agent) {
 	fmt.Fprintln(w, "Every mount has been read.")
 }
 
-// notReadyText returns a message that lists the mounts that have not been read yet.
 func notReadyText(snapshot estate.Snapshot) string {
 	var waiting []string
 	for _, mount := range snapshot.Mounts {

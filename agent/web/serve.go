@@ -24,8 +24,8 @@ const (
 
 	// shutdownTimeout is the time that running requests get to finish when the agent stops.
 	shutdownTimeout = 5 * time.Second
-	// streamShutdownTimeout is longer, because the outcome of an interrupted request to Oracle is unknown. The systemd unit and
-	// Kubernetes kill the process after 30 seconds.
+	// streamShutdownTimeout replaces shutdownTimeout for proxies. It is longer, because interrupting a request to Oracle leaves its
+	// outcome unknown. It must stay below the 30 seconds after which systemd and Kubernetes kill the process.
 	streamShutdownTimeout = 20 * time.Second
 )
 
@@ -62,8 +62,9 @@ func Serve(ctx context.Context, listener net.Listener, webConfigFile string, han
 
 // ServeStreams is like Serve, but does not limit the duration of requests. At shutdown they get 20 seconds to finish.
 func ServeStreams(ctx context.Context, listener net.Listener, webConfigFile string, handler http.Handler, log hclog.Logger) error {
-	// ReadTimeout and WriteTimeout would end long uploads and reports, so the handler limits each read. MaxHeaderBytes stays at
-	// 1 MiB for long filters. By default the server itself would answer 200 to "OPTIONS *", and buffer 1 MiB for each HTTP/2 upload.
+	// ReadTimeout and WriteTimeout are unset, because they would cut off long uploads and reports. The handler limits each read
+	// instead. MaxHeaderBytes keeps its default of 1 MiB, to allow long query filters. The settings below stop the server from
+	// answering "OPTIONS *" itself and from buffering 1 MiB for each HTTP/2 upload.
 	server := &http.Server{ //nolint:gosec // G112: serve limits the header's time
 		Handler: handler, DisableGeneralOptionsHandler: true,
 		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: 32, MaxReceiveBufferPerStream: 64 << 10, MaxReceiveBufferPerConnection: 32 * 64 << 10},
