@@ -16,21 +16,21 @@ const (
 	defaultTTL = 5 * time.Minute
 	// defaultRotationWait exceeds the usual delay between a password change in Oracle and its appearance at creds/.
 	defaultRotationWait = 10 * time.Second
-	// passwordsInFlight is the default MaxInFlight for a password. Oracle locks an account after five failed logins, and two of
-	// those are reserved for the engine.
+	// passwordsInFlight is the default MaxInFlight for a password. Oracle locks an account after five failed logins. A limit of three
+	// leaves two login attempts for the secrets engine.
 	passwordsInFlight = 3
 	// tokensInFlight is the default MaxInFlight for a token. It is higher because renewal does not invalidate the old token.
 	tokensInFlight = 32
-	// readTimeout limits one read of Vault.
-	readTimeout = 30 * time.Second
-	// fastPoll is the interval between reads while requests wait for a credential. slowPoll applies otherwise.
+	readTimeout    = 30 * time.Second
+	// fastPoll is the interval between Vault reads while requests wait for a credential. Otherwise the interval is slowPoll.
 	fastPoll = 500 * time.Millisecond
 	slowPoll = 5 * time.Second
-	// watchedPassword and watchedToken are how long a read is valid with Options.Watch. The engine announces a rotation for
-	// twice watchedPassword.
+	// watchedPassword and watchedToken are how long a credential is cached if Options.Watch is set. The engine announces a rotation
+	// 2*watchedPassword in advance, so that the Client notices in time.
 	watchedPassword = time.Second
 	watchedToken    = 15 * time.Second
-	// vaultWait is how long requests wait for a slow Vault while they have a credential, or for a new Vault login after a 403.
+	// vaultWait is how long requests wait for a slow Vault before they use the cached credential. After a 403 from Vault, they wait
+	// equally long for the application to log in to Vault again.
 	vaultWait = 2 * time.Second
 	// announcedWait is how long requests wait for the end of a rotation that Vault has announced.
 	announcedWait = time.Minute
@@ -38,15 +38,15 @@ const (
 	refusalTime = 2 * time.Second
 )
 
-// ErrRefused means that a request was not sent, because Oracle has refused the credential that Vault still serves. Requests
-// are sent again when Vault serves another credential or has verified this one, or after Forgive. If a fresh token was
-// refused, one is also tried after an hour.
+// ErrRefused means that a request was not sent, because Oracle has refused the credential that Vault still returns. Requests resume
+// when Vault returns another credential or verifies the refused credential, or after a call to Forgive. If Oracle refused both a
+// token and its replacement, the Client also tries a new token after an hour.
 var ErrRefused = errors.New("oracle has refused the credential that Vault serves, and it is not sent again because refused logins " +
 	"lock the account: its status in Vault says what to do; if it was the right one, call Forgive or restart")
 
-// Vault reads from Vault. Logical() of a client from github.com/hashicorp/vault/api implements it. A wrapper should also have
-// the method ReadWithDataWithContext. Without it, a token that Oracle refused is replaced only shortly before it expires, and
-// the Client does not learn what Vault knows about a password.
+// Vault reads from Vault. The *api.Logical type of github.com/hashicorp/vault/api implements it. A wrapper should also provide
+// ReadWithDataWithContext. Without that method, a refused token is not replaced until shortly before it expires, and the Client does
+// not learn the password's state, such as refused or rotating.
 type Vault interface {
 	// ReadWithContext reads a path. If there is nothing at the path, it returns nil and no error.
 	ReadWithContext(ctx context.Context, path string) (*api.Secret, error)
@@ -65,11 +65,10 @@ type Options struct {
 	// Base sends the requests (default: a clone of http.DefaultTransport). Set it to trust your own certificate authority or
 	// to use a proxy.
 	Base http.RoundTripper
-	// MaxInFlight is how many requests may wait for an answer at the same time (default: 3 with a password, 32 with a token).
-	// After the rotation of a single account, Oracle may refuse all of them, and it locks the account after about five. All
-	// processes that use the account share these five. With a pair the value may be higher, because its rotations cause no
-	// refused logins. Until Oracle has accepted a new credential once, the limit starts at one request, and doubles for
-	// every two seconds without an answer.
+	// MaxInFlight is how many requests may wait for a response at the same time (default: 3 with a password, 32 with a token). After a
+	// single account's password is rotated, Oracle may refuse every request in flight. About five refusals, counted across all
+	// processes, lock the account. A pair of accounts allows a higher value, because its rotations do not cause refusals. Until Oracle
+	// has accepted a new credential, the limit starts at one and doubles every two seconds without a response.
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
@@ -80,11 +79,11 @@ type Options struct {
 	// they do not wait). During the rotation of a single account, the old password is already invalid while the engine still
 	// verifies the new one. With tokens, requests wait only while Vault does not answer.
 	RotationWait time.Duration
-	// Watch makes a busy Client read a password every second, and a token every 15 seconds. It then pauses before a rotation
-	// and soon notices withdrawn access. Set it if several processes use the password of a single account.
+	// Watch makes a busy Client reread a password every second, or a token every 15 seconds. The Client can then pause before a
+	// rotation, and soon notices revoked access. Set Watch if several processes use the password of a single account.
 	Watch bool
-	// LoginMayHaveFailed reports whether a response other than 401, such as a SOAP fault, may mean a refused login (default:
-	// never). The Client returns such a response, and verifies the password before it sends it again.
+	// LoginMayHaveFailed reports whether a response other than 401, such as a SOAP fault, may mean a refused login (default: never).
+	// The Client returns such a response to the caller, and verifies the password before using the password again.
 	LoginMayHaveFailed func(*http.Response) bool
 }
 
@@ -98,7 +97,7 @@ type Client struct {
 	held      *heldCredential // nil before the first successful read
 	reading   bool
 	readErr   error         // error of the last read
-	readWait  time.Time     // when requests with a stale credential stop waiting for the running read
+	readWait  time.Time     // when requests stop waiting for the running Vault read and use the stale credential
 	next      time.Time     // earliest time of the next read
 	withdrawn time.Time     // when Vault began to deny access, or zero
 	changed   chan struct{} // closed and replaced whenever the state changes
@@ -115,13 +114,13 @@ type heldCredential struct {
 	stateSince      time.Time // when Vault first reported the current password state
 	end             time.Time // when to stop sending a token; zero for a password
 	accepted        bool      // Oracle has accepted the credential
-	forgiven        bool      // Forgive overrides the current password state
+	forgiven        bool      // Forgive was called, so the password state from Vault is ignored
 	inFlight        int       // number of requests that wait for a response
 	unansweredSince time.Time // when inFlight last rose from zero
 	refusedAt       time.Time // when Oracle refused the credential, or zero
-	noReplacement   bool      // a read after the refusal returned no replacement
+	noReplacement   bool      // Vault had no replacement for the refused credential
 	fresh           bool      // the token replaced a refused one
-	strikes         int       // failed logins since the last accepted one
+	strikes         int       // number of failed logins since the last successful login
 	suspects        []string  // paths that answered 401 since refusedAt
 	probe           probeState
 }
@@ -165,8 +164,8 @@ func (c *Client) HTTP() *http.Client {
 	return &http.Client{Transport: c, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 }
 
-// Credential returns the current credential, and reads Vault if necessary. If Oracle has just refused the last one, it waits
-// for another for up to RotationWait, and then fails with ErrRefused.
+// Credential returns the current credential, and reads Vault if necessary. If Oracle has just refused the credential, the call waits
+// up to RotationWait for a replacement, and then fails with ErrRefused.
 func (c *Client) Credential(ctx context.Context) (Credential, error) {
 	held, err := c.current(ctx, "")
 	if err != nil {
@@ -190,8 +189,8 @@ func (c *Client) current(ctx context.Context, path string) (*heldCredential, err
 	}
 }
 
-// Forgive lets one request try a refused credential again. Call it only if you know that the credential is valid, such as after
-// an account was unlocked. Oracle's API may refuse it for up to an hour after that, and may count each failed login.
+// Forgive lets one request try a refused credential again. Call it only if you know that the credential is valid, such as after an
+// account was unlocked. Oracle's API may still refuse logins for up to an hour after an unlock, and may count each failure.
 func (c *Client) Forgive() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -213,7 +212,7 @@ func (c *Client) source() string {
 	return c.options.Path + " or " + c.options.Fallback
 }
 
-// broadcast wakes all goroutines that wait for a state change. The lock is held.
+// broadcast wakes all goroutines that wait for a state change. The caller must hold c.mu.
 func (c *Client) broadcast() {
 	close(c.changed)
 	c.changed = make(chan struct{})

@@ -13,11 +13,10 @@ import (
 
 // Credential is a user with an access token or a password, as read from token/ or creds/.
 type Credential struct {
-	// ServerURL is the pod's address without a path. RESTAPIURL is the base address of its REST resources and ends with a
-	// slash.
+	// ServerURL is the pod's URL without a path. RESTAPIURL is the base URL of its REST resources and ends with a slash.
 	ServerURL, RESTAPIURL string
 	Username              string
-	// Password is empty if there is a token. Use BasicAuth to notice that.
+	// Password is empty if the credential is a token. BasicAuth returns an error in that case.
 	Password Password
 	// Token is the access token, empty if there is a password. It has the type Password, so that it cannot be printed either.
 	Token Password
@@ -25,8 +24,8 @@ type Credential struct {
 	Expires time.Time
 	// Timeout is the limit for one request, including reading the answer. The Client enforces it.
 	Timeout time.Duration
-	// RetryAttempts is how often the application should repeat a request after a temporary failure, but never after a 401 or
-	// 403. The Client does not do that.
+	// RetryAttempts is how many times the application should retry a request after a temporary failure, but never after a 401 or 403.
+	// The Client leaves these retries to the application.
 	RetryAttempts int
 	// Modules are the codes of the selected finance modules, such as GL.
 	Modules []string
@@ -34,15 +33,15 @@ type Credential struct {
 	Version int
 	// LastVaultRotation is when this user name and password became current. It is zero with a token.
 	LastVaultRotation time.Time
-	// TTL is how long after reading to read again: between a minute and an hour for a password, or 0 if the engine cannot rotate
-	// it. For a token it is two thirds of its remaining lifetime.
+	// TTL is how long to cache the credential. For a password it is between a minute and an hour, or 0 if the engine cannot rotate the
+	// password. For a token it is two thirds of the remaining lifetime.
 	TTL time.Duration
 
 	life  time.Duration // full lifetime of a token
 	state passwordState
 }
 
-// passwordState is password_state of creds/. It is empty for a token, and if the engine does not report it.
+// passwordState is the password_state field of Vault's creds/ path. It is empty for a token, or if the engine omits the field.
 type passwordState string
 
 const (
@@ -72,7 +71,7 @@ func (c Credential) olderThan(other Credential) bool {
 	return !c.byToken() && c.Version < other.Version && c.LastVaultRotation.Before(other.LastVaultRotation)
 }
 
-// serves reports whether address is on the credential's server.
+// serves reports whether the URL has the same scheme, host and port as c.ServerURL.
 func (c Credential) serves(address *url.URL) bool {
 	server, err := url.Parse(c.ServerURL)
 	return err == nil && strings.EqualFold(address.Scheme, server.Scheme) && strings.EqualFold(address.Hostname(), server.Hostname()) &&

@@ -2,14 +2,13 @@
 // after a rotation. An application that imports it needs a Vault token that may read one path, and nothing else of this
 // project.
 //
-// A Client is an http.RoundTripper. It reads the credential when it is first needed and again before it ends, and sends
-// it to its own server only. When Oracle refuses it (401), the Client reads Vault again and repeats the request once,
-// with another credential or not at all. It does not renew Vault's token, and does not repeat a request for any other
-// reason, because only the application knows what may be sent twice.
+// A Client is an http.RoundTripper. It reads the credential on first use and again before the ttl ends. It sends the credential only
+// to the server that Vault names. After a 401 from Oracle, the Client reads Vault again, and retries once if it gets another
+// credential. It never retries for other reasons, because only the application knows what may be sent twice. It does not renew the
+// Vault token.
 //
-// Invariant: no request is sent with a refused credential until it is verified, and at most Options.MaxInFlight requests are
-// under way with one.
-// Oracle locks an account after about five refused logins in a row, for everybody who uses it.
+// Invariant: a refused credential is not used for requests until it is verified, and at most Options.MaxInFlight requests are in
+// flight per credential. Oracle locks an account after about five refused logins in a row, for everybody who uses it.
 //
 //	oracle, err := client.New(client.Options{Vault: vault.Logical(), Path: "oracle-financials/token/gl-prod"})
 //	...
@@ -19,14 +18,14 @@
 //
 // # Tokens and passwords
 //
-// Options.Path decides which one is used: token/NAME or creds/NAME. It is not known whether Oracle also locks an account after
-// refused tokens. So the Client limits both:
+// Options.Path selects a token (token/NAME) or a password (creds/NAME). It is not known whether Oracle also locks an account after
+// refused tokens, so the Client takes precautions with both:
 //
-//   - It sends no password that Vault knows to be refused or replaced.
+//   - It does not send a password that Vault knows to be refused or replaced.
 //   - After a 401 it finds out whether the credential or the path is at fault: by a check in Vault, or else by one short request
-//     to another resource. A path that refuses a valid credential is held alone (PathHeldError).
-//   - A refused token is replaced by a fresh one, once. If Oracle refuses that
-//     too before its ttl ends, the Client sends no token of this user for an hour, and then one an hour.
+//     to another resource. A path that refuses a valid credential is blocked for a while (PathHeldError).
+//   - A refused token is replaced once. If Oracle also refuses the replacement before its ttl ends, the Client stops sending
+//     this user's tokens for an hour. After that it tries one token per hour.
 //   - It limits the requests that wait for an answer (Options.MaxInFlight). The limit is higher with tokens, because the old
 //     token stays valid when the next one is read.
 //   - It sends only one request with a new credential until Oracle has accepted it, or two seconds have passed. This does
@@ -34,6 +33,6 @@
 //   - It waits for the next password during a rotation (Options.RotationWait). For a fresh token it waits only while Vault
 //     does not answer.
 //
-// If Vault or the identity domain is down, the Client uses the last token until it expires. After that, requests fail with
-// Vault's error. If Vault answers that the permission or the integration is gone, they fail from that read on.
+// If Vault or the identity domain is down, the Client uses the last token until it expires. After that, requests fail with Vault's
+// error. Once Vault reports that the permission or the integration is gone, requests fail even if the token is valid.
 package client

@@ -14,7 +14,6 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// errNotFound means that Vault has no data at a path.
 var errNotFound = errors.New("it holds no credential: check the path and the integration's name")
 
 // vaultWithArguments is a Vault that accepts query parameters such as min_ttl, as Vault's own client does.
@@ -22,8 +21,8 @@ type vaultWithArguments interface {
 	ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error)
 }
 
-// fetch reads Path, and then Fallback if the integration lacks the kind of credential that Path serves. withdrawn reports whether
-// the error is a denial by Vault rather than an outage.
+// fetch reads Options.Path, or Options.Fallback if the integration has no credential at the first path. The boolean result is true
+// if the error is a denial by Vault rather than an outage.
 func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credential, withdrawn bool, err error) {
 	got, err = c.fetchPath(ctx, c.options.Path, arguments)
 	if c.options.Fallback == "" || !lacksCredential(err) {
@@ -39,8 +38,9 @@ func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credentia
 	return got, false, nil
 }
 
-// lacksCredential reports whether the path does not exist, or the integration has no signer or no password. A signer that does not
-// allow the user also answers 400, and must not lead to the password. Vault's errors have no code, so the text decides.
+// lacksCredential reports whether err means that the path does not exist, or that the integration has no signer or no password.
+// Vault also answers 400 if the signer does not allow the user, and that error must not cause a fallback to the password. Vault's
+// errors have no code, so only the message tells the cases apart.
 func lacksCredential(err error) bool {
 	var answer *api.ResponseError
 	if !errors.As(err, &answer) || answer.StatusCode != http.StatusBadRequest {
@@ -77,7 +77,7 @@ func (c *Client) readPath(ctx context.Context, path string, arguments url.Values
 	return c.options.Vault.ReadWithContext(ctx, path)
 }
 
-// arguments returns the parameters of the next read. The engine ignores those that a path does not have. The lock is held.
+// arguments returns the query for the next Vault read. The engine ignores parameters that do not apply. The caller must hold c.mu.
 func (c *Client) arguments(now time.Time) url.Values {
 	arguments := url.Values{"watch": {"true"}}
 	if minTTL := c.minTTL(now); minTTL > 0 {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 )
 
-// redacted is printed in place of a Password.
 const redacted = "[redacted]"
 
 // A Password is a string that package fmt, encoders and loggers cannot print. The zero value is the empty password.

@@ -8,10 +8,10 @@ import (
 )
 
 const (
-	// A hold doubles with each refusal, from firstHold to longestHold.
+	// A path that answers 401 is blocked for firstHold. The time doubles with each further 401, up to longestHold.
 	firstHold   = time.Minute
 	longestHold = time.Hour
-	// pathsPerService is the number of held paths at which their whole service is held.
+	// pathsPerService is how many paths of one service must be blocked before the whole service is blocked.
 	pathsPerService = 3
 	maxHolds        = 1000
 )
@@ -32,7 +32,7 @@ func (e *PathHeldError) Error() string {
 // Unwrap returns ErrRefused.
 func (e *PathHeldError) Unwrap() error { return ErrRefused }
 
-// HeldPaths returns the paths that are held after a 401, with the end of each hold.
+// HeldPaths returns the URL paths that are blocked after a 401, with the time at which each block ends.
 func (c *Client) HeldPaths() map[string]time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -45,7 +45,7 @@ func (c *Client) HeldPaths() map[string]time.Time {
 	return held
 }
 
-// pathHolds maps a path to its latest hold. A successful request removes the entry.
+// pathHolds records how long each URL path is blocked after a 401. A successful request removes the path's entry.
 type pathHolds map[string]pathHold
 
 type pathHold struct {
@@ -62,7 +62,7 @@ func (p pathHolds) hold(path string, now time.Time) {
 	p[path] = pathHold{serviceOf(path), now.Add(length), length}
 }
 
-// until returns the end of the hold on path or on its service, or zero if there is none.
+// until returns when requests to path may resume, or the zero time if neither the path nor its service is blocked.
 func (p pathHolds) until(path string, now time.Time) time.Time {
 	if end := p[path].end; now.Before(end) {
 		return end

@@ -38,7 +38,7 @@ func (c *Client) tryCurrent(ctx context.Context, path string, now time.Time) (*h
 	return nil, nil, c.refusal(now)
 }
 
-// refresh starts a read of Vault if one is due and none is running. The lock is held.
+// refresh starts a read of Vault if one is due and none is running. The caller must hold c.mu.
 func (c *Client) refresh(ctx context.Context, now time.Time) {
 	if !c.due(now) || c.reading || now.Before(c.next) {
 		return
@@ -55,12 +55,12 @@ func (c *Client) refresh(ctx context.Context, now time.Time) {
 	go c.read(context.WithoutCancel(ctx), c.arguments(now)) // other requests need the answer even if this one is canceled
 }
 
-// awaitsRead reports whether the credential is so old that requests wait for the running read. The lock is held.
+// awaitsRead reports whether requests must wait for the running Vault read to refresh a stale credential. The caller must hold c.mu.
 func (c *Client) awaitsRead(now time.Time) bool {
 	return c.reading && now.Sub(c.held.readAt) >= c.lifetime() && now.Before(c.readWait)
 }
 
-// refusal returns an ErrRefused that names the credential and the end of any hold. The lock is held.
+// refusal wraps ErrRefused with the credential's source and, if known, the time when requests resume. The caller must hold c.mu.
 func (c *Client) refusal(now time.Time) error {
 	if hold := c.refused.hold(c.held.Credential); now.Before(hold) {
 		return fmt.Errorf("no token of %s from %s is sent until %s: %w", c.held.Username, c.source(), hold.UTC().Format(time.RFC3339), ErrRefused)
@@ -74,8 +74,8 @@ func (c *Client) refusal(now time.Time) error {
 	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.source(), ErrRefused)
 }
 
-// due reports whether to read Vault again: after three quarters of a password's lifetime, or two thirds of a token's, which equals
-// its ttl. The lock is held.
+// due reports whether to read Vault again. A password is reread after three quarters of c.lifetime(). A token is reread after two
+// thirds, which normally equals its ttl. The caller must hold c.mu.
 func (c *Client) due(now time.Time) bool {
 	if !c.usable(now) {
 		return true
@@ -87,17 +87,17 @@ func (c *Client) due(now time.Time) bool {
 	return now.Sub(c.held.readAt) >= again
 }
 
-// usable reports whether there is a credential that may be sent. The lock is held.
+// usable reports whether there is a credential that may be sent. The caller must hold c.mu.
 func (c *Client) usable(now time.Time) bool {
 	return c.served(now) && !c.held.refused()
 }
 
-// served reports whether Vault's last answer allows sending the credential. The lock is held.
+// served reports whether Vault's last answer allows sending the credential. The caller must hold c.mu.
 func (c *Client) served(now time.Time) bool {
 	return c.held != nil && c.withdrawn.IsZero() && !c.held.withheld() && (c.held.end.IsZero() || now.Before(c.held.end))
 }
 
-// lifetime returns how long the result of the last read may be used. The lock is held.
+// lifetime returns how long the result of the last read may be used. The caller must hold c.mu.
 func (c *Client) lifetime() time.Duration {
 	lifetime, watched := c.held.TTL, watchedPassword
 	switch {
@@ -116,9 +116,9 @@ func (c *Client) lifetime() time.Duration {
 	return lifetime
 }
 
-// minTTL returns the min_ttl for the next read, or 0 for the engine's default. Normally it is half a token's lifetime, which leaves
-// a reserve for outages of Vault or the identity domain. After a refusal it is the maximum, which forces a new token, unless the
-// user's tokens are on hold. The lock is held.
+// minTTL returns min_ttl for the next Vault read, or 0 for the engine's default. It normally asks for half a token's lifetime, as a
+// reserve for outages of Vault or the identity domain. After Oracle refuses a token, it asks for the maximum to force a new token,
+// unless all of the user's tokens are blocked. The caller must hold c.mu.
 func (c *Client) minTTL(now time.Time) time.Duration {
 	switch {
 	case c.held == nil || !c.held.byToken() || now.Before(c.refused.hold(c.held.Credential)):
@@ -129,7 +129,7 @@ func (c *Client) minTTL(now time.Time) time.Duration {
 	return min(c.held.life/2, longestMinTTL)
 }
 
-// wait returns a function that blocks until the state changes or, if timeout is positive, until it elapses. The lock is held.
+// wait returns a function that blocks until the state changes or a positive timeout elapses. The caller must hold c.mu.
 func (c *Client) wait(timeout time.Duration) waitFunc {
 	changed := c.changed
 	return func(ctx context.Context) error {
@@ -150,7 +150,6 @@ func (c *Client) wait(timeout time.Duration) waitFunc {
 	}
 }
 
-// read reads Vault once and applies the answer.
 func (c *Client) read(ctx context.Context, arguments url.Values) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
@@ -174,7 +173,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values) {
 	case taken && c.usable(now):
 		c.next = time.Time{} // the credential's age determines the next read
 	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noReplacement:
-		c.next = time.Time{} // this read did not report the refusal
+		c.next = time.Time{} // this read began before Oracle's refusal, so read again now to tell Vault
 	case c.awaitsAnother(now), !c.usable(now) && !c.held.refused():
 		c.next = now.Add(fastPoll)
 	default:
@@ -184,15 +183,15 @@ func (c *Client) read(ctx context.Context, arguments url.Values) {
 	c.broadcast()
 }
 
-// update stores a credential from Vault. It returns false if it keeps the current one, because got is older or was refused. The
-// lock is held.
+// update caches a credential from Vault. It returns false and ignores the credential if that is an older password, or a renewed
+// token that Oracle has already refused. The caller must hold c.mu.
 func (c *Client) update(got Credential, began, now time.Time) bool {
 	switch {
 	case c.held != nil && got.olderThan(c.held.Credential):
 		return false // keep the newer password until Oracle refuses it
 	case c.held != nil && got.same(c.held.Credential):
 		c.held.update(got, began, now) // refresh settings such as ttl and timeout
-		// A new password may still arrive. For a token, the read already demanded a new one, so waiting is pointless.
+		// Stop waiting if Vault returned the refused token although the read asked for a new token. A new password may still arrive.
 		c.held.noReplacement = c.held.noReplacement || got.byToken() && !began.Before(c.held.refusedAt)
 	case c.held != nil && !c.held.refused() && got.renews(c.held.Credential):
 		if c.refused.contains(got) {
@@ -207,20 +206,20 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 	return true
 }
 
-// replace makes got the current credential. The lock is held.
+// replace switches to a different credential. The caller must hold c.mu.
 func (c *Client) replace(got Credential, began, now time.Time) {
 	next := &heldCredential{fresh: c.held.refused() && got.renews(c.held.Credential)}
 	next.update(got, began, now)
 	if c.refused.contains(got) || now.Before(c.refused.hold(got)) {
 		next.refusedAt, next.noReplacement, next.probe = began, true, probeSpent // the refusal is already known, so requests need not wait
-		if next.fresh && c.held.probe < probeRunning {                           // the token was renewed before its refusal was examined
+		if next.fresh && c.held.probe < probeRunning {                           // the previous token was never probed, so probe the new token
 			next.suspects, next.probe = c.held.suspects, probeReady
 		}
 	}
 	c.held = next
 }
 
-// awaitsAnother reports whether requests wait for the next read, because it may bring a usable credential. The lock is held.
+// awaitsAnother reports whether requests should wait for Vault to return a usable credential. The caller must hold c.mu.
 func (c *Client) awaitsAnother(now time.Time) bool {
 	switch h := c.held; {
 	case h == nil || c.options.RotationWait < 0:

@@ -13,7 +13,7 @@ type refusals []refusal
 
 type refusal struct {
 	Credential
-	hold time.Time // end of the hold on all tokens of this user, or zero
+	hold time.Time // no token of this user is sent before this time; may be zero
 }
 
 func (r refusals) with(refused Credential, hold time.Time) refusals {
@@ -21,7 +21,6 @@ func (r refusals) with(refused Credential, hold time.Time) refusals {
 	return r[max(0, len(r)-maxRefusals):]
 }
 
-// contains reports whether got was refused.
 func (r refusals) contains(got Credential) bool {
 	for _, old := range r {
 		if got.same(old.Credential) {
@@ -31,7 +30,7 @@ func (r refusals) contains(got Credential) bool {
 	return false
 }
 
-// hold returns the end of the latest hold on the tokens of got's user, or zero if there is none.
+// hold returns the time until which all tokens of the credential's user are blocked, or the zero time if they never were.
 func (r refusals) hold(got Credential) time.Time {
 	var last time.Time
 	for _, old := range r {
@@ -42,7 +41,7 @@ func (r refusals) hold(got Credential) time.Time {
 	return last
 }
 
-// without forgets the refusal of a credential, and ends the hold on its user's tokens.
+// without removes a credential from the list, and unblocks the tokens of its user.
 func (r refusals) without(valid Credential) refusals {
 	for i := range r {
 		if valid.renews(r[i].Credential) {

@@ -27,7 +27,6 @@ func (c Credential) BasicAuth() (username, password string, err error) {
 	return c.Username, c.Password.Reveal(), nil
 }
 
-// authorize sets the request's Authorization header.
 func (c Credential) authorize(request *http.Request) {
 	if c.byToken() {
 		request.Header.Set("Authorization", "Bearer "+c.Token.Reveal())

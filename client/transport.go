@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// drainLimit is how much of a refusal's body is read so that its connection can be used again.
+// drainLimit is how many bytes of an unwanted response body are read so that the connection can be reused.
 const drainLimit = 64 << 10
 
 // errSuperseded means that the credential was refused or replaced while a request waited to be sent.
@@ -46,8 +46,8 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	return c.send(again, fresh, credential)
 }
 
-// successor waits for a replacement of the refused credential and acquires a slot for it. If Oracle refuses the replacement for
-// another request first, successor keeps waiting, because this request has not used its retry.
+// successor waits for a replacement of the refused credential, and then calls acquireSlot. If another request gets a 401 with the
+// replacement in the meantime, successor keeps waiting, because this request has not been retried yet.
 func (c *Client) successor(request *http.Request, used *heldCredential) (*heldCredential, Credential, bool) {
 	for {
 		fresh, err := c.current(request.Context(), pathOf(request.URL))
@@ -61,7 +61,7 @@ func (c *Client) successor(request *http.Request, used *heldCredential) (*heldCr
 	}
 }
 
-// firstTry waits for a slot and sends the request with the current credential.
+// firstTry sends the request with the current credential as soon as MaxInFlight allows.
 func (c *Client) firstTry(request *http.Request) (*http.Response, *heldCredential, error) {
 	for {
 		held, err := c.current(request.Context(), pathOf(request.URL))
@@ -80,7 +80,7 @@ func (c *Client) firstTry(request *http.Request) (*http.Response, *heldCredentia
 	}
 }
 
-// send sends a request that has acquired a slot, and records whether Oracle accepted the credential.
+// send sends a request and records whether Oracle accepted the credential. The caller must have called acquireSlot.
 func (c *Client) send(request *http.Request, held *heldCredential, credential Credential) (*http.Response, error) {
 	limit, cancel := c.withTimeout(request.Context(), credential.Timeout)
 	sent := request.Clone(limit)
@@ -104,7 +104,6 @@ func (c *Client) send(request *http.Request, held *heldCredential, credential Cr
 	return response, nil
 }
 
-// withTimeout applies the credential's timeout to ctx, unless Options.NoTimeout is set.
 func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	if c.options.NoTimeout {
 		return context.WithCancel(ctx)
@@ -112,8 +111,9 @@ func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (contex
 	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no answer within the credential's timeout of %s: %w", timeout, context.DeadlineExceeded))
 }
 
-// preventReplay keeps http.Transport from repeating a request with an idempotency key after a broken connection. Oracle is not
-// known to honor the key. The Transport repeats only a body that it can get again, and looks only for the canonical names.
+// preventReplay keeps http.Transport from retrying a request with an idempotency key after a broken connection. Oracle is not known
+// to honor the key. Clearing GetBody prevents the retry if there is a body. Otherwise the header name is changed to lower case,
+// because the Transport looks only for the canonical name.
 func preventReplay(request *http.Request) {
 	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
 		values, found := request.Header[name]
@@ -190,7 +190,7 @@ func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 	return max(1, min(most-held.strikes, 1<<min(now.Sub(held.unansweredSince)/refusalTime, maxDoublings)))
 }
 
-// releaseSlot records the result of a request. status is 0 if there was no response.
+// releaseSlot undoes acquireSlot and records the result of the request. The status is 0 if there was no response.
 func (c *Client) releaseSlot(held *heldCredential, path string, status int, doubted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// A 401 means either that the credential is invalid, or that one service does not accept it. The Client stops sending and finds
-// out which. It asks Vault first, because one login of the engine informs every process. If Vault has no verdict and another
-// path is wanted, it sends one short request of its own: the probe.
+// A 401 means either that the credential is invalid, or that one service does not accept it. The Client pauses to find out which. It
+// asks Vault first, because one test login by the engine answers the question for every process. If Vault cannot tell, and a request
+// for another path is waiting, the Client tests the credential with a short request: the probe.
 
-// probeTimeout bounds the probe, for which other requests wait.
+// probeTimeout limits the request that tests a refused credential. Other requests wait for that test.
 const probeTimeout = 10 * time.Second
 
-// probeState is the progress of the probe after a refusal.
+// probeState is the progress of the probe, the single request that tests a refused credential.
 type probeState int
 
 const (
@@ -26,16 +26,16 @@ const (
 	probeSpent
 )
 
-// refuse records a failed login. path is empty if the response was not a 401. The lock is held.
+// refuse records a failed login. The path is empty if the response was not a 401. The caller must hold c.mu.
 func (c *Client) refuse(held *heldCredential, path string, now time.Time) {
 	if !c.paths.until(path, now).IsZero() {
-		return // a late answer from a path that is known to refuse
+		return // a late 401 from a path that is already blocked
 	}
 	held.strikes++
 	if !held.refused() {
 		held.refusedAt, held.noReplacement, held.suspects, held.probe = now, false, nil, probeAfterRead
 		var hold time.Time
-		if held.fresh { // this token replaced a refused one, so a third would fail too
+		if held.fresh { // Oracle has refused two tokens in a row, so a third would fail too
 			hold = now.Add(tokenHold)
 		}
 		c.refused = c.refused.with(held.Credential, hold)
@@ -48,7 +48,8 @@ func (c *Client) refuse(held *heldCredential, path string, now time.Time) {
 	}
 }
 
-// applyVerdict applies a read that began after the refusal. The lock is held.
+// applyVerdict handles a Vault read that began after Oracle refused the credential. If Vault has verified the password, requests
+// resume. Otherwise the Client may test the credential itself. The caller must hold c.mu.
 func (c *Client) applyVerdict(answered bool, now time.Time) {
 	switch {
 	case answered && c.held.state == stateVerified:
@@ -58,11 +59,11 @@ func (c *Client) applyVerdict(answered bool, now time.Time) {
 	}
 }
 
-// resume holds the paths that answered 401, and lets all other requests go on. The lock is held.
+// resume blocks the paths that answered 401, and lets requests to all other paths continue. The caller must hold c.mu.
 func (c *Client) resume(verified bool, now time.Time) {
 	h := c.held
 	if verified && now.Sub(h.refusedAt) > longestHold {
-		h.suspects = nil // a login so much later shows that an outage has ended, not that the path was the cause
+		h.suspects = nil // recovery took so long that the 401s came from an outage, so do not block these paths
 	}
 	for _, path := range h.suspects {
 		c.paths.hold(path, now)
@@ -74,7 +75,8 @@ func (c *Client) resume(verified bool, now time.Time) {
 	}
 }
 
-// mayProbe reports whether a request for path justifies the probe, and the login budget allows it. The lock is held.
+// mayProbe reports whether to test the refused credential for a request to path. The path must not have answered 401, and another
+// failed login must not risk locking the account. The caller must hold c.mu.
 func (c *Client) mayProbe(path string, now time.Time) bool {
 	h := c.held
 	if !h.refused() || h.probe != probeReady || !c.served(now) {
@@ -93,7 +95,7 @@ func (h *heldCredential) probeURL() string {
 	return h.ServerURL + "/fscmRestApi/resources/latest/" + resource + "?limit=1&onlyData=true"
 }
 
-// probe tests a refused credential at address.
+// probe tests a refused credential with one GET request to the given URL.
 func (c *Client) probe(ctx context.Context, held *heldCredential, credential Credential, address string) {
 	status := c.status(ctx, credential, address)
 	c.mu.Lock()
@@ -103,7 +105,7 @@ func (c *Client) probe(ctx context.Context, held *heldCredential, credential Cre
 	if status == 0 || status == http.StatusUnauthorized {
 		held.strikes++
 	}
-	// 403 is an accepted login without the privilege. After an answer that proves nothing, the next request is the test.
+	// A 403 means that the login worked but lacks a privilege. If the probe is inconclusive, the next request tests the credential.
 	verified := isSuccess(status) || status == http.StatusForbidden
 	if held == c.held && held.refused() && (verified || status != http.StatusUnauthorized && held.strikes < passwordsInFlight) {
 		c.resume(verified, time.Now())

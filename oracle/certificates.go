@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// An identity domain trusts a certificate only if it is in both collections and the application refers to it (OCI SDK,
-// identity_domains: OAuthPartnerCertificate, OAuthClientCertificate, App).
+// An identity domain trusts a certificate only if it is stored as both a partner and a client certificate, and the application
+// refers to it (OCI SDK, identity_domains: OAuthPartnerCertificate, OAuthClientCertificate, App).
 const (
 	partnerCertificates = "/admin/v1/OAuthPartnerCertificates"
 	clientCertificates  = "/admin/v1/OAuthClientCertificates"
@@ -52,7 +52,7 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 		answer := c.patchApplication(ctx, directory.Endpoint, auth, certificate.ClientID, map[string]any{
 			"op": "remove", "path": `certificates[certAlias eq "` + certificate.Alias + `"]`,
 		})
-		// The application is gone, or does not name the certificate (RFC 7644, 3.12: noTarget). The two removals below decide.
+		// It is not a failure if the application is gone or does not refer to the certificate (RFC 7644, 3.12: noTarget).
 		if answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest {
 			answer = Answer{Outcome: Rows, Delivery: Answered}
 		}

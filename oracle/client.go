@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// acceptADF asks for ADF's structured errors besides plain JSON (ADF REST guide: without the error type the
-// error body may be unstructured).
+// acceptADF is the Accept header for ADF, Oracle's REST framework. It includes the error media type, because error bodies may
+// otherwise be unstructured (ADF REST guide).
 const acceptADF = "application/json, application/vnd.oracle.adf.resourcecollection+json, application/vnd.oracle.adf.error+json"
 
 // An Endpoint holds the connection settings of a pod or directory.

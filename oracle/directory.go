@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// DirectoryKind is the type of a directory. The list is closed.
+// DirectoryKind is the type of a directory. It is always one of the constants below.
 type DirectoryKind string
 
 // The kinds of directory.
@@ -19,7 +19,7 @@ const (
 // A Directory is a service that manages the users of a pod.
 type Directory struct {
 	Kind     DirectoryKind
-	Endpoint Endpoint // ServerURL is the directory's own address
+	Endpoint Endpoint // Endpoint.ServerURL is the URL of the directory itself
 	Login    Login    // for an identity domain the client's id and secret
 }
 
@@ -33,7 +33,7 @@ const (
 	No       Fact = "no"
 )
 
-// LockReason is why an identity domain locked a user. The list is closed.
+// LockReason is why an identity domain locked a user. It is always one of the constants below.
 type LockReason string
 
 // The reasons of a lock (OCI SDK, identity_domains ExtUserState locked.reason 0 to 5).
@@ -105,7 +105,7 @@ type PasswordRules struct {
 type LookUp struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if no login was needed.
 	Login LoginResult
-	// Answer is the decisive response. Its outcome is Rows if the user was found, and NoRows if there is no such user.
+	// Answer is the response that ended the lookup. Its outcome is Rows if the user was found, and NoRows if there is no such user.
 	Answer Answer
 	Status UserStatus
 }
@@ -113,8 +113,8 @@ type LookUp struct {
 // Answered reports whether the directory either returned the user or said that there is none.
 func (l LookUp) Answered() bool { return l.Answer.Outcome == Rows || l.Answer.Outcome == NoRows }
 
-// LookUp queries a directory for a user. It logs in at most once: a Fusion SCIM request is itself a login, and an identity domain
-// needs one if no token is cached. It sends nothing if the name could alter the filter and match another user.
+// LookUp queries a directory for a user, with at most one login. A Fusion SCIM request is itself a login. An identity domain needs a
+// login only if no token is cached. LookUp sends nothing if the name could alter the SCIM filter and match another user.
 func (c *Client) LookUp(ctx context.Context, directory Directory, username string) LookUp {
 	if reason := filterProblem(username); reason != "" {
 		return LookUp{Login: LoginUnproved, Answer: unsent(reason)}

@@ -37,8 +37,8 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	return status
 }
 
-// expired combines the two attributes that report expiry. Only a true locked.expired counts, because it stays false until the next
-// login (OCI SDK, ExtUserState).
+// expired reports whether the password has expired. It ignores a false locked.expired attribute, because the domain does not set
+// that attribute until the next login (OCI SDK, ExtUserState).
 func expired(lock, password object) Fact {
 	if lock.fact("expired") == Yes {
 		return Yes
@@ -88,7 +88,7 @@ func rulesFrom(policy object) Rules {
 }
 
 // passwordRulesFrom parses a policy's requirements for new passwords (OCI SDK, identity_domains PasswordPolicy). It omits the
-// dictionary, forbidden words, which could contain a credential, and forbidden user attributes, whose values are unknown.
+// dictionary, the forbidden words (they could contain a credential) and the forbidden user attributes (their values are unknown).
 func passwordRulesFrom(policy object) PasswordRules {
 	return PasswordRules{
 		MinLength:        charCount(policy, "minLength"),
@@ -121,8 +121,8 @@ func charCount(o object, name string) int {
 	return int(value)
 }
 
-// characterSet returns the distinct characters of a member, or "" if there are too many. Sorting them also ensures that the result
-// cannot echo a credential.
+// characterSet returns the distinct characters of a JSON string member, or "" if there are too many. The result is sorted, so it
+// cannot reveal a credential that the server echoed.
 func characterSet(o object, name string) string {
 	set := []rune(o.text(name))
 	slices.Sort(set)

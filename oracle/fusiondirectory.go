@@ -34,7 +34,7 @@ func (list userList) fromFusion(answer Answer, auth credential) LookUp {
 	return look
 }
 
-// loginResultOf returns the result of a request with a password. verified means that the body itself proves a successful login.
+// loginResultOf tells whether Oracle accepted a request's password. Set verified if the response body proves a successful login.
 func loginResultOf(answer Answer, verified bool) LoginResult {
 	switch {
 	case verified || answer.Outcome.ProvesLogin():

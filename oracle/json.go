@@ -7,7 +7,8 @@ import (
 
 // An object is a JSON object decoded one member at a time. A missing, null or mistyped member is ignored without affecting the rest.
 //
-// It is a map because struct fields match case-insensitively and would accept DynamoDB's Items and Count.
+// It is a map because encoding/json matches struct fields case-insensitively. A struct would mistake another service's response,
+// such as DynamoDB's Items and Count, for Oracle's items and count.
 type object map[string]json.RawMessage
 
 // objectFrom parses a JSON object. Any other input yields an object without members.
@@ -42,7 +43,6 @@ func (o object) decimal(name string) float64 {
 	return value
 }
 
-// fact returns a boolean member as a Fact.
 func (o object) fact(name string) Fact {
 	switch value, known := member[bool](o, name); {
 	case !known:
@@ -71,7 +71,7 @@ const (
 
 // instant returns an RFC 3339 member in UTC, or the zero time if it is missing or implausible.
 func (o object) instant(name string) time.Time {
-	at, err := time.Parse(time.RFC3339, o.text(name)) // accepts a fraction, too
+	at, err := time.Parse(time.RFC3339, o.text(name)) // also accepts fractional seconds
 	if at = at.UTC(); err != nil || at.Year() < firstYear || at.Year() > lastYear {
 		return time.Time{}
 	}

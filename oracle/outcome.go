@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// An Outcome classifies the result of a request. Callers branch on it, never on message text. The list is closed.
+// An Outcome is one of a fixed set of request results. Callers branch on it, never on message text.
 type Outcome string
 
 // The outcomes of a request.
@@ -21,8 +21,8 @@ const (
 	// Refused is 401, or OAuth's 400 with invalid_client. Basic authentication does not distinguish a wrong or expired password
 	// from a locked, disabled or unknown user.
 	Refused Outcome = "refused"
-	// Forbidden is a 403 that is not HTML: the login works, the privilege is missing, or the caller's
-	// network is not listed in location-based access.
+	// Forbidden is a 403 that is not HTML. The login worked, but either the user lacks a privilege or Oracle's location-based access
+	// control does not list the caller's network.
 	Forbidden Outcome = "forbidden"
 	// NotFound is 404: this pod does not have the resource; it says nothing about the login.
 	NotFound Outcome = "not_found"
@@ -30,9 +30,9 @@ const (
 	Throttled Outcome = "throttled"
 	// Unavailable is any 5xx.
 	Unavailable Outcome = "unavailable"
-	// UnexpectedContent is a response that Oracle's REST layer would not send, such as HTML, a redirect, JSON without the
-	// collection envelope, the wrong user or a truncated body. With NotSent it means an invalid request, such as a user name with a
-	// quote.
+	// UnexpectedContent is a response that Oracle's REST layer would not send, such as HTML, a redirect, JSON without the collection
+	// envelope, the wrong user or a truncated body. If Delivery is NotSent, the request itself was invalid, for example because the
+	// user name contains a quote.
 	UnexpectedContent Outcome = "unexpected_content"
 	// NoConnection means that the DNS lookup failed, or the connection was refused or broke.
 	NoConnection Outcome = "no_connection"
@@ -78,8 +78,8 @@ type Answer struct {
 	RetryAfter time.Duration `json:"-"`
 }
 
-// classify returns the outcome of a response, and any message from parse. If whole is false, the body is truncated, and parse is
-// not called and may be nil.
+// classify returns the outcome of a response, and any message from the parse function. For a truncated body (whole is false), that
+// function is not called and may be nil.
 func classify(
 	status int, header http.Header, body []byte, whole bool, parse func(int, []byte) (Outcome, string),
 ) (Outcome, string) {

@@ -8,18 +8,17 @@ import (
 	"unicode"
 )
 
-// resourcesPath is where the REST resources of Financials live on every pod (Financials REST guide,
-// Quick Start).
+// resourcesPath is the base path of the Financials REST resources on every pod (Financials REST guide, Quick Start).
 const resourcesPath = "/fscmRestApi/resources/"
 
-// documentedVersion is the version segment of every documented Financials path from 20C to 26D.
+// documentedVersion is the version segment of every documented Financials path in Oracle's releases 20C to 26D.
 const documentedVersion = "11.13.18.05/"
 
-// maxProbeLength bounds an operator's own probe; the longest documented one is under 100 characters.
+// maxProbeLength limits the length of a probe URL that an operator configures. Documented probes are under 100 characters.
 const maxProbeLength = 1024
 
-// maxProbeDecodings bounds how often a probe may be percent-encoded over itself. Once is ordinary (a
-// space in a finder), twice happens behind proxies, more is an attempt to hide something.
+// maxProbeDecodings limits the layers of percent-encoding in a probe URL. One layer is normal, as for a space in a query. Two layers
+// occur behind proxies. More layers suggest an attempt to hide something.
 const maxProbeDecodings = 2
 
 // A Plan lists the resources that test a module. They are tried in order until one exists on the pod.
@@ -28,8 +27,8 @@ type Plan struct {
 	Candidates []string // path and query under /fscmRestApi/resources/
 }
 
-// PlanFor returns the plan for a module. A non-empty own, the operator's probe, is the only candidate. Otherwise documented
-// resources come before the names that integrators commonly use, which most pods answer with 404.
+// PlanFor returns the plan for a module. If the operator configured a probe (own), only that resource is tried. Otherwise the plan
+// lists documented resources first, and then names that integrators commonly use but most pods answer with 404.
 func PlanFor(m Module, own string) Plan {
 	if own != "" {
 		return Plan{Module: m, Candidates: []string{own}}
@@ -37,8 +36,8 @@ func PlanFor(m Module, own string) Plan {
 	return Plan{Module: m, Candidates: documentedProbes(m)}
 }
 
-// documentedProbes returns queries for one complete row. They omit the fields parameter, because a pod has been seen to answer it
-// with 500, which made a working login look unreachable. maxAnswer limits the size of the row.
+// documentedProbes returns queries that each read one complete row, whose size is limited by maxAnswer. They omit the "fields"
+// parameter, because a pod has been seen to answer it with 500. That pod appeared unreachable although the login worked.
 func documentedProbes(m Module) []string {
 	var resources []string
 	switch m {
@@ -101,7 +100,7 @@ func ParseProbe(text string) (string, error) {
 	return text, nil
 }
 
-// everyDecoding reports whether good holds for text and for each repeated percent-decoding of it.
+// everyDecoding reports whether good returns true for text and for each repeated percent-decoding of text.
 func everyDecoding(text string, good func(string) bool) bool {
 	for range maxProbeDecodings + 1 {
 		decoded, err := url.PathUnescape(text)

@@ -17,8 +17,8 @@ import (
 const (
 	// maxDetail is the number of characters kept of a server's message.
 	maxDetail = 200
-	// maxEcho is the number of characters searched for a credential. It covers one that starts within maxDetail, even if escaped
-	// twice.
+	// maxEcho is how many characters of a message are searched for a credential. That is enough to find a credential that starts in
+	// the first maxDetail characters, even if the server escaped it twice.
 	maxEcho = 20 * maxDetail
 )
 

@@ -30,13 +30,13 @@ const userAgent = "vault-plugin-secrets-oracle-financials"
 // A request describes an HTTP request and how to interpret its response.
 type request struct {
 	method string
-	place  string // path and query after the endpoint's address
+	place  string // path and query, appended to Endpoint.ServerURL
 	accept string
 	form   string       // URL-encoded body, if any
 	json   secret.Value // JSON body, if any; it may contain a password
 	auth   credential
-	// parse classifies a complete JSON response whose status (such as 200 or 400) is not decisive. It may also return a message to
-	// replace a misleading one from the server.
+	// parse classifies a complete JSON response if the status alone, such as 200 or 400, does not determine the outcome. It may also
+	// return a message to show in place of the server's misleading message.
 	parse func(status int, body []byte) (Outcome, string)
 	// override, if not nil, receives the raw response and returns the final outcome.
 	override func(response reply, outcome Outcome) Outcome
@@ -54,7 +54,7 @@ type reply struct {
 
 // A credential authenticates a request. A token takes precedence over the login, and the zero value is anonymous.
 type credential struct {
-	login       Login // with a token, the login that obtained it, kept for redaction
+	login       Login // if token is set, the login that obtained the token, used only to redact messages
 	token       secret.Value
 	newPassword secret.Value // the new password being set, kept for redaction
 	// signed holds the assertions in the request's form, kept for redaction.
@@ -138,7 +138,6 @@ func (r request) outgoing(ctx context.Context, serverURL string) (*retryablehttp
 	return outgoing, nil
 }
 
-// body returns the request body and its media type.
 func (r request) body() (content any, mediaType string) {
 	switch {
 	case r.form != "":
@@ -154,7 +153,6 @@ func unsent(detail string) Answer {
 	return Answer{Outcome: UnexpectedContent, Delivery: NotSent, Detail: detail}
 }
 
-// read converts an HTTP response to an Answer.
 func (r request) read(response *http.Response) Answer {
 	defer response.Body.Close()
 	status, header := response.StatusCode, response.Header

@@ -13,7 +13,6 @@ import (
 	"github.com/hashicorp/go-retryablehttp"
 )
 
-// retries holds the retry state of one request.
 type retries struct {
 	trip     *roundTrip
 	isLogin  bool // the request carries a password or a client's secret
@@ -43,8 +42,7 @@ func (r *retries) isRetryable(err error) bool {
 	return !isTLSFailure(err) && !errors.Is(err, errTooLate)
 }
 
-// backoff implements retryablehttp.Backoff. It returns the delay computed by check: Retry-After if present, or else an exponential
-// backoff.
+// backoff implements retryablehttp.Backoff. It returns the delay that r.check computed from Retry-After or by exponential backoff.
 func (r *retries) backoff(time.Duration, time.Duration, int, *http.Response) time.Duration {
 	return r.wait
 }

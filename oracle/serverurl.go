@@ -27,8 +27,7 @@ var (
 	hostPattern = regexp.MustCompile(`^[a-z0-9_.*:-]+$`)
 )
 
-// ParseServerURL returns the canonical form of a server's address: https, a lower-case host, no path, and the port unless it is
-// 443. It is idempotent.
+// ParseServerURL returns a canonical server URL: https, a lower-case host, the port unless it is 443, and no path. It is idempotent.
 func ParseServerURL(text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if scheme, _, found := strings.Cut(text, "://"); found && !strings.EqualFold(scheme, "https") {

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// A SetResult tells whether a directory changed a password. The list is closed.
+// A SetResult tells whether a directory changed a password. It is always one of the constants below.
 type SetResult string
 
 // The values of a SetResult.
@@ -37,12 +37,12 @@ func SetResults() []SetResult {
 type Setting struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if a cached token was used.
 	Login LoginResult
-	// Answer is the decisive response, with the outcome Rows on success. Its Detail contains no password or other secret.
+	// Answer is the response that determined Result. Its outcome is Rows on success. Its Detail never contains a secret.
 	Answer Answer
 	Result SetResult
 }
 
-// SetPassword changes a user's password in a directory. userID is the Status.ID that LookUp returned for username.
+// SetPassword changes a user's password in a directory. The userID must be the Status.ID that LookUp returned for username.
 //
 // The change is repeated only if an identity domain rejects the cached token, in which case nothing was set. SetPassword logs in at
 // most once.
@@ -79,8 +79,8 @@ func (c *Client) SetPasswordByToken(
 	return setting, true
 }
 
-// settingProblem returns the reason why the arguments are invalid, or "". userID becomes part of a URL, so it must be a single path
-// segment and contain no secret.
+// settingProblem returns the reason why the arguments are invalid, or "". The user ID becomes part of a URL, so it must be a single
+// path segment and must not contain a secret.
 func settingProblem(directory Directory, userID, username string, password secret.Value) string {
 	if reason := filterProblem(username); reason != "" {
 		return reason
@@ -103,7 +103,7 @@ const (
 	// domainChangerPath sets a given password, whereas UserPasswordResetter sets a random one (REST API for Identity Domains, OCI
 	// IAM).
 	domainChangerPath = "/admin/v1/UserPasswordChanger/"
-	// The schemas of the request bodies. Fusion's predates RFC 7643.
+	// The schemas of the request bodies. Fusion's schema name predates RFC 7643.
 	fusionUserSchema    = "urn:scim:schemas:core:2.0:User"
 	domainChangerSchema = "urn:ietf:params:scim:schemas:oracle:idcs:UserPasswordChanger"
 )
@@ -180,7 +180,8 @@ func (c *Client) setByToken(
 	return setting
 }
 
-// set sends a request without retries. Password history would reject a retry, making a successful change look like a failure.
+// set sends a password change without retries. If the first attempt had succeeded, Oracle would reject a retry as password reuse,
+// and the change would appear to have failed.
 func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID string) Setting {
 	endpoint.RetryAttempts = 0
 	setting := Setting{Result: SetUnknown}
@@ -223,8 +224,8 @@ func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 
 // setting returns the SetResult of a response, given its outcome from classify.
 //
-// A 4xx status means that nothing changed, with two exceptions: a proxy may replace any response with its own 400 or 403 page, and
-// 408 may mean a late response. An HTML 401 is reliable, because identity domains always answer 401 that way.
+// A 4xx status means that nothing changed, with two exceptions. A proxy may replace any response with its own 400 or 403 page, and a
+// 408 may only mean that the response was late. A 401 is trusted even in HTML, because identity domains always send it as HTML.
 func (r reply) setting(outcome Outcome) SetResult {
 	switch {
 	case outcome == Rows, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// A LoginResult tells whether Oracle accepted a login. The list is closed.
+// A LoginResult tells whether Oracle accepted a login. It is always one of the constants below.
 type LoginResult string
 
 // The values of a LoginResult.
@@ -22,7 +22,7 @@ const (
 	LoginUnproved LoginResult = "unproved"
 )
 
-// A ModuleResult tells whether the user can read a module. The list is closed.
+// A ModuleResult tells whether the user can read a module. It is always one of the constants below.
 type ModuleResult string
 
 // The values of a ModuleResult.
@@ -59,7 +59,7 @@ func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, pla
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }
 
-// SurveyByToken is Survey with an access token in place of a password. It spends no login.
+// SurveyByToken is like Survey, but sends an access token instead of a password. Its requests do not count as logins.
 func (c *Client) SurveyByToken(ctx context.Context, endpoint Endpoint, token secret.Value, plans []Plan) Findings {
 	return c.survey(ctx, endpoint, credential{token: token}, plans)
 }
@@ -88,7 +88,7 @@ type survey struct {
 	ended    bool
 }
 
-// module walks one module's candidates until one exists on the pod.
+// module requests the plan's resources in order until one exists on the pod, and records the module's result.
 func (s *survey) module(plan Plan) {
 	finding := Finding{Module: plan.Module, Result: Missing}
 	for _, resource := range plan.Candidates {
@@ -111,8 +111,8 @@ func findingOf(module Module, probe string, answer Answer) Finding {
 	return Finding{Module: module, Result: resultOf(answer), HTTPStatus: answer.HTTPStatus, Probe: probe, Detail: answer.Detail}
 }
 
-// shouldTryNext reports whether to try the module's next candidate. 404 means that the pod lacks the resource, and 400 that the
-// resource requires a finder, as ledgerBalances does.
+// shouldTryNext reports whether to try the module's next resource. A 404 means that the pod lacks the resource. A 400 means that the
+// resource requires a "finder" query parameter, as ledgerBalances does.
 func shouldTryNext(answer Answer) bool {
 	return answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest
 }

@@ -23,7 +23,6 @@ const (
 	maxTokenLife = 24 * time.Hour
 )
 
-// An issuedToken is an access token with its lifetime.
 type issuedToken struct {
 	token secret.Value
 	life  time.Duration // 0 if unknown
@@ -72,8 +71,7 @@ func tokenRequest(login Login, grant *issuedToken) request {
 	}
 }
 
-// parseToken reads the answer of a token endpoint (RFC 6749, 5.1 and 5.2). 400 with invalid_client is the same
-// refusal as 401.
+// parseToken parses a token endpoint's response (RFC 6749, 5.1 and 5.2). It treats a 400 with invalid_client like a 401.
 func parseToken(status int, body []byte) (issuedToken, Outcome) {
 	value := objectFrom(body)
 	if status == http.StatusBadRequest && value.text("error") == "invalid_client" {
@@ -121,7 +119,7 @@ func tokenLoginResult(answer Answer) LoginResult {
 const (
 	// tokenMargin is how long before its expiry a token stops being used. It covers one lookup plus clock skew.
 	tokenMargin = 2 * time.Minute
-	// maxTokens bounds the tokens kept, one per client of a domain. A mount has a handful.
+	// maxTokens limits the cache, which holds one token per OAuth client. A mount normally has only a few clients.
 	maxTokens = 256
 )
 
@@ -131,10 +129,10 @@ type tokens struct {
 	slots map[tokenOwner]*tokenSlot
 }
 
-// A tokenOwner is the cache key of a token. The secret is compared separately, because a key could be printed.
+// A tokenOwner identifies an OAuth client in the token cache. It omits the client secret, because a map key could be printed.
 type tokenOwner struct{ url, clientID, caCert string }
 
-// A tokenSlot holds one owner's token and the lock for fetching it.
+// A tokenSlot is the cache entry of one OAuth client.
 type tokenSlot struct {
 	turn        chan struct{} // a lock, held during a login
 	secret      secret.Value  // the client secret that obtained the token
@@ -184,7 +182,7 @@ func (t *tokens) drop(directory Directory, refused secret.Value) {
 	}
 }
 
-// lockFetch takes the owner's fetch lock. The caller must call done after caching the token.
+// lockFetch lets one caller at a time request a token for the directory. The caller must call done after caching the token.
 func (t *tokens) lockFetch(ctx context.Context, directory Directory) (done func(), err error) {
 	t.mu.Lock()
 	turn := t.slot(directory).turn
@@ -197,15 +195,14 @@ func (t *tokens) lockFetch(ctx context.Context, directory Directory) (done func(
 	}
 }
 
-// forget drops all tokens.
 func (t *tokens) forget() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.slots = nil
 }
 
-// slot returns the directory's slot, creating it if necessary. A full cache is cleared, which costs each directory one login. t.mu
-// must be held.
+// slot returns the directory's cache entry, creating it if necessary. If the cache is full, it is cleared first, so every directory
+// has to log in again. The caller must hold t.mu.
 func (t *tokens) slot(directory Directory) *tokenSlot {
 	owner := tokenOwner{directory.Endpoint.ServerURL, directory.Login.Username, directory.Endpoint.CACert}
 	slot, found := t.slots[owner]

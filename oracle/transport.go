@@ -24,7 +24,7 @@ const (
 	maxTransports = 64
 	// maxSessions limits a transport's cached TLS sessions. There is one for each host name.
 	maxSessions = 256
-	// maxHeader bounds an answer's header; Oracle's are under 4 KiB.
+	// maxHeader limits the size of a response's headers in bytes. Oracle's headers are under 4 KiB.
 	maxHeader = 64 << 10
 )
 
@@ -32,7 +32,7 @@ const (
 // login that the lockout guard no longer counts.
 var errTooLate = errors.New("the time limit ended before this request was sent")
 
-// transports keeps one transport per set of roots.
+// transports caches one http.Transport for each distinct ca_cert.
 type transports struct {
 	mu     sync.Mutex
 	byRoot map[string]*http.Transport
@@ -94,7 +94,7 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 	}
 }
 
-// deadlineKey is the context key that passes a request's deadline to the dialer, because the transport dials without it.
+// deadlineKey is the context key that passes a request's deadline to the dialer. The dial context keeps values but not the deadline.
 type deadlineKey struct{}
 
 // A deadlineConn refuses writes after its request's deadline. It reads the clock on each write, because timers fire late in a
@@ -128,7 +128,7 @@ type roundTrip struct {
 // sent reports whether the latest attempt completed its TLS handshake, and so may have reached the server.
 func (r *roundTrip) sent() bool { return r.passed.Load() }
 
-// RoundTrip implements http.RoundTripper. It starts no attempt after the deadline, and deadlineConn stops a running one.
+// RoundTrip implements http.RoundTripper. It fails if the deadline has passed. An attempt in progress is stopped by deadlineConn.
 func (r *roundTrip) RoundTrip(request *http.Request) (*http.Response, error) {
 	r.passed.Store(false)
 	r.status = 0

@@ -10,9 +10,8 @@ import (
 )
 
 const (
-	// maxUsername is far above the longest user name that Oracle takes, which is an e-mail address.
+	// maxUsername limits a user name, in bytes. Oracle's longest user names are email addresses, which are much shorter.
 	maxUsername = 320
-	// anotherUser is the message for a response about the wrong user.
 	anotherUser = "the directory returned another user than the requested one"
 )
 
@@ -44,7 +43,7 @@ func userQuery(username string, attributes ...string) string {
 	return query
 }
 
-// escapeQuery escapes a value. A space becomes %20, as in Oracle's examples, because not every server reads + as one.
+// escapeQuery escapes a query value. A space becomes %20, as in Oracle's examples, because some servers do not decode + as a space.
 func escapeQuery(value string) string { return strings.ReplaceAll(url.QueryEscape(value), "+", "%20") }
 
 // A userList is the parsed response to a userQuery.

@@ -53,13 +53,13 @@ type UserToken struct {
 	Life    time.Duration // lifetime granted by the domain
 }
 
-// Left returns the token's remaining lifetime by the monotonic clock, which stops while a machine is suspended, or by the wall clock,
-// whichever is less.
+// Left returns the token's remaining lifetime by the monotonic clock or the wall clock, whichever is less. The monotonic clock alone
+// is not enough, because it stops while a machine is suspended.
 func (t UserToken) Left(now time.Time) time.Duration {
 	return min(t.Expires.Sub(now), t.Expires.Round(0).Sub(now))
 }
 
-// A Refusal is the reason why an identity domain refused a token request. The list is closed.
+// A Refusal is the reason why an identity domain refused a token request. It is always one of the constants below.
 type Refusal string
 
 // The refusals use the codes of RFC 6749, 5.2. Each is repaired in a different part of Oracle's console.
@@ -136,12 +136,12 @@ func clockAdvice(ahead time.Duration) string {
 	return fmt.Sprintf(" Vault's clock is %s %s the domain's: correct it first.", ahead.Abs().Round(time.Second), direction)
 }
 
-// parseRetryAfter returns the pause in a Retry-After header of either form, at most maxRetryAfter, or 0 if there is none.
+// parseRetryAfter converts a Retry-After value (a date or seconds) to a delay of at most maxRetryAfter. An empty value yields 0.
 func parseRetryAfter(value string, serverTime time.Time) time.Duration {
 	if at, err := http.ParseTime(value); err == nil {
 		return min(max(0, at.Sub(serverTime)), maxRetryAfter)
 	}
-	seconds, _ := strconv.ParseInt(value, 10, 32) // 0 if malformed, the limit if too large
+	seconds, _ := strconv.ParseInt(value, 10, 32) // yields 0 if malformed, and math.MaxInt32 if too large
 	return min(max(0, time.Duration(seconds)*time.Second), maxRetryAfter)
 }
 

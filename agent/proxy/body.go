@@ -15,7 +15,7 @@ import (
 const (
 	// smallBody is the number of bytes read without reserving memory, so that large uploads do not delay short requests.
 	smallBody = 4 << 10
-	// normalBuffer is how much of a body is kept, to inspect it and to repeat it after a 401. The rest streams.
+	// normalBuffer is how many bytes of a body are buffered, for inspection and for a retry after a 401. The rest is streamed.
 	normalBuffer = 256 << 10
 	// largeBuffer is the buffer size for a message whose login lies beyond normalBuffer, and for a service description.
 	largeBuffer = 8 << 20
@@ -32,7 +32,7 @@ type body struct {
 	damaged atomic.Bool
 
 	mu       sync.Mutex
-	attempt  int  // number of the latest attempt, which alone may read beyond head
+	attempt  int  // number of the latest attempt; earlier attempts must not read beyond head
 	streamed bool // an attempt has read beyond head
 }
 
@@ -124,7 +124,7 @@ func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(r, int64(limit)+1))
 }
 
-// open returns the body for one attempt, with login in place of the program's, and its length or -1.
+// open returns the body for one attempt and its length, or -1 if unknown. It replaces the program's SOAP login with the given login.
 func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	r, length, err := b.rewind()
 	if err != nil || b.soap == nil {
@@ -166,7 +166,7 @@ func (b *body) checked(r io.Reader) io.Reader {
 	})
 }
 
-// failure returns the fault in the upload that ended the request, or nil.
+// failure returns an error if the upload ended early or could not be decompressed.
 func (b *body) failure() error {
 	if err := b.upload.failure(); err != nil || !b.damaged.Load() {
 		return err

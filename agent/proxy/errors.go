@@ -78,7 +78,7 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 func (x *exchange) fail(w http.ResponseWriter, err error) {
 	p, r := x.proxy, x.request
 	if errors.Is(err, context.Canceled) {
-		// The context is also canceled if the program closed only its sending side. Abort, because returning would send it a 200.
+		// A program that closed only its sending side may still be reading. Abort, because returning would send a 200.
 		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}
@@ -101,7 +101,7 @@ func (x *exchange) fail(w http.ResponseWriter, err error) {
 	w.Header().Set("Content-Length", strconv.Itoa(len(text)))
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	if !x.body.upload.complete() {
-		w.Header().Set("Connection", "close") // the server would wait for the body before it answers
+		w.Header().Set("Connection", "close") // otherwise net/http waits for the rest of the body before it responds
 	}
 	w.WriteHeader(answer.status)
 	fmt.Fprint(w, text)

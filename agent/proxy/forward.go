@@ -20,7 +20,7 @@ func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 		// Unlike Director, Rewrite adds no X-Forwarded-For. Hop-by-hop headers are removed in both directions, a missing
 		// User-Agent stays missing, redirects are not followed, and a response that breaks off aborts the program's connection.
 		Rewrite: rewrite,
-		// A response of unknown length is flushed at once. By default, others would wait for a full buffer.
+		// Without an interval, a response of known length would be flushed only when the buffer is full.
 		FlushInterval: 50 * time.Millisecond,
 		BufferPool:    &bufferPool{},
 		ErrorLog:      log.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Warn}),
@@ -31,7 +31,7 @@ func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err error) {
 	reverse := x.proxy.reverse
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
-		// ctx lacks the trace with which ReverseProxy relays 1xx responses: some programs fail on a second 100 Continue.
+		// Use ctx, because r's context makes ReverseProxy relay 1xx responses. Some programs fail on a second 100 Continue.
 		return x.roundTrip(r.WithContext(context.WithValue(ctx, exchangeKey{}, x)))
 	})
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
@@ -43,7 +43,7 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 		}
 		w.Header()["Content-Type"], w.Header()["Date"] = nil, nil // keep net/http from adding headers that the pod did not send
 		if !x.body.upload.complete() {
-			w.Header().Set("Connection", "close") // the server would discard bytes that the transport is still forwarding
+			w.Header().Set("Connection", "close") // otherwise net/http discards the rest of the upload while it is being forwarded
 		}
 		x.proxy.count(Answered)
 		return nil
@@ -54,8 +54,8 @@ func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err erro
 
 // rewrite undoes ReverseProxy's default changes to the request and removes the program's login.
 func rewrite(r *httputil.ProxyRequest) {
-	// ReverseProxy drops parameters with a semicolon or a bad escape, and URL encodes some paths anew. An opaque path is sent
-	// as it is, unless it starts with two slashes.
+	// Restore the original query and path: ReverseProxy drops parameters with a semicolon or a bad escape, and url.URL re-encodes some
+	// paths. URL.Opaque is sent unchanged, unless it starts with two slashes.
 	r.Out.URL.RawQuery = r.In.URL.RawQuery
 	if path, _, _ := strings.Cut(r.In.RequestURI, "?"); !strings.HasPrefix(path, "//") {
 		r.Out.URL.Opaque = path
@@ -65,14 +65,15 @@ func rewrite(r *httputil.ProxyRequest) {
 			r.Out.Header[name] = values
 		}
 	}
-	// ReverseProxy forwards upgrades, and Java asks for h2c with each request. The server has answered Expect.
+	// Java asks for an upgrade to h2c in every request, and ReverseProxy would forward that. The proxy's own HTTP server has already
+	// answered the Expect header.
 	for _, name := range []string{"Authorization", "Upgrade", "Connection", "Expect"} {
 		delete(r.Out.Header, name)
 	}
 	r.Out.Host, r.Out.Body = "", nil // set later by package client and by upstream.RoundTrip
 }
 
-// roundTrip returns the pod's response. A 401 becomes an error, because it is about a credential that the program never had.
+// roundTrip returns the pod's response. A 401 becomes an error, because the pod refused the proxy's login, not the program's.
 func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	var transport http.RoundTripper = x.proxy.client
 	if x.anonymous {
@@ -100,10 +101,9 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	return nil, errRefused
 }
 
-// exchangeKey is the context key of a request's exchange.
 type exchangeKey struct{}
 
-// exchangeOf returns the exchange of an outgoing request, or nil for a probe of package client.
+// exchangeOf returns the exchange of an outgoing request, or nil if package client sent the request to test a credential.
 func exchangeOf(r *http.Request) *exchange {
 	x, _ := r.Context().Value(exchangeKey{}).(*exchange)
 	return x
@@ -113,7 +113,7 @@ type roundTripFunc func(*http.Request) (*http.Response, error)
 
 func (f roundTripFunc) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// A bufferPool saves the 32 KiB that ReverseProxy allocates for each response by default.
+// A bufferPool reuses copy buffers. Without a pool, ReverseProxy allocates 32 KiB for each response.
 type bufferPool struct{ pool sync.Pool }
 
 type copyBuffer [32 << 10]byte

@@ -18,11 +18,11 @@ import (
 )
 
 const (
-	// connectorAge is how long an answer of connector/ is used.
+	// connectorAge is how long the login from Vault's connector/ path is cached.
 	connectorAge = 10 * time.Second
-	// connectorGap is the shortest time between two reads, however many wrong logins arrive.
+	// connectorGap is the minimum time between two reads of Vault, however many wrong logins arrive.
 	connectorGap = time.Second
-	// connectorLimit bounds one read.
+	// connectorLimit is the timeout for one read of Vault.
 	connectorLimit = 5 * time.Second
 )
 
@@ -57,7 +57,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	return known.err
 }
 
-// A connector caches the login that connector/ shows.
+// A connector caches the login that programs must send to the proxy. The login comes from Vault's connector/ path.
 type connector struct {
 	vault client.Vault
 	path  string
@@ -65,7 +65,7 @@ type connector struct {
 	last  atomic.Pointer[connectorLogin]
 }
 
-// A connectorLogin is the result of a read. While Vault is unreachable, it has the last known login.
+// A connectorLogin is the result of reading Vault's connector/ path. While Vault is unreachable, it holds the last known login.
 type connectorLogin struct {
 	message.Login
 	serverURL   string
@@ -74,12 +74,13 @@ type connectorLogin struct {
 	unreachable bool
 }
 
-// accepts reports whether sent is the login. Like Oracle, it ignores the case of the user name.
+// accepts reports whether the program sent the expected login. Like Oracle, it ignores the case of the user name.
 func (l *connectorLogin) accepts(sent message.Login) bool {
 	return l.err == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
 }
 
-// get returns a login that was read at or after since. It does not wait for a Vault that was unreachable a moment ago.
+// get returns the login, and reads Vault if the last read was before the given time. If Vault was unreachable a moment ago, get
+// returns the cached login without waiting for the read.
 func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
 	for {
 		last := c.last.Load()

@@ -29,7 +29,7 @@ type Options struct {
 	Count func(Result)
 }
 
-// Result is the outcome of a request. The list is closed.
+// Result is the outcome of a request. It is always one of the constants below.
 type Result string
 
 // The results.
@@ -73,7 +73,7 @@ func New(o Options) (*Proxy, error) {
 // Waiting returns the number of requests that have not been sent to the pod yet.
 func (p *Proxy) Waiting() int { return int(p.queue.waiting.Load()) }
 
-// HeldPaths returns the number of paths that are held after a 401.
+// HeldPaths returns the number of URL paths that are temporarily blocked because the pod answered 401 on them.
 func (p *Proxy) HeldPaths() int { return len(p.client.HeldPaths()) }
 
 // An exchange is the state of one request.
@@ -124,7 +124,7 @@ func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error)
 // checkTarget returns an error if a request is not meant for the pod, or must not get the credential.
 func (x *exchange) checkTarget() error {
 	r := x.request
-	// CrossOriginProtection allows every GET, but here a GET acts as the integration user too.
+	// Check the request as a POST. CrossOriginProtection allows every GET, but a GET also runs as the integration user.
 	unsafe := http.Request{Method: http.MethodPost, Host: r.Host, URL: r.URL, Header: r.Header}
 	switch {
 	case r.Method == http.MethodConnect, r.URL.IsAbs():

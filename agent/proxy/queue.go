@@ -13,13 +13,13 @@ import (
 const (
 	maxWaiting = 512
 	maxWait    = time.Minute
-	// slowWait is the wait after which the log reports the queue.
+	// slowWait is how long a request may wait in the queue before a warning is logged.
 	slowWait = 2 * time.Second
-	// bufferBudget is the memory for the buffers of all bodies beyond smallBody. One body at a time may use largeBuffer.
+	// bufferBudget is the total bytes for buffering bodies larger than smallBody. One body at a time may also use largeBuffer.
 	bufferBudget = 6 << 20
 )
 
-// A queue bounds the number, the wait and the memory of requests that have not been sent. Package client decides their order.
+// A queue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client orders them.
 type queue struct {
 	log     hclog.Logger
 	logged  rate.Sometimes
@@ -32,7 +32,7 @@ func newQueue(log hclog.Logger) *queue {
 	return &queue{log: log, logged: rate.Sometimes{Interval: 10 * time.Second}, buffers: semaphore.NewWeighted(bufferBudget), large: semaphore.NewWeighted(1)}
 }
 
-// A ticket is the share of the queue that one request holds. Only that request's goroutine uses it.
+// A ticket tracks one request's place in the queue and its reserved memory. Only that request's goroutine uses it.
 type ticket struct {
 	queue         *queue
 	slow, expired *time.Timer // nil once the request has left the queue
@@ -54,7 +54,7 @@ func (q *queue) report() {
 	})
 }
 
-// acquire waits for n units of s, and holds them until release.
+// acquire waits for n units of s, and holds them until t.release is called.
 func (t *ticket) acquire(ctx context.Context, s *semaphore.Weighted, n int) error {
 	err := s.Acquire(ctx, int64(n))
 	if err == nil {

@@ -17,8 +17,8 @@ type readCloser struct {
 	io.Closer
 }
 
-// replaceLinks makes the pod's address in a response lead to the proxy, so that the program does not take its old password to
-// the pod.
+// replaceLinks replaces the pod's URL in a response with the proxy's. Otherwise a program could follow a link and send its old
+// password directly to the pod.
 func (x *exchange) replaceLinks(response *http.Response) error {
 	links := message.Links{Pod: strings.TrimSuffix(response.Request.URL.Host, ":443"), Proxy: x.publicURL()}
 	links.Header(response.Header)
@@ -31,7 +31,7 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 	if format == message.XML {
 		limit = largeBuffer
 	}
-	// A short body is edited in memory. It then keeps its length, and its compressed bytes if it has no links.
+	// Edit a short body in memory, so that it can be sent with a Content-Length. A body without links is not recompressed.
 	if format == message.XML || response.ContentLength <= normalBuffer && (response.ContentLength > 0 || coding != "") {
 		text, complete, err := readShort(response, coding, limit)
 		switch {
@@ -49,7 +49,7 @@ func (x *exchange) replaceLinks(response *http.Response) error {
 	if err != nil {
 		return fmt.Errorf("the answer cannot be decompressed (%w): check whether Oracle processed the request, and send it without Accept-Encoding", err)
 	}
-	// A decompressor may stop before the end of the body, where the trailers arrive.
+	// Read response.Body to its end to receive the trailers. The decompressor may stop earlier.
 	setContent(response, io.MultiReader(coding.Encode(links.JSON(x.service, decoded)), response.Body), -1)
 	return nil
 }
@@ -62,7 +62,7 @@ func readShort(response *http.Response, coding message.Coding, limit int) (text 
 	return text, len(text) <= limit, err
 }
 
-// setShort replaces the body by edited, unless that equals text.
+// setShort replaces the response body with the edited content, unless that content equals the original text.
 func setShort(response *http.Response, coding message.Coding, text []byte, edited io.Reader) error {
 	buffer := bytes.NewBuffer(make([]byte, 0, len(text)+bytes.MinRead))
 	_, err := buffer.ReadFrom(edited)
@@ -91,7 +91,7 @@ func setContent(response *http.Response, content io.Reader, length int64) {
 func peek(response *http.Response, limit int) ([]byte, error) {
 	buffer := bytes.NewBuffer(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead))
 	_, err := buffer.ReadFrom(io.LimitReader(response.Body, int64(limit)+1))
-	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body} // the transport's errors are sticky
+	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body} // the original body repeats a read error
 	return buffer.Bytes(), err
 }
 
@@ -105,7 +105,7 @@ func (x *exchange) publicURL() string {
 	if local, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && host == "" { // HTTP/1.0
 		host = local.String()
 	}
-	// The header needs no trust: it affects only the links that its sender gets.
+	// A forged X-Forwarded-Proto is harmless, because it changes only the links in the sender's own response.
 	if r.TLS != nil || strings.HasPrefix(strings.ToLower(r.Header.Get("X-Forwarded-Proto")), "https") {
 		return "https://" + host
 	}

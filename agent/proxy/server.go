@@ -47,8 +47,8 @@ func Open(ctx context.Context, c config.Proxy, vault client.Vault, log hclog.Log
 // Close closes the listener of a server that is not running.
 func (s *Server) Close() { _ = s.listener.Close() }
 
-// Ready reads Vault once, so that a missing permission shows at the start, and logs who can use the proxy. A refused password
-// is no error: the proxy resumes when it is repaired.
+// Ready reads Vault once to detect a missing permission at startup, and logs who can use the proxy. If Oracle refuses the password,
+// Ready only logs a warning, because the proxy resumes once the password is corrected.
 func (s *Server) Ready(ctx context.Context) error {
 	credential, err := s.client.Credential(ctx)
 	if errors.Is(err, client.ErrRefused) {
@@ -73,7 +73,7 @@ func (s *Server) Run(ctx context.Context) error {
 	return web.ServeStreams(ctx, s.listener, s.config.WebConfigFile, s.Proxy, s.options.Log)
 }
 
-// audience describes who can use the proxy, and so acts as the integration user.
+// audience describes who can use the proxy to act as the integration user.
 func (s *Server) audience() string {
 	tcp, isTCP := s.listener.Addr().(*net.TCPAddr)
 	who := "everyone who can reach this address"

@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// faultBuffer is how much of a SOAP response is searched for a refused login.
+// faultBuffer is how many bytes of a SOAP response are searched for signs of a refused login.
 const faultBuffer = 64 << 10
 
 // errBroken is returned when the transport tries to repeat a request because a reused connection broke.
@@ -26,13 +26,13 @@ var errBroken = errors.New("the server closed it")
 
 // NewTransport returns the transport to the pod. If roots is nil, it trusts the machine's authorities.
 func NewTransport(roots *x509.CertPool) *http.Transport {
-	// All HTTP/2 requests share one connection, and hang together if a firewall drops it.
+	// Avoid HTTP/2: all requests would share one connection, and would hang together if a firewall dropped it.
 	var http1 http.Protocols
 	http1.SetHTTP1(true)
 	return &http.Transport{
 		Protocols: &http1,
-		// After a broken connection the transport repeats a GET, and any request with an Idempotency-Key. It has no setting for
-		// that, but it calls Proxy before each attempt.
+		// After a broken connection, http.Transport retries a GET or any request with an Idempotency-Key. No setting disables these
+		// retries. But the transport calls Proxy before each attempt, so an error here stops the second attempt.
 		Proxy: func(r *http.Request) (*url.URL, error) {
 			if x := exchangeOf(r); x != nil {
 				if x.attempts++; x.attempts > 1 {
@@ -41,7 +41,7 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 			}
 			return http.ProxyFromEnvironment(r)
 		},
-		// Since nothing is repeated, idle connections end before the five seconds after which Apache closes them by default.
+		// Close idle connections before Apache does (5 seconds by default), because a request on a closed connection is not retried.
 		IdleConnTimeout:     4 * time.Second,
 		MaxIdleConnsPerHost: maxWaiting, // the default of 2 costs a handshake for most parallel requests
 		// There is no ResponseHeaderTimeout, because a report may take any time. The dialer's TCP keep-alives detect a dead peer.
@@ -49,7 +49,7 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 		TLSHandshakeTimeout:    10 * time.Second,
 		TLSClientConfig:        &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, ClientSessionCache: tls.NewLRUClientSessionCache(1)},
 		ExpectContinueTimeout:  time.Second,
-		DisableCompression:     true,    // by default it adds Accept-Encoding and decompresses the response
+		DisableCompression:     true,    // otherwise the transport adds Accept-Encoding and decompresses the response
 		MaxResponseHeaderBytes: 1 << 20, // the default is 10 MiB
 	}
 }
@@ -63,7 +63,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	if x == nil {
 		return u.transport.RoundTrip(r)
 	}
-	if !x.anonymous && !x.ticket.leave() { // only the queue limits anonymous requests
+	if !x.anonymous && !x.ticket.leave() { // an anonymous request stays in the queue, because MaxInFlight does not limit it
 		return nil, errWaitedTooLong
 	}
 	x.attempts, x.doubted = 0, false
@@ -79,7 +79,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	if soap := x.body.soap; soap != nil && password != "" && (soap.NeedsPassword || response.StatusCode == http.StatusInternalServerError) {
 		coding, _ := message.CodingOf(response.Header)
 		raw, _ := peek(response, faultBuffer)
-		text, _ := decode(coding, raw, faultBuffer) // as much as can be read
+		text, _ := decode(coding, raw, faultBuffer) // after an error, use the part that was decompressed
 		x.doubted = soap.MayRefuseLogin(response.StatusCode, text)
 		x.echoed = soap.BodyLogin && strings.Contains(html.UnescapeString(string(text)), password)
 	}

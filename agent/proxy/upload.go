@@ -13,8 +13,8 @@ import (
 const (
 	// stallLimit is how long an upload may send nothing.
 	stallLimit = 30 * time.Second
-	// lingerLimit is how long the rest of an upload is discarded after an error. Many programs read no answer before they have
-	// sent everything.
+	// lingerLimit is how long the proxy keeps reading and discarding an upload after an error. Many programs do not read the response
+	// until they have sent the whole request.
 	lingerLimit = 5 * time.Second
 )
 
@@ -53,7 +53,7 @@ func (u *upload) Read(p []byte) (int, error) {
 	return n, u.update(err, time.Time{})
 }
 
-// update records the first error, sets the read deadline, and returns the state of the upload.
+// update sets the read deadline, and records and returns the upload's first error.
 func (u *upload) update(err error, deadline time.Time) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()

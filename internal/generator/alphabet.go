@@ -57,7 +57,7 @@ func (r Rules) alphabet() alphabet {
 	return a
 }
 
-// without removes the forbidden characters and, unless allowed is empty, those not in allowed.
+// without removes the forbidden characters. If an allowed set is given, it also removes all characters outside that set.
 func without(characters, forbidden, allowed string) string {
 	if !strings.ContainsAny(characters, forbidden) && allowed == "" {
 		return characters

@@ -21,12 +21,12 @@ func Check(password secret.Value, rules Rules) error {
 	return nil
 }
 
-// maxChoices limits the candidates that Choose requests. If one in 230 is valid, as with 24 distinct characters out of 59, Choose
-// finds one 99.98% of the time.
+// maxChoices limits how many passwords Choose requests. For example, only one in 230 passwords of length 24 from a 59-character
+// alphabet has no repeated character. Choose still finds such a password 99.98% of the time.
 const maxChoices = 1 << 11
 
-// Choose requests candidates from ask, which usually runs a Vault password policy. It returns the first that satisfies the strict
-// rules, or else the first that passes Check. Errors come from ask or Check.
+// Choose calls ask, which usually runs a Vault password policy, until a password satisfies the strict interpretation of the rules.
+// If none does, it returns the first password that passed Check. Errors come from ask or Check.
 func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error) {
 	strict, words := rules.strict(), rules.words()
 	var passable secret.Value
@@ -51,8 +51,8 @@ func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error)
 	return passable, nil
 }
 
-// violation describes the first rule that password breaks, as the end of a sentence, or returns "". words is r.words(), which
-// callers compute once for many passwords.
+// violation describes the first rule that password breaks, such as "is too short", or returns "". Callers pass in r.words(), so that
+// they can compute it once for many passwords.
 func (r Rules) violation(password string, words []string) string {
 	if strings.ContainsFunc(password, func(char rune) bool { return char <= ' ' || char > '~' }) {
 		return "has a space or another character that is not printable ASCII"
@@ -122,7 +122,6 @@ type tally struct {
 	run       int        // length of the longest run of one character
 }
 
-// count returns the tally of a printable ASCII password.
 func count(password string) tally {
 	var has tally
 	var times [1 << 7]int

@@ -11,12 +11,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxTries limits the candidates drawn for one password. Four in five satisfy the built-in rules, and one in 200 has four
-// characters of each kind in 16. Even at one in 10,000, the search fails only once in 2e11 times. A failed search takes about a
-// second at 64 characters.
+// maxTries limits the random candidates drawn for one password. Four in five candidates satisfy the built-in rules. One in 200 is
+// valid if a 16-character password needs four characters of each kind. Even if only one in 10,000 is valid, just one search in 2e11
+// fails. A failed search for a 64-character password takes about a second.
 const maxTries = 1 << 18
 
-// maxStrictTries is the lower limit used while a more lenient interpretation of the rules remains to be tried.
+// maxStrictTries replaces maxTries while a more lenient interpretation of the rules remains to be tried.
 const maxStrictTries = maxTries >> 4
 
 // Password generates a password. It fails if the rules contradict each other or the random source fails.
@@ -70,11 +70,11 @@ func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (se
 	return secret.Value{}, nil
 }
 
-// maxPicks limits the attempts to draw an unused character. The chance of missing the last of 88 is below 1e-300.
+// maxPicks limits the attempts to draw an unused character. If only one of 88 is unused, the chance of missing it is below 1e-300.
 const maxPicks = 1 << 16
 
-// next draws the next character of a password. If repeats are forbidden it skips the characters in before, because almost every
-// long candidate would otherwise be discarded. The distribution stays uniform.
+// next draws the next character of a password. If repeats are forbidden, it skips characters that are already used. Otherwise almost
+// every long candidate would be discarded for a repeat. The distribution stays uniform.
 func (r Rules) next(source io.ByteReader, from string, before []byte) (byte, error) {
 	for range maxPicks {
 		char, err := pick(source, from)
@@ -88,7 +88,7 @@ func (r Rules) next(source io.ByteReader, from string, before []byte) (byte, err
 // errStuck means that the random source is broken.
 var errStuck = errors.New("the source gives no byte that can be used")
 
-// maxBytes limits the bytes read for one character. Over half of all byte values are usable, so only a broken source reaches it.
+// maxBytes limits the random bytes read for one character. Most byte values are usable, so only a broken source hits the limit.
 const maxBytes = 256
 
 // pick chooses uniformly among at most 128 characters. It rejects high byte values to avoid modulo bias.

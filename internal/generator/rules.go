@@ -13,7 +13,7 @@ import (
 // identity_domains PasswordPolicy). See interpretation.go for the ambiguous ones. Dictionary and history rules are omitted, because
 // a random password satisfies them.
 type Rules struct {
-	Length   int      // 16 to 64; for Password only
+	Length   int      // 16 to 64 characters; used only by the Password function
 	Username string   // must not contain the password or occur in it, ignoring case
 	Names    []string // personal names and disallowedSubstrings, which must not occur, ignoring case
 
@@ -26,14 +26,14 @@ type Rules struct {
 	MaxSpecial       int    // maxSpecialChars
 	MinAlphas        int    // minAlphas: letters
 	MinAlphanumerics int    // minAlphaNumerals: letters and digits
-	MinUnique        int    // minUniqueChars: characters that occur once, or different ones
-	MaxRepeated      int    // maxRepeatedChars: how often a character may occur, in one run or in all
+	MinUnique        int    // minUniqueChars: characters that occur once (strict), or distinct characters (lenient)
+	MaxRepeated      int    // maxRepeatedChars: occurrences of one character in total (strict), or in a row (lenient)
 	StartsWithLetter bool   // startsWithAlphabet
 	Allowed          string // allowedChars: no other character may occur
 	Forbidden        string // disallowedChars: none may occur
 	Required         string // requiredChars: each must occur
 
-	MinNew   int          // distinctCharacters: characters that Previous does not have, or has in another place
+	MinNew   int          // distinctCharacters: characters not in Previous (strict), or changed positions (lenient)
 	Previous secret.Value // the password that the new one replaces
 
 	lenientCounts bool // use the lenient interpretation of MinUnique, MaxRepeated and MinNew
@@ -41,7 +41,7 @@ type Rules struct {
 
 // Lengths of a password, in characters.
 const (
-	shortest        = 8  // minimum of all predefined complexities (Oracle Applications, password policy of a user category)
+	shortest        = 8  // minimum at every predefined complexity level (Oracle Applications, password policy of a user category)
 	minChoice       = 16 // smallest password_length
 	maxChoice       = 64
 	maxDomainLength = 500 // the most that a domain's policy allows (OCI IAM, modify a custom password policy)
@@ -64,8 +64,8 @@ func (r Rules) length() (int, error) {
 	return max(r.Length, r.MinLength), nil
 }
 
-// builtIn returns r with at least one character of each kind required. That satisfies the complexities simple, complex and very
-// complex (Oracle Applications, password policy of a user category).
+// builtIn returns r with at least one character of each kind required. That satisfies Oracle's complexity levels "simple", "complex"
+// and "very complex" (Oracle Applications, password policy of a user category).
 func (r Rules) builtIn() Rules {
 	r.MinLower, r.MinUpper, r.MinDigits, r.MinSpecial = max(1, r.MinLower), max(1, r.MinUpper), max(1, r.MinDigits), max(1, r.MinSpecial)
 	return r

@@ -11,7 +11,6 @@ import (
 	"fmt"
 )
 
-// redacted is printed in place of a Value.
 const redacted = "[redacted]"
 
 // Value is a secret string. Its zero value is the empty secret.

@@ -2,7 +2,7 @@ package usererror
 
 import "net/http"
 
-// A Code identifies the cause of an Error. Code and tests match on it, because the wording may change.
+// A Code identifies the cause of an Error. Callers and tests match on the code, because the error text may change.
 type Code string
 
 // The codes.

@@ -36,7 +36,7 @@ func (c Coding) Decode(r io.Reader) (io.Reader, error) {
 	case "br":
 		return brotli.NewReader(r), nil
 	case "zstd":
-		// Without concurrency it starts no goroutine and needs no Close. RFC 9659 limits the window.
+		// With a concurrency of 1, the decoder runs without goroutines and need not be closed. The window limit is from RFC 9659.
 		return zstd.NewReader(r, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(8<<20))
 	case "deflate":
 		buffered := bufio.NewReader(r)
@@ -48,7 +48,7 @@ func (c Coding) Decode(r io.Reader) (io.Reader, error) {
 	return gzip.NewReader(r)
 }
 
-// Encode returns the compressed content of r. If r fails, the result has no valid end.
+// Encode returns the compressed content of r. If reading r fails, the compressed stream is left unterminated.
 func (c Coding) Encode(r io.Reader) io.Reader {
 	f := &filter{src: r}
 	var w interface {
@@ -77,7 +77,7 @@ func (c Coding) Encode(r io.Reader) io.Reader {
 	return f
 }
 
-// Verify returns the compressed bytes of r unchanged, but fails before the last one if they are damaged or cut off.
+// Verify returns a reader that passes r through unchanged. If r cannot be decompressed, the reader fails before the last byte.
 func (c Coding) Verify(r io.Reader) io.Reader {
 	if c == "" {
 		return r

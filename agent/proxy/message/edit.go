@@ -50,10 +50,10 @@ func (d discard) Read([]byte) (int, error) {
 // A filter is a reader that transforms src by passing each piece to write.
 type filter struct {
 	src io.Reader
-	// write appends the output for a piece to out. last is set at the end of src.
+	// write transforms one piece and appends the result to f.out. Its second argument is true for the final piece.
 	write func(piece []byte, last bool) error
 	out   bytes.Buffer
-	keep  int // bytes of out that are withheld until src has ended without an error
+	keep  int // number of output bytes to hold back until src has ended without an error
 	err   error
 }
 

@@ -5,7 +5,7 @@ import (
 	"io"
 )
 
-// JSON returns r with the address replaced in REST links. It streams, and copies anything that is not JSON.
+// JSON returns a reader that streams r and points its REST links at the proxy. Anything that is not JSON is copied unchanged.
 func (l Links) JSON(service Service, r io.Reader) io.Reader {
 	f := &filter{src: r}
 	t := &jsonTokenizer{links: l, out: &f.out, scim: service.has("/scim/"), description: service.has("/describe") || service.has("openapi")}
@@ -13,15 +13,15 @@ func (l Links) JSON(service Service, r io.Reader) io.Reader {
 	return f
 }
 
-// A jsonTokenizer copies JSON and tracks the member that it is in. encoding/json and jsontext hold each token in memory, but
-// Oracle returns whole files as one Base64 string.
+// A jsonTokenizer copies JSON and tracks the current object member. Packages encoding/json and jsontext are unsuitable because they
+// hold each token in memory, and Oracle returns whole files as one Base64 string.
 type jsonTokenizer struct {
 	links             Links
 	out               *bytes.Buffer
 	scim, description bool
 
 	stack   []container
-	tooDeep int // open containers beyond maxDepth
+	tooDeep int // number of open objects and arrays beyond maxDepth
 	state   jsonState
 	escaped bool   // the last byte was an escaping backslash
 	pending []byte // the beginning of the current name or link

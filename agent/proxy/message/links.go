@@ -10,14 +10,14 @@ import (
 	"strings"
 )
 
-// Links replaces the pod's address by the proxy's.
+// Links rewrites URLs that point at the pod so that they point at the proxy.
 type Links struct {
 	Pod   string // host, with the port unless that is 443
 	Proxy string // scheme, host and port
 }
 
-// match returns the length of the pod's address at the start of text, and its replacement. The length is 0 if text starts with
-// anything else. JSON may escape the slashes.
+// match returns the length of the pod's base URL at the start of text, and the URL to replace it with. The length is 0 if text
+// starts with anything else. The slashes may be escaped as in JSON.
 func (l Links) match(text string) (int, string) {
 	for _, slashes := range []string{"//", `\/\/`} {
 		prefix := "https:" + slashes + l.Pod
@@ -31,7 +31,7 @@ func (l Links) match(text string) (int, string) {
 	return 0, ""
 }
 
-// lookahead returns the number of bytes that match needs.
+// lookahead returns how many bytes of text l.match needs to recognize the pod's URL.
 func (l Links) lookahead() int { return len(`https:\/\/`) + len(l.Pod) + len(":443/") }
 
 func (l Links) replace(address string) string {
@@ -41,7 +41,7 @@ func (l Links) replace(address string) string {
 
 var linkTarget = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|<[^>]*>`) // quoted parameters match too, so that they are skipped
 
-// Header replaces the address in Location, Content-Location and Link.
+// Header replaces the pod's URL with the proxy's in the Location, Content-Location and Link headers.
 func (l Links) Header(header http.Header) {
 	for _, name := range []string{"Location", "Content-Location"} {
 		for i, value := range header[name] {
@@ -68,7 +68,7 @@ const (
 	XML                  // a WSDL, a schema or an Atom feed
 )
 
-// FormatOf returns the format of the body of a response to a request for s with this query.
+// FormatOf returns the format of the response body. The query is the request's raw query string.
 func (s Service) FormatOf(query string, response *http.Response) Format {
 	media := MediaType(response.Header.Get("Content-Type"))
 	switch {
@@ -86,8 +86,8 @@ func (s Service) FormatOf(query string, response *http.Response) Format {
 	return Opaque
 }
 
-// XML returns the edits for the endpoints and imports of a service description, or the links of a feed. Namespaces, actions
-// and documentation stay as they are, and so does everything after an error.
+// XML returns edits that point URLs at the proxy: the endpoints and imports of a service description, or the links of a feed. It
+// does not edit namespaces, actions, documentation or anything after a syntax error.
 func (l Links) XML(raw []byte, contentType string) []Edit {
 	d, err := newDocument(raw, parameter(contentType, "charset"))
 	var edits []Edit

@@ -17,7 +17,7 @@ func MediaType(contentType string) string {
 	return strings.ToLower(strings.TrimSpace(media))
 }
 
-// parameter returns a parameter of a Content-Type. Some SOAP clients repeat parameters or omit the quotes that mime requires.
+// parameter returns a Content-Type parameter. It tolerates repeated parameters and missing quotes, which some SOAP clients send.
 func parameter(contentType, name string) string {
 	if _, parameters, err := mime.ParseMediaType(contentType); err == nil {
 		return parameters[name]
@@ -73,8 +73,8 @@ func rootPart(head []byte, contentType string) (part, error) {
 
 func contentID(text string) string { return strings.TrimPrefix(strings.Trim(text, "<> "), "cid:") }
 
-// A lineReader returns at most one line for each Read. A multipart.Reader then does not read beyond the header of a part, and
-// offset is where the content begins.
+// A lineReader returns at most one line for each Read, which keeps multipart.Reader from reading ahead. After a part's header has
+// been read, the offset field is therefore the start of that part's content.
 type lineReader struct {
 	text   []byte
 	offset int

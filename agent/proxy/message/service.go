@@ -40,8 +40,8 @@ func (s Service) DeclaresSOAP(header http.Header) bool {
 		(strings.HasSuffix(media, "xml") || media == "multipart/related" || strings.Contains(media, "soap") || strings.Contains(media, "fastinfoset")))
 }
 
-// MayBeSOAP reports whether a request body has to be inspected. Outside REST the media type does not matter, because curl and
-// scripts send SOAP with any.
+// MayBeSOAP reports whether a request body has to be inspected for a login. The media type matters only on REST paths, because curl
+// and scripts send SOAP with arbitrary media types.
 func (s Service) MayBeSOAP(header http.Header) bool {
 	return !s.isFile() && (!s.isREST() || s.DeclaresSOAP(header) || strings.Contains(strings.ToLower(header.Get("Content-Type")), "xml"))
 }

@@ -29,7 +29,7 @@ type Login struct {
 
 // SOAP describes the logins in a SOAP message.
 type SOAP struct {
-	// Logins are those that the program sent.
+	// Logins lists the logins that the program put in the message.
 	Logins []Login
 	// BodyLogin reports whether the operation has the login among its parameters.
 	BodyLogin bool
@@ -41,7 +41,7 @@ type SOAP struct {
 	slots   []slot
 }
 
-// A slot is a range of the envelope that is replaced by a field of the login, between two pieces of markup.
+// A slot is a byte range of the envelope to replace. The new text is slot.before, the user name or password if any, and slot.after.
 type slot struct {
 	from, to      int
 	field         field
@@ -56,8 +56,8 @@ const (
 	passwordField
 )
 
-// Inspect finds the logins in head, the decompressed beginning of a request body. whole reports whether that is all of it.
-// Inspect returns nil if the body is not SOAP, and an error if it may be SOAP but cannot be read.
+// Inspect finds the logins in head, the decompressed beginning of a request body. If whole is true, head is the entire body. Inspect
+// returns nil if the body is not SOAP, and an error if the body may be SOAP but cannot be parsed.
 func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOAP, error) {
 	in := inspection{service: service}
 	err := in.read(header.Get("Content-Type"), head, whole)
@@ -82,7 +82,7 @@ func mayHideLogin(service Service, header http.Header, head []byte, err error) b
 	if service.DeclaresSOAP(header) && !errors.Is(err, errNotSOAP) {
 		return true
 	}
-	text := bytes.ReplaceAll(head, []byte{0}, nil) // good enough for names in UTF-16
+	text := bytes.ReplaceAll(head, []byte{0}, nil) // dropping zero bytes makes ASCII names searchable in UTF-16 text
 	return !service.isREST() && bytes.Contains(text, []byte("Envelope")) &&
 		(bytes.Contains(text, []byte("UsernameToken")) || service.isPublisher() || service.isAnalytics())
 }
@@ -103,13 +103,12 @@ func (s *SOAP) Edits(login Login) []Edit {
 	return edits
 }
 
-// An inspection is the state of Inspect.
 type inspection struct {
 	SOAP
 	doc                *document
 	service            Service
 	inEnvelope, inBody bool
-	readsAll           bool // a login may follow the data in the body
+	readsAll           bool // the whole SOAP body must be read, because a login may follow the data
 }
 
 func (in *inspection) result() *SOAP {
@@ -120,7 +119,7 @@ func (in *inspection) result() *SOAP {
 	}
 	in.doc.rawOffsets(offsets)
 	in.charset = in.doc.charset
-	soap := in.SOAP // a copy does not keep the document alive
+	soap := in.SOAP // copy the result, so that the document can be garbage collected
 	return &soap
 }
 
@@ -173,7 +172,8 @@ func (in *inspection) section(e *element) error {
 	return in.doc.children(e, in.operation)
 }
 
-// header removes the logins below e. It removes a Security element that has nothing else, because an empty one is refused.
+// header marks the logins inside e for removal. If that empties a Security element, the whole element is marked, because Oracle
+// refuses an empty Security element.
 func (in *inspection) header(e *element) error {
 	security, others, first := e.Name.Local == "Security", 0, len(in.slots)
 	err := in.doc.children(e, func(child *element) error {
@@ -276,7 +276,7 @@ func (in *inspection) operation(e *element) error {
 	return nil
 }
 
-// fill adds a slot for the content of e. It opens an empty-element tag, and removes xsi:nil.
+// fill marks the content of e for replacement by the login field f. The replacement expands <a/> to <a></a> and drops xsi:nil.
 func (in *inspection) fill(e *element, f field) {
 	tag := string(in.doc.text[e.from:e.content])
 	s := slot{from: e.from, to: e.to, field: f}

@@ -31,13 +31,13 @@ type document struct {
 	unread  *bytes.Reader
 	decoder *xml.Decoder
 	depth   int
-	empty   bool // the last token was an empty-element tag, whose end the decoder reports without reading
+	empty   bool // the last token was a tag like <a/>, so the decoder will return its EndElement without reading input
 }
 
 var declaredEncoding = regexp.MustCompile(`^\s*<\?xml[^>]*\sencoding\s*=\s*["']([^"']*)`)
 
-// charsetOf returns the character set of XML. The first bytes take precedence over label, which is from Content-Type, and the
-// label over the XML declaration.
+// charsetOf returns the character set of an XML document, or nil for UTF-8. In order of precedence, it uses the first bytes, the
+// charset label from Content-Type, and the XML declaration.
 func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
 	var b [4]byte
 	switch n := copy(b[:], raw); {
@@ -75,16 +75,16 @@ func newDocument(raw []byte, label string) (*document, error) {
 		d.text, err = charset.NewDecoder().Bytes(raw)
 	}
 	d.unread = bytes.NewReader(d.text)
-	d.decoder = xml.NewDecoder(d.unread) // it does not read ahead in an io.ByteReader
+	d.decoder = xml.NewDecoder(d.unread) // the decoder does not buffer an io.ByteReader, so offsets stay exact
 	d.decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }
 	return d, err
 }
 
-// offset returns the position in text after the last token.
+// offset returns the position in d.text just after the last token.
 func (d *document) offset() int { return len(d.text) - d.unread.Len() }
 
-// next returns the next markup token and its position in text. It skips character data, which the decoder would copy, and which
-// may be a whole file. The error is io.ErrUnexpectedEOF if the text is cut off. No error quotes the text.
+// next returns the next markup token and its position in d.text. It skips character data, so that the decoder does not copy a whole
+// embedded file. It returns io.ErrUnexpectedEOF if the document is cut off. Errors never quote the document.
 func (d *document) next() (xml.Token, int, error) {
 	if !d.empty {
 		text, _, _ := bytes.Cut(d.text[d.offset():], []byte("<"))
@@ -112,13 +112,13 @@ func (d *document) next() (xml.Token, int, error) {
 	return token, from, err
 }
 
-// An element is a start tag and its extent in a document's text. to is set once the element has been read.
+// An element is a start tag with its byte offsets in document.text. The end offset is 0 until the whole element has been read.
 type element struct {
 	xml.StartElement
 	from, content, to int
 }
 
-// children calls visit for each child of e, whose start tag was read last. It skips whatever visit does not read.
+// children calls visit for each child of e, and skips whatever visit leaves unread. The last token read must be e's start tag.
 func (d *document) children(e *element, visit func(*element) error) error {
 	for depth := d.depth; d.depth >= depth; {
 		token, from, err := d.next()
@@ -141,7 +141,7 @@ func (d *document) children(e *element, visit func(*element) error) error {
 	return nil
 }
 
-// value returns the character data of an element that has been read. It is empty for nil, and if the data is not valid.
+// value returns the character data of an element that has been read. It returns "" if e is nil or the data is invalid.
 func (d *document) value(e *element) string {
 	var value string
 	if e == nil || xml.Unmarshal(d.text[e.from:e.to], &value) != nil {
@@ -150,7 +150,7 @@ func (d *document) value(e *element) string {
 	return value
 }
 
-// rawOffsets converts ascending positions in text to positions in raw.
+// rawOffsets converts positions in d.text to positions in d.raw, in place. The positions must be in ascending order.
 func (d *document) rawOffsets(offsets []*int) {
 	if d.charset == nil {
 		return
@@ -167,7 +167,7 @@ func (d *document) rawOffsets(offsets []*int) {
 	}
 }
 
-// encode converts text, which is ASCII or was decoded from charset, to charset.
+// encode converts text to charset. The text must be ASCII or must have been decoded from the same charset.
 func encode(charset encoding.Encoding, text string) secret.Value {
 	if charset != nil {
 		text, _ = encoding.ReplaceUnsupported(charset.NewEncoder()).String(text)

@@ -3,8 +3,8 @@ package clocktest
 
 import "time"
 
-// After is like time.After, but starts no timer unless d is positive. Go 1.26's race detector crashes when several such timers fire
-// at once in a synctest bubble, because they share one race context.
+// After is like time.After, but does not start a timer if d <= 0. Go 1.26's race detector crashes when several already expired
+// timers fire at once in a synctest bubble, because they share one race context.
 func After(d time.Duration) <-chan time.Time {
 	if d > 0 {
 		return time.After(d)
