@@ -76,7 +76,6 @@ func parseOn(word string) (bool, error) {
 	return false, usagef("%q is neither on nor off", word)
 }
 
-// parseRoles parses a comma-separated list of role codes.
 func parseRoles(list string) []map[string]string {
 	var roles []map[string]string
 	for code := range strings.SplitSeq(list, ",") {

@@ -168,7 +168,6 @@ func (c *client) certificates(ctx context.Context, s streams, method, path strin
 	return table.Flush()
 }
 
-// joinOr joins names with commas, or returns fallback if there are none.
 func joinOr(names []string, fallback string) string {
 	if len(names) == 0 {
 		return fallback

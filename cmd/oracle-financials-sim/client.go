@@ -51,7 +51,6 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 	return nil
 }
 
-// responseError returns the error that the control port reported in response.
 func responseError(response *http.Response) error {
 	var body struct {
 		Error string `json:"error"`

@@ -50,7 +50,7 @@ func faultCommands() []command {
 	}
 }
 
-// fault is the body of POST /faults. Flags that are not set are omitted.
+// fault is the body of POST /faults. Its fields come from the command line, and unset fields are omitted.
 type fault struct {
 	Kind       string `json:"kind"`
 	Domain     bool   `json:"domain,omitempty"`

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// Limits on the bytes read from an input file. A larger file was given by mistake.
+// Maximum number of bytes to read from an input file. Real passwords and certificates are much smaller.
 const (
 	maxPassword    = 4096
 	maxCertificate = 64 << 10
@@ -29,13 +29,12 @@ func open(label, path string, stdin io.Reader) (io.ReadCloser, error) {
 	return file, nil
 }
 
-// readPassword reads a password with readSecret.
 func readPassword(path string, stdin io.Reader) (string, error) {
 	return readSecret("password", path, stdin)
 }
 
 // readSecret returns the first line of the file at path, or of standard input if path is "-". The label describes the secret in
-// errors. Secrets are never passed as arguments, because every user of the machine can read those.
+// errors. Secrets are never passed on the command line, which every user of the machine can read.
 func readSecret(label, path string, stdin io.Reader) (string, error) {
 	source, err := open(label, path, stdin)
 	if err != nil {

@@ -21,7 +21,6 @@ const (
 	exitUsage  = 2
 )
 
-// streams holds the standard input and output of a command.
 type streams struct {
 	in  io.Reader
 	out io.Writer
@@ -30,10 +29,10 @@ type streams struct {
 // An action runs a command after its flags have been parsed and its arguments counted.
 type action func(ctx context.Context, s streams, c *client, args []string) error
 
-// A command describes one subcommand. It sets either run or define.
+// A command describes one subcommand. Exactly one of the fields run and define must be set.
 type command struct {
 	name    string // one or two words
-	args    string // one word per argument; a final "..." allows more
+	args    string // argument names, such as "NAME CODE"; a trailing "..." allows extra arguments
 	summary string // shown in the list of commands
 	details string // shown in the command's help; optional
 	example string
@@ -136,7 +135,7 @@ func normalizeFlags(root *cobra.Command, args []string) []string {
 	return args
 }
 
-// flagError returns err as a usage error, in the wording of package flag.
+// flagError converts err to a usage error with the same wording as the standard flag package.
 func flagError(cmd *cobra.Command, err error) error {
 	if e, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		err = fmt.Errorf("flag provided but not defined: -%s", e.GetSpecifiedName())

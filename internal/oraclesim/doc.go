@@ -39,8 +39,8 @@
 //
 //	GET    /invoices?q=Supplier=Supplier 7;InvoiceId>5   also !=, <, <=, >= and LIKE; any other term matches no row
 //	GET    /invoices?finder=Name;supplier=Supplier 7     a variable that corresponds to no attribute is ignored
-//	GET    /invoices/{key}/child/attachments             also /1 (XML) and /2 (JSON), for any key; Url names the pod
-//	GET    …/attachments/{n}/enclosure/FileContents      the file, which names the pod; supports Range
+//	GET    /invoices/{key}/child/attachments             also /1 (XML) and /2 (JSON), for any key; Url links to the pod
+//	GET    …/attachments/{n}/enclosure/FileContents      the file, which contains the pod's URL; supports Range
 //
 // # SOAP
 //
@@ -52,7 +52,7 @@
 //	                                                 ScheduleService and SecurityService; there are no sessions
 //
 // The operation uploadFileToUcm returns the file's SHA-256 as its ID, and getDocumentForDocumentId returns one of the last eight
-// files by MTOM. The report of runReport names its user. Any other message is answered with its length.
+// files by MTOM. The operation runReport returns the caller's user name. Any other operation returns the request's size in bytes.
 //
 // # Administration over SCIM
 //

@@ -16,7 +16,7 @@ import (
 type (
 	// Pod is one Fusion pod with its identity domain.
 	Pod = pod.Pod
-	// Switches selects the behaviour in cases where a real pod's is unknown.
+	// Switches selects how the simulator behaves where the behaviour of a real pod is unknown.
 	Switches = switches.Switches
 	// Fault is a failure to inject.
 	Fault = fault.Fault
@@ -75,7 +75,7 @@ type (
 	BodyForm = switches.BodyForm
 	// Maintenance is how a pod in maintenance answers.
 	Maintenance = switches.Maintenance
-	// LocationAccess selects the response to a caller whose address is not allowed.
+	// LocationAccess selects the response to a caller whose IP address is not allowed.
 	LocationAccess = switches.LocationAccess
 	// Audience selects the audience that assertions must have.
 	Audience = switches.Audience
@@ -182,8 +182,8 @@ const (
 // ErrUnknownUser is returned, wrapped, if a user does not exist.
 var ErrUnknownUser = users.ErrUnknownUser
 
-// Rights lists every right.
+// Rights returns all rights that a client of the identity domain can have.
 func Rights() []Right { return domain.Rights() }
 
-// BearerReasons lists every reason.
+// BearerReasons returns all values of BearerReason.
 func BearerReasons() []BearerReason { return users.BearerReasons() }

@@ -21,9 +21,9 @@ type Config struct {
 	// Control is the control port's address. It must be a loopback address, because the port sets passwords without authentication.
 	// The default is a free port on 127.0.0.1.
 	Control string
-	// Now is the base of the pod's clock, to which AdvanceClock adds an offset. The default is time.Now.
+	// Now is the time source of the pod's clock. AdvanceClock adds an offset to its result. The default is time.Now.
 	Now func() time.Time
-	// Switches selects the behaviour in cases where a real pod's is unknown.
+	// Switches selects how the simulator behaves where the behaviour of a real pod is unknown.
 	Switches switches.Switches
 	// Users lists the initial users.
 	Users []users.User
@@ -99,7 +99,7 @@ func (s *Server) DomainURL() string { return s.pod.DomainURL() }
 // ControlURL returns the URL of the control port, without a trailing slash.
 func (s *Server) ControlURL() string { return "http://" + s.control.Address() }
 
-// CACertPEM returns the CA certificate that clients of the pod and the domain must trust. Each Start creates a new one.
+// CACertPEM returns the CA certificate that clients of the pod and the domain must trust. Each Server has its own CA.
 func (s *Server) CACertPEM() []byte { return s.pod.CACertPEM() }
 
 // Close closes all ports, breaks open connections, and waits until no request is being served.

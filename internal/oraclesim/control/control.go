@@ -24,7 +24,7 @@ type control struct{ pod *pod.Pod }
 // A route is one method and path of the control port. The result of handle is sent as JSON.
 type route struct {
 	pattern string
-	body    string // the request's fields, as listed by GET /
+	body    string // names of the request body's fields, for the help text at GET /
 	handle  func(*http.Request) (any, error)
 }
 
@@ -70,7 +70,6 @@ func New(p *pod.Pod) http.Handler {
 	return mux
 }
 
-// A statusError is an error with an HTTP status.
 type statusError struct {
 	status int
 	cause  error

@@ -11,7 +11,7 @@ import (
 
 const day = 24 * time.Hour
 
-// maxDays is the longest whole number of days that a time.Duration holds.
+// maxDays is the largest number of whole days that fits in a time.Duration.
 const maxDays = int64(1<<63-1) / int64(day)
 
 // ParseDuration parses a Go duration such as 90m, or whole days such as 80d.
@@ -49,7 +49,7 @@ func (s textDuration) MarshalText() ([]byte, error) {
 // maxAge is the maximum age of a password. It is encoded like a textDuration, or as "never".
 type maxAge time.Duration
 
-// never is NeverExpires as text.
+// never is the text form of switches.NeverExpires.
 const never = "never"
 
 func (l *maxAge) UnmarshalText(text []byte) error {

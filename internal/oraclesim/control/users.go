@@ -151,7 +151,7 @@ func (c *control) removeUser(r *http.Request) (any, error) {
 	return c.listUsers(r)
 }
 
-// userFlag is like userCall, but also passes the field "on" of the request body to set.
+// userFlag is like userCall, but for a boolean setting. It takes the new value from the "on" field of the request body.
 func (c *control) userFlag(set func(user string, on bool) error) func(*http.Request) (any, error) {
 	return func(r *http.Request) (any, error) {
 		on, err := decodeOn(r)

@@ -34,7 +34,7 @@ type API struct{ domain *Domain }
 // NewAPI returns the API of d.
 func NewAPI(d *Domain) *API { return &API{domain: d} }
 
-// Serve handles a request that no fault matches.
+// Serve handles a request to which no injected fault applies.
 func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	a.setECID(w)
 	w.Header().Set("Date", a.domain.users.Now().UTC().Format(http.TimeFormat))
@@ -62,7 +62,7 @@ func (d *Domain) throttles() bool {
 	return limit > 0 && inSecond > limit
 }
 
-// throttlesToken reports whether a token request exceeds the limit per minute, and counts it otherwise.
+// throttlesToken reports whether a token request exceeds the limit per minute. Rejected requests do not count towards the limit.
 func (d *Domain) throttlesToken() bool {
 	limit, now := d.users.Switches().DomainTokensPerMinute, d.users.Now()
 	if limit == 0 {
@@ -123,7 +123,7 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
 	serve(&call)
 }
 
-// methodFitsID reports whether method can be used with the resource ID: POST takes no ID, GET may have one, and the others need one.
+// methodFitsID reports whether a resource ID is present as the method requires: never for POST, optionally for GET, else always.
 func methodFitsID(method, id string) bool {
 	switch method {
 	case http.MethodGet:
@@ -175,7 +175,8 @@ const (
 	domainErrorSchema = "urn:ietf:params:scim:api:oracle:idcs:extension:messages:Error"
 )
 
-// failDomain writes a SCIM error, in which the status is a string. Functional errors have no message ID.
+// failDomain writes a SCIM error, which encodes the status as a string. An empty messageID is omitted, because some errors of a real
+// domain have none.
 func failDomain(w http.ResponseWriter, status int, detail, messageID string) {
 	body := map[string]any{
 		"schemas": []string{scimErrorSchema, domainErrorSchema}, "detail": detail, "status": strconv.Itoa(status),

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// An Application is a confidential application that can get tokens for users with signed assertions. If a [Client] has the same ID,
-// the two are one application, which can also administer the domain.
+// An Application is a confidential OAuth application that exchanges signed assertions for users' access tokens. If a [Client] has the
+// same ID, both describe the same application, which can then also administer the domain.
 type Application struct {
 	// ID is the client ID. It must not be empty or contain a colon (RFC 7617).
 	ID string
@@ -90,7 +90,7 @@ func (d *Domain) Applications() []ApplicationState {
 	return states
 }
 
-// changeApplication runs f on an application, under the domain's lock.
+// changeApplication calls f on the application with the given ID while holding d.mu.
 func (d *Domain) changeApplication(id string, f func(*application) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -10,10 +10,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/scim"
 )
 
-// patchSchema is the URN of a list of changes (RFC 7644, 3.5.2).
+// patchSchema identifies a SCIM PATCH request (RFC 7644, 3.5.2).
 const patchSchema = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
 
-// apps answers GET Apps and GET Apps/{id}. The name of an application is its client id.
+// apps serves GET Apps and GET Apps/{id}. The name of an application is its client id.
 func (c *call) apps() {
 	wanted, part, ok := c.query("name")
 	if !ok {
@@ -32,7 +32,7 @@ func (c *call) apps() {
 
 func appID(name string) string { return scim.Identifier("app", name) }
 
-// app returns the JSON form of an application. The domain's lock must be held.
+// app returns the JSON form of an application. The caller must hold c.domain.mu.
 func (c *call) app(name string) map[string]any {
 	a := c.domain.applications[name]
 	certificates := make([]map[string]any, 0, len(a.aliases))
@@ -82,8 +82,8 @@ func (c *call) patchApp() {
 	}
 }
 
-// applyPatch changes the requested application and returns its JSON form, or nil if it does not exist. The domain's lock must be
-// held.
+// applyPatch changes the requested application and returns its JSON form, or nil if it does not exist. The caller must hold
+// c.domain.mu.
 func (c *call) applyPatch(changes []patchOperation) (map[string]any, error) {
 	for name, a := range c.domain.applications {
 		if appID(name) != c.id {
@@ -101,7 +101,7 @@ func (c *call) applyPatch(changes []patchOperation) (map[string]any, error) {
 	return nil, nil
 }
 
-// apply assigns known certificates to a, or unassigns the certificate in o.Path. Repeating an operation has no effect.
+// apply assigns the certificates in o.Value to the application, or unassigns the certificate in o.Path. It is idempotent.
 func (o patchOperation) apply(a *application, known certificates) error {
 	rest, one := strings.CutPrefix(o.Path, "certificates")
 	switch {

@@ -34,8 +34,8 @@ const clockTolerance = time.Minute
 // lastSecond is the end of the year 9999 in Unix seconds. A larger timestamp was written in milliseconds by mistake.
 const lastSecond = 253_402_300_799
 
-// checkAssertion verifies an assertion (RFC 7523, 3) for the domain with the given URL and returns its claims. Errors complete the
-// sentence "The assertion …" and never quote the assertion. d.mu must be held.
+// checkAssertion verifies an assertion (RFC 7523, 3) for the domain with the given URL and returns its claims. Error messages have no
+// subject, because callers prefix them with words such as "The assertion". They never quote the assertion. The caller must hold d.mu.
 func (d *Domain) checkAssertion(text, domain string) (jwt.Claims, error) {
 	var claims jwt.Claims
 	token, err := jwt.ParseSigned(text, []jose.SignatureAlgorithm{jose.RS256})
@@ -89,7 +89,7 @@ func (d *Domain) signerOf(header jose.Header, issuer *application) (*certificate
 	return nil, errors.New("names none of the domain's trusted partner certificates")
 }
 
-// isAssigned reports whether the application has the wanted certificate in an entry that satisfies isNamed.
+// isAssigned reports whether the application has a client certificate that equals wanted and satisfies isNamed.
 func (d *Domain) isAssigned(a *application, wanted *certificate, isNamed func(*certificate) bool) bool {
 	for _, alias := range a.aliases {
 		if c := d.clientCertificates.find(alias); c != nil && isNamed(c) && c.Equal(wanted.Certificate) {

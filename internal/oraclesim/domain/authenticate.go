@@ -26,8 +26,8 @@ func authCode(reason users.Reason) (code, message string) {
 	return "AUTH-3001", "You entered an incorrect username or password."
 }
 
-// authenticate serves the last step of the Authentication API, a password login that counts like any other. The previous step, which
-// issues requestState, is not simulated, so any state is accepted.
+// authenticate serves the last step of Oracle's Authentication API, a password login. A refusal counts towards a lock. The previous
+// step, which issues the requestState value, is not simulated, so any value is accepted.
 func (a *API) authenticate(w http.ResponseWriter, r *http.Request) {
 	var body struct {
 		Op          string `json:"op"`

@@ -16,14 +16,14 @@ import (
 	"time"
 )
 
-// maxAlias is the longest alias of a certificate (Identity Cloud Service REST API, Trusted Partner Certificate).
+// maxAlias is the maximum length of a certificate alias (Identity Cloud Service REST API, Trusted Partner Certificate).
 const maxAlias = 255
 
 // CertificateState describes a certificate in the domain. If a partner certificate and a different client certificate share an alias,
 // each has its own CertificateState.
 type CertificateState struct {
 	Alias string `json:"alias"`
-	// SHA1 is the thumbprint as in the header of a JWT (x5t): URL Base64 without padding.
+	// SHA1 is the thumbprint in unpadded base64url, as in the x5t header of a JWT.
 	SHA1 string `json:"sha1"`
 	// SHA256 is the fingerprint in hexadecimal digits.
 	SHA256   string    `json:"sha256"`
@@ -121,7 +121,7 @@ func (d *Domain) ImportCertificate(alias string, certificate []byte) error {
 	return d.addPartner(imported)
 }
 
-// addPartner adds a trusted partner certificate, unless the limit is reached. d.mu must be held.
+// addPartner adds a trusted partner certificate, up to Switches.PartnerCertificateLimit. The caller must hold d.mu.
 func (d *Domain) addPartner(c *certificate) error {
 	limit := d.users.Switches().PartnerCertificateLimit
 	if limit > 0 && len(d.partnerCertificates) >= limit && d.partnerCertificates.find(c.alias) == nil {
@@ -173,7 +173,7 @@ func (d *Domain) UnassignCertificate(id, alias string) error {
 	})
 }
 
-// deleteIfUnassigned deletes a client certificate if no application uses it. d.mu must be held.
+// deleteIfUnassigned deletes a client certificate if no application uses it. The caller must hold d.mu.
 func (d *Domain) deleteIfUnassigned(alias string) {
 	if len(d.applicationsUsing(alias)) == 0 {
 		delete(d.clientCertificates, strings.ToLower(alias))
@@ -188,7 +188,7 @@ func (a *application) removeAlias(alias string) {
 	a.aliases = slices.DeleteFunc(a.aliases, func(named string) bool { return strings.EqualFold(named, alias) })
 }
 
-// applicationsUsing returns the sorted IDs of the applications that use a certificate. d.mu must be held.
+// applicationsUsing returns the sorted IDs of the applications that use a certificate. The caller must hold d.mu.
 func (d *Domain) applicationsUsing(alias string) []string {
 	ids := []string{}
 	for _, id := range slices.Sorted(maps.Keys(d.applications)) {

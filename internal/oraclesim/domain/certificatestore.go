@@ -11,7 +11,7 @@ import (
 
 // A certificateStore serves either the partner certificates or the client certificates of a domain.
 type certificateStore struct {
-	schema string // schema name; the path uses its plural
+	schema string // schema name; the URL path is this name plus "s"
 	in     func(*Domain) certificates
 	add    func(*Domain, *certificate) error
 	// users returns the IDs of the applications that use the certificate with the given alias.
@@ -74,7 +74,7 @@ func (s certificateStore) list(c *call) {
 	c.show(found, part)
 }
 
-// create adds a certificate. It accepts Base64-encoded DER but not PEM; which of them a real domain accepts has not been observed.
+// create adds a certificate. It accepts Base64-encoded DER but not PEM. It is not known which format a real domain accepts.
 func (s certificateStore) create(c *call) {
 	var body struct {
 		Alias       string `json:"certificateAlias"`
@@ -87,7 +87,7 @@ func (s certificateStore) create(c *call) {
 		c.failMissing("certificateAlias,x509Base64Certificate")
 		return
 	}
-	der, _ := base64.StdEncoding.DecodeString(body.Certificate) // newCertificate rejects an incomplete result
+	der, _ := base64.StdEncoding.DecodeString(body.Certificate) // if decoding stops early, newCertificate rejects the partial DER
 	c.domain.mu.Lock()
 	created, err := newCertificate(body.Alias, der, c.domain.users.Now())
 	if err == nil {

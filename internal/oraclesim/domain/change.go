@@ -14,16 +14,16 @@ import (
 // domainSchema returns the URN of an Oracle-specific resource type.
 func domainSchema(name string) string { return "urn:ietf:params:scim:schemas:oracle:idcs:" + name }
 
-// missingAttributes is the only message ID that has been observed for an incomplete body.
+// missingAttributes is the messageId of the error for an incomplete request body. No other ID has been observed for this error.
 const missingAttributes = "error.common.validation.missingReqAttributes"
 
-// changeBody is the request body of the four resources that change a user. Each uses only some of the fields.
+// changeBody is the request body of the four resources that change a user. Each resource uses only some fields.
 type changeBody struct {
 	Password string `json:"password"`
 	UserID   string `json:"userId"`
 	Locked   *bool  `json:"locked"`
 	Active   *bool  `json:"active"`
-	// BypassNotification suppresses the e-mail of a real domain. The simulator never sends one.
+	// BypassNotification tells a real domain not to e-mail the user. The simulator ignores it.
 	BypassNotification bool `json:"bypassNotification"`
 }
 
@@ -34,8 +34,8 @@ func (c *call) read(name string) (changeBody, bool) {
 	return body, ok
 }
 
-// decode parses a request body that must list the given schema. On failure it writes an error response, which quotes no value, and
-// returns false.
+// decode parses a request body, whose "schemas" field must contain the given schema. On failure it writes an error response and
+// returns false. The response never quotes a value from the body.
 func (c *call) decode(schema string, body any) bool {
 	var named struct {
 		Schemas []string `json:"schemas"`
@@ -75,7 +75,7 @@ func (c *call) change(id, schema string, status int, f func(*users.Account, time
 	c.answer(status, shown)
 }
 
-// changePassword sets the password in the request (OCI SDK, UserPasswordChanger).
+// changePassword sets a user's password to the value in the request (OCI SDK, UserPasswordChanger).
 func (c *call) changePassword() {
 	const name = "UserPasswordChanger"
 	body, ok := c.read(name)

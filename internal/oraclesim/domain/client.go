@@ -29,7 +29,7 @@ const (
 	RightManageCertificates Right = "manage_certificates"
 )
 
-// Rights lists every right.
+// Rights returns all rights that a client of the identity domain can have.
 func Rights() []Right {
 	return []Right{RightReadUsers, RightChangePasswords, RightChangeState, RightManageCertificates}
 }
@@ -155,7 +155,7 @@ func (d *Domain) RevokeTokens() int {
 	return revoked
 }
 
-// deleteExpiredTokens must be called with d.mu held.
+// deleteExpiredTokens removes expired entries from d.tokens. The caller must hold d.mu.
 func (d *Domain) deleteExpiredTokens() {
 	now := d.users.Now()
 	for key, t := range d.tokens {
@@ -165,7 +165,7 @@ func (d *Domain) deleteExpiredTokens() {
 	}
 }
 
-// authenticates reports whether secret belongs to the client or application with the given ID. d.mu must be held.
+// authenticates reports whether secret belongs to the client or application with the given ID. The caller must hold d.mu.
 func (d *Domain) authenticates(id, secret string) bool {
 	given := users.DigestOf(secret)
 	if c, ok := d.clients[id]; ok && subtle.ConstantTimeCompare(given[:], c.secret[:]) == 1 {
@@ -175,7 +175,7 @@ func (d *Domain) authenticates(id, secret string) bool {
 	return ok && subtle.ConstantTimeCompare(given[:], a.secret[:]) == 1
 }
 
-// issueToken returns a new access token for a client, and stores only its digest. d.mu must be held.
+// issueToken returns a new access token for a client, and stores only its digest. The caller must hold d.mu.
 func (d *Domain) issueToken(id string) (value string, lifetime time.Duration) {
 	d.deleteExpiredTokens()
 	value = rand.Text() + rand.Text()

@@ -21,7 +21,7 @@ import (
 
 // Domain holds the clients, applications, certificates and tokens of an identity domain. It is safe for concurrent use.
 type Domain struct {
-	users   *users.Users // lock order: mu first, then the lock of users
+	users   *users.Users // lock order: Domain.mu before Users.mu
 	counter journal.Counter
 
 	mu                  sync.Mutex
@@ -33,7 +33,7 @@ type Domain struct {
 	clientCertificates  certificates               // can be assigned to applications
 	usedAssertions      map[users.Digest]time.Time // expiry of each assertion already used
 	userTokens          map[string]UserToken       // valid tokens for the pod, by ID
-	tokenRequests       []time.Time                // times within the last minute; recorded only if a limit is set
+	tokenRequests       []time.Time                // arrivals in the last minute; used only with DomainTokensPerMinute
 	// tokenKey signs only the access tokens for the pod. A real domain uses RSA, but generating an RSA key for each test is too slow.
 	tokenKey *ecdsa.PrivateKey
 }

@@ -16,19 +16,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// URNs of assertions in a request for a token (RFC 7523).
+// Values of grant_type and client_assertion_type in a token request that uses JWT assertions (RFC 7523).
 const (
 	assertionGrant       = "urn:ietf:params:oauth:grant-type:jwt-bearer"
 	clientAssertionProof = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
 )
 
-// Bounds on the token lifetime that an assertion can request (Oracle Primavera Cloud REST API, which uses the same service).
+// Bounds on the token lifetime that an assertion can request. They come from the REST API guide of Oracle Primavera Cloud, which uses
+// the same identity service.
 const (
 	minTokenLife = time.Minute
 	maxTokenLife = time.Hour
 )
 
-// tokenRequest holds the parameters of a token request.
 type tokenRequest struct {
 	domain string // the domain's URL, from the Host header
 
@@ -110,7 +110,7 @@ func (d *Domain) grant(q tokenRequest) (value string, life time.Duration, err er
 	return "", 0, grantError{"unsupported_grant_type", "The grant type must be client_credentials or " + assertionGrant + "."}
 }
 
-// authenticateClient verifies the client's secret or assertion and returns its ID. d.mu must be held.
+// authenticateClient verifies the client's secret or assertion and returns its ID. The caller must hold d.mu.
 func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 	fail := func(description string) (string, error) { return "", grantError{"invalid_client", description} }
 	id := q.id
@@ -137,8 +137,8 @@ func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 	return id, nil
 }
 
-// grantToClient issues a token for the client itself. Any client can get one for the pod, but the pod may refuse it. d.mu must be
-// held.
+// grantToClient issues a token for the client itself. Any client can get a token with the pod's scope, although by default the pod
+// refuses such tokens. The caller must hold d.mu.
 func (d *Domain) grantToClient(id, scope string) (value string, life time.Duration, err error) {
 	_, administers := d.clients[id]
 	s := d.users.Switches()
@@ -154,7 +154,7 @@ func (d *Domain) grantToClient(id, scope string) (value string, life time.Durati
 	return value, life, nil
 }
 
-// grantToUser issues a token for the subject of an assertion. d.mu must be held.
+// grantToUser issues a token for the subject of an assertion. The caller must hold d.mu.
 func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time.Duration, err error) {
 	if _, ok := d.applications[id]; !ok {
 		return "", 0, grantError{"unauthorized_client", "The client may not name users."}
@@ -176,14 +176,14 @@ func (d *Domain) grantToUser(id string, q tokenRequest) (value string, life time
 	}
 	asked := min(max(claims.Expiry.Time().Sub(d.users.Now()), minTokenLife), maxTokenLife)
 	life = d.users.Switches().TokenLife(asked)
-	if limited { // OCI IAM, Token Expiry Table
+	if limited { // the scope can request a shorter lifetime (OCI IAM, Token Expiry Table)
 		life = min(life, time.Duration(seconds)*time.Second)
 	}
 	return d.issueUserToken(UserToken{User: claims.Subject, Application: id}, subjectUser, life)
 }
 
-// checkSubject returns an error if the assertion's subject may not get a token. The password is irrelevant. The name is
-// case-sensitive, because connector guides list a different spelling as a common mistake.
+// checkSubject returns an error if the user named in the assertion may not get a token. The password's state does not matter. The
+// user name must match in letter case, because connector guides list a mismatch as a common mistake.
 func (d *Domain) checkSubject(claims jwt.Claims) error {
 	s := d.users.Switches()
 	refused := errors.New("names no user of the domain")

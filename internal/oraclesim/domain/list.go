@@ -8,13 +8,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// listResponseSchema is the URN of a list (RFC 7644).
+// listResponseSchema identifies a SCIM list response (RFC 7644).
 const listResponseSchema = "urn:ietf:params:scim:api:messages:2.0:ListResponse"
 
 // domainPage is the page size if a request has no count parameter.
 const domainPage = 50
 
-// users answers GET Users and GET Users/{id}.
+// users serves GET Users and GET Users/{id}.
 func (c *call) users() {
 	wanted, part, ok := c.query("userName")
 	if !ok {

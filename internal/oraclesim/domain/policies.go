@@ -19,7 +19,7 @@ const day = 24 * time.Hour
 // policyID returns the ID of the domain's only password policy.
 func policyID() string { return scim.Identifier("password policy") }
 
-// policies answers GET PasswordPolicies and GET PasswordPolicies/{id}.
+// policies serves GET PasswordPolicies and GET PasswordPolicies/{id}.
 func (c *call) policies() {
 	if c.switches.DomainPolicyUnreadable {
 		failDomain(c.w, http.StatusForbidden, "You do not have permission to perform this operation.", "")
@@ -39,8 +39,8 @@ func (c *call) policies() {
 	c.show(policies, part)
 }
 
-// domainPolicy returns the switches as a password policy. The units follow identity_domains_password_policy in the Terraform provider
-// for OCI. All users share this policy, even those with their own maximum password age.
+// domainPolicy builds the domain's password policy from the switches. The units follow identity_domains_password_policy in the
+// Terraform provider for OCI. All users share this policy, even those with their own maximum password age.
 func domainPolicy(s switches.Switches, host string) map[string]any {
 	need := policy.Required(s)
 	expiresAfter := 0 // never

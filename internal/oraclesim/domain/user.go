@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/users"
 )
 
-// URNs of the domain's users.
+// URNs of the SCIM schemas that describe a user in the identity domain.
 const (
 	coreUserSchema      = "urn:ietf:params:scim:schemas:core:2.0:User"
 	userStateSchema     = "urn:ietf:params:scim:schemas:oracle:idcs:extension:userState:User"
@@ -18,7 +18,7 @@ const (
 // domainDate is the time layout of the domain.
 const domainDate = "2006-01-02T15:04:05.000Z"
 
-// Two of the six lock reasons of a real domain (OCI SDK, UserExtLocked).
+// Values of the locked.reason attribute. A real domain has four more (OCI SDK, UserExtLocked).
 const (
 	lockReasonFailedLogins = 0
 	lockReasonAdmin        = 1
@@ -31,7 +31,7 @@ const maxConcurrentSessions = 5
 type attribute struct {
 	name  string // path below its schema, such as locked.expired
 	value any    // nil if absent
-	// onRequest omits the attribute unless the request names it or its extension (OCI SDK: "returned: request").
+	// onRequest hides the attribute unless the request asks for it or for its whole schema (OCI SDK: "returned: request").
 	onRequest bool
 }
 
@@ -101,8 +101,8 @@ func domainUser(a *users.Account, host string, now time.Time, wanted []string) m
 	return user
 }
 
-// isReturned reports whether wanted selects the attribute by its full name, its parent or its extension. Naming the parent does not
-// select an onRequest attribute.
+// isReturned reports whether the response includes the attribute. The wanted list may name the attribute, its extension schema, or
+// its parent ("locked" for "locked.on"). Naming the parent is not enough if a.onRequest is set.
 func (a attribute) isReturned(schema string, wanted []string) bool {
 	if len(wanted) == 0 {
 		return !a.onRequest

@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// The scope of the pod's REST services is the pod's audience followed, without a space, by the scope of all consumers.
+// The OAuth audience and scope of the pod's REST services. Oracle joins the two URNs in the scope without a separator.
 const (
 	fusionAudience = "urn:opc:resource:faaas:fa:SYSTEM"
 	fusionScope    = fusionAudience + "urn:opc:resource:consumer::all"
@@ -36,7 +36,7 @@ type UserToken struct {
 	Expires     time.Time `json:"expires_time"`
 }
 
-// Kinds of subjects in an access token.
+// Values of the sub_type claim, which says whether an access token was issued for a user or for a client.
 const (
 	subjectUser   = "user"
 	subjectClient = "client"
@@ -49,7 +49,7 @@ type tokenClaims struct {
 	Scope  string `json:"scope"`
 }
 
-// issueUserToken returns a new access token for the pod. Its value is not stored. d.mu must be held.
+// issueUserToken returns a new access token for the pod. Its value is not stored. The caller must hold d.mu.
 func (d *Domain) issueUserToken(t UserToken, kind string, life time.Duration) (string, time.Duration, error) {
 	t.ID = rand.Text()
 	t.Issued = d.users.Now()
@@ -71,7 +71,7 @@ func (d *Domain) issueUserToken(t UserToken, kind string, life time.Duration) (s
 	return value, life, nil
 }
 
-// readUserToken returns the claims of a token and reports whether the domain issued it for the pod. d.mu need not be held.
+// readUserToken returns the claims of a token and reports whether the domain issued it for the pod. It needs no lock.
 func (d *Domain) readUserToken(value string) (claims jwt.Claims, kind string, ok bool) {
 	token, err := jwt.ParseSigned(value, []jose.SignatureAlgorithm{jose.ES256})
 	if err != nil {
@@ -84,7 +84,7 @@ func (d *Domain) readUserToken(value string) (claims jwt.Claims, kind string, ok
 	return claims, more.Kind, true
 }
 
-// deleteExpiredUserTokens must be called with d.mu held.
+// deleteExpiredUserTokens removes expired entries from d.userTokens. The caller must hold d.mu.
 func (d *Domain) deleteExpiredUserTokens() {
 	now := d.users.Now()
 	maps.DeleteFunc(d.userTokens, func(_ string, t UserToken) bool { return !now.Before(t.Expires) })
@@ -100,8 +100,8 @@ func (d *Domain) UserTokens() []UserToken {
 	})
 }
 
-// RevokeUserTokens revokes all access tokens for the pod, and returns how many were valid. A real domain cannot do this; it is for
-// testing how a program handles a refused token.
+// RevokeUserTokens revokes all access tokens for the pod, and returns how many were valid. A real domain cannot do this. The method
+// lets tests check how a program handles a refused token.
 func (d *Domain) RevokeUserTokens() int {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -17,20 +17,20 @@ type Kind string
 
 // The kinds of faults. Some send an HTTP response, and others delay the request or break the connection.
 const (
-	// Status answers Fault.Status with Fault.Body and Fault.RetryAfter.
+	// Status responds with the status code Fault.Status, the body format Fault.Body and the header Fault.RetryAfter.
 	Status Kind = "status"
 	// SSOPage answers 200 with the HTML of a sign-in page, as single sign-on in front of the pod does.
 	SSOPage Kind = "sso_page"
 	// MaintenancePage answers 200 with the HTML of a maintenance page.
 	MaintenancePage Kind = "maintenance_page"
-	// Redirect answers 302 (or Fault.Status) to Fault.Location.
+	// Redirect redirects to Fault.Location. The status code is Fault.Status, or 302 by default.
 	Redirect Kind = "redirect"
 	// Truncated answers 200 with a body shorter than its Content-Length, and closes the connection.
 	Truncated Kind = "truncated"
 	// Huge answers 200 with Fault.MiB mebibytes of well-formed JSON.
 	Huge Kind = "huge"
-	// Slow waits for Fault.Delay of real time and then handles the request, even if the client has gone. A login can thus arrive
-	// late.
+	// Slow waits for Fault.Delay on the real clock and then handles the request. The login is attempted even if the client has
+	// disconnected in the meantime.
 	Slow Kind = "slow"
 	// Hang reads the request and never answers, until the client goes away or the pod closes.
 	Hang Kind = "hang"
@@ -41,7 +41,7 @@ const (
 	// Late queues the request and sends a TCP reset. Pod.ReleaseLate later handles the request, including its login. This simulates a
 	// request that takes effect long after its client gave up.
 	Late Kind = "late"
-	// Drop closes new connections before the TLS handshake. It does not affect open connections, and takes no Method, Path or User.
+	// Drop closes new connections before the TLS handshake; open connections are unaffected. Method, Path and User must be empty.
 	Drop Kind = "drop"
 )
 
@@ -57,25 +57,26 @@ type Fault struct {
 	// User, if set, limits the fault to requests from this user or client, as named by the Basic header or the access token. The user
 	// need not exist.
 	User string
-	// Skip lets this many matching requests pass first.
+	// Skip is the number of matching requests that are served normally before the fault starts.
 	Skip int
 	// Count is the number of requests that the fault affects. If it is zero, the fault lasts until ClearFaults.
 	Count int
-	// AfterLogin authenticates the request before the fault occurs, so the login counts and a refused login gets a 401 instead. At
-	// the domain, it checks the access token. LostReply and Late always log in and do not accept AfterLogin.
+	// AfterLogin authenticates the request before applying the fault, so the request counts as a login. If the password or access
+	// token is refused, the response is a 401 and not the fault. AfterLogin is invalid for LostReply and Late faults, which always
+	// authenticate.
 	AfterLogin bool
 
-	// Status is the HTTP status for the kinds Status (200 to 599) and Redirect (300 to 399, default 302).
+	// Status is the HTTP status code of a Status fault (200 to 599) or a Redirect fault (300 to 399, default 302).
 	Status int
-	// Body is the body format for the kind Status. The default is BodyEmpty.
+	// Body is the body format of a Status fault. The default is BodyEmpty.
 	Body switches.BodyForm
-	// RetryAfter is the Retry-After header for the kind Status: seconds or an HTTP date, sent unchanged.
+	// RetryAfter is the Retry-After header of a Status fault: seconds or an HTTP date, sent unchanged.
 	RetryAfter string
-	// Location is the target for the kind Redirect.
+	// Location is the target URL of a Redirect fault.
 	Location string
-	// Delay is the real time that the kind Slow waits.
+	// Delay is how long a Slow fault waits, measured on the real clock.
 	Delay time.Duration
-	// MiB is the response size for the kind Huge.
+	// MiB is the response size of a Huge fault, in mebibytes.
 	MiB int
 }
 
@@ -127,7 +128,7 @@ func (i *Injector) ClearFaults() {
 	i.faults = nil
 }
 
-// FaultOf returns the fault that applies to r, if any, and counts r towards its Skip or Count.
+// FaultOf returns the fault that applies to r, if any, and counts r towards the fault's Skip or Count.
 func (i *Injector) FaultOf(r *journal.Request) (Fault, bool) {
 	return i.takeFault(func(f Fault) bool {
 		return f.Kind != Drop && f.Domain == r.Domain && (f.Method == "" || f.Method == r.Method) && strings.HasPrefix(r.Path, f.Path) &&
@@ -240,8 +241,8 @@ func (i *Injector) holdLate(request func()) {
 	i.late = append(i.late, request)
 }
 
-// ReleaseLate handles the requests queued by Late faults, oldest first, and returns their number. Each logs in now, as if the network
-// had delayed it.
+// ReleaseLate handles the requests queued by Late faults, oldest first, and returns their number. Each request is authenticated only
+// now, as if the network had delayed it.
 func (i *Injector) ReleaseLate() int {
 	i.mu.Lock()
 	late := i.late

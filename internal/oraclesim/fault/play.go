@@ -20,8 +20,8 @@ const ssoHTML = "<!DOCTYPE html><html><head><title>Sign In</title></head><body>"
 	"<form action=\"/oam/server/auth_cred_submit\" method=\"post\">Sign in with your company credentials</form>" +
 	"</body></html>\n"
 
-// PlayFault applies f to a request. The kinds that delay a request or lose its response call next to handle it. The closing channel
-// aborts a delay.
+// PlayFault applies f to a request. Slow, LostReply and Late faults still handle the request, by calling next. Closing the channel
+// aborts the delay of a Slow fault.
 func (i *Injector) PlayFault(f Fault, w http.ResponseWriter, r *http.Request, next http.HandlerFunc, closing <-chan struct{}) {
 	switch f.Kind {
 	case Status:
@@ -34,7 +34,7 @@ func (i *Injector) PlayFault(f Fault, w http.ResponseWriter, r *http.Request, ne
 		w.Header().Set("Location", f.Location)
 		w.WriteHeader(cmp.Or(f.Status, http.StatusFound))
 	case Truncated:
-		// net/http closes the connection of a handler that wrote less than it announced.
+		// net/http closes the connection of a handler that wrote fewer bytes than its Content-Length.
 		w.Header().Set("Content-Length", "4096")
 		w.Header().Set("Content-Type", wire.TypeCollection)
 		_, _ = io.WriteString(w, `{"items":[{"LedgerId":3000000000`)
@@ -116,7 +116,7 @@ func reset(w http.ResponseWriter) {
 	_ = raw.Close()
 }
 
-// streamHuge writes an ordinary collection whose one row is mib mebibytes long.
+// streamHuge writes a valid JSON collection with a single row of the given size in MiB.
 func streamHuge(w http.ResponseWriter, mib int) {
 	w.Header().Set("Content-Type", wire.TypeCollection)
 	w.WriteHeader(http.StatusOK)
@@ -132,7 +132,6 @@ func streamHuge(w http.ResponseWriter, mib int) {
 	_ = out.Flush()
 }
 
-// discardWriter is an http.ResponseWriter that discards the response.
 type discardWriter struct{ header http.Header }
 
 func (d *discardWriter) Header() http.Header         { return d.header }

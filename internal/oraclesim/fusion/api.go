@@ -24,7 +24,7 @@ func NewAPI(users *users.Users, domain *domain.Domain, resources *Catalogue) *AP
 	return &API{users: users, domain: domain, resources: resources}
 }
 
-// Serve handles a request that no fault matches.
+// Serve handles a request to which no injected fault applies.
 func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	switches := a.users.Switches()
 	if a.rejectEarly(w, r, switches) {
@@ -61,7 +61,7 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, user string) {
 	a.serveTarget(w, r, a.locate(r.URL.Path), user)
 }
 
-// authenticate checks the request's access token or password, and returns the user name as the pod spells it.
+// authenticate checks the request's access token or password, and returns the user name in its stored letter case.
 func (a *API) authenticate(r *http.Request) (name string, accepted bool) {
 	if value, carried := wire.BearerToken(r); carried {
 		return a.users.LoginWithToken(a.domain.JudgeToken(value), r)

@@ -26,8 +26,8 @@ type attachment struct {
 	content string
 }
 
-// newAttachments returns the two attachments that every row has; self is the address of their collection. The files and the
-// field Url contain the pod's address as business data, which a proxy must not change.
+// newAttachments returns the two attachments that every row has. The self parameter is the URL of their collection. The files and the
+// Url field contain the pod's URL, so that tests can check that a proxy does not rewrite business data.
 func newAttachments(host, self string) []attachment {
 	deepLink := "https://" + host + "/fscmUI/faces/deeplink?id=7"
 	items := []attachment{
@@ -48,7 +48,7 @@ func newAttachments(host, self string) []attachment {
 	return items
 }
 
-// serveAttachments serves the attachments of a row, one of them, or its file.
+// serveAttachments serves a row's list of attachments, a single attachment, or an attachment's file, depending on the path.
 func (a *API) serveAttachments(w http.ResponseWriter, r *http.Request, t target, user string) {
 	switches := a.users.Switches()
 	access := a.users.AccessTo(t.resource.Module, user)

@@ -17,7 +17,7 @@ const firstKey = 300_000_000_000_001
 // collection is the JSON envelope of a list response.
 type collection[Item any] struct {
 	Items        []Item `json:"items"`
-	TotalResults *int   `json:"totalResults,omitempty"` // only when asked for
+	TotalResults *int   `json:"totalResults,omitempty"` // only if the request has totalResults=true
 	Count        int    `json:"count"`
 	HasMore      bool   `json:"hasMore"`
 	Limit        int    `json:"limit"`
@@ -71,17 +71,17 @@ func parsePage(q url.Values, res Resource, maxLimit int) (pg page, bad wire.Prob
 
 // queryOf parses a query as Oracle does, allowing semicolons in values (finder=Name;ledger=US). Go's parser drops such parameters.
 func queryOf(r *http.Request) url.Values {
-	query, _ := url.ParseQuery(strings.ReplaceAll(r.URL.RawQuery, ";", "%3B")) // a broken parameter is left out
+	query, _ := url.ParseQuery(strings.ReplaceAll(r.URL.RawQuery, ";", "%3B")) // malformed parameters are dropped
 	return query
 }
 
-// newCollection returns one page of the given rows of res; self is the resource's address.
+// newCollection returns one page of the given rows of res. The self parameter is the resource's URL.
 func newCollection(res Resource, rows []int, pg page, self string) collection[map[string]any] {
 	total := len(rows)
 	first := min(pg.offset, total)
 	last := min(first+pg.limit, total)
 	c := collection[map[string]any]{
-		Items:   make([]map[string]any, 0, last-first), // never null
+		Items:   make([]map[string]any, 0, last-first), // non-nil, so that an empty page is encoded as []
 		Count:   last - first,
 		HasMore: last < total,
 		Limit:   pg.limit,

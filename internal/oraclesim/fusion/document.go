@@ -60,7 +60,7 @@ func (s *documentStore) serveUpload(w http.ResponseWriter, m *message) {
 	writeEnvelope(w, http.StatusOK, `<uploadFileToUcmResponse xmlns="`+erpTypes+`"><result>`+s.add(content)+`</result></uploadFileToUcmResponse>`)
 }
 
-// readUpload returns the content of the uploaded document, from Base64 text or from the MIME part that it refers to.
+// readUpload returns the content of the uploaded document, which is either inline Base64 or a separate MIME part.
 func readUpload(m *message) ([]byte, error) {
 	var request struct {
 		Content *struct {

@@ -9,10 +9,10 @@ import (
 	"strings"
 )
 
-// A condition reports whether a row matches one term of q or one variable of a finder.
+// A condition reports whether a row satisfies one comparison from the "q" or "finder" query parameter.
 type condition func(row int) bool
 
-// selectRows returns the rows of res that match both the q and the finder parameter.
+// selectRows returns the rows of res that match both the "q" and the "finder" query parameter.
 func selectRows(res Resource, query url.Values) []int {
 	rows := make([]int, rowsPerResource)
 	for i := range rows {
@@ -24,8 +24,8 @@ func selectRows(res Resource, query url.Values) []int {
 	return rows
 }
 
-// parseQ parses terms separated by semicolons, as in "Supplier=ACME;InvoiceId>7". A term with another syntax or an unknown
-// attribute matches no row, so that a damaged filter never returns more than the intact one.
+// parseQ parses the "q" query parameter, such as "Supplier=ACME;InvoiceId>7". If a term is malformed or names an unknown attribute,
+// no row matches. This ensures that a corrupted filter never returns more rows than intended.
 func parseQ(res Resource, q string) []condition {
 	if q == "" {
 		return nil
@@ -42,8 +42,8 @@ func parseQ(res Resource, q string) []condition {
 	return conditions
 }
 
-// parseFinder parses "Name;variable=value,variable=value". It ignores the name, and variables that correspond to no attribute,
-// such as the mode of a balance.
+// parseFinder parses the "finder" query parameter, "Name;variable=value,variable=value". It ignores the finder's name. It also
+// ignores variables that are not attributes of res, such as "mode" for ledgerBalances.
 func parseFinder(res Resource, finder string) []condition {
 	_, variables, _ := strings.Cut(finder, ";")
 	var conditions []condition
@@ -59,7 +59,7 @@ func parseFinder(res Resource, finder string) []condition {
 	return conditions
 }
 
-// newCondition returns a condition that compares a column with operand: the key as a number, other columns as text.
+// newCondition returns a condition that compares a column with operand. Column 0 is compared numerically, the others as text.
 func newCondition(res Resource, column int, operator, operand string) condition {
 	if strings.EqualFold(operator, "LIKE") {
 		pattern, err := regexp.Compile("^" + strings.NewReplacer("%", ".*", `\*`, ".*").Replace(regexp.QuoteMeta(operand)) + "$")

@@ -16,7 +16,7 @@ func (a *API) throttles(s switches.Switches) bool {
 	return s.RateLimit > 0 && inSecond > s.RateLimit || s.RateLimitEvery > 0 && all%s.RateLimitEvery == 0
 }
 
-// rejectEarly applies maintenance, the rate limit and location-based access. It reports whether it has written a response.
+// rejectEarly rejects a request because of maintenance, the rate limit or location-based access. It reports whether it did so.
 func (a *API) rejectEarly(w http.ResponseWriter, r *http.Request, s switches.Switches) bool {
 	switch {
 	case s.Maintenance != switches.MaintenanceOff:

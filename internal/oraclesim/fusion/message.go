@@ -18,19 +18,20 @@ import (
 const envelopeFormat = xml.Header +
 	`<env:Envelope xmlns:env="http://schemas.xmlsoap.org/soap/envelope/"><env:Header/><env:Body>%s</env:Body></env:Envelope>` + "\n"
 
-// A message is a SOAP request in UTF-8, plain or MTOM, that has been read up to the start of its operation.
+// A message is a SOAP request in UTF-8, either plain XML or multipart (MTOM). It has been parsed up to the first element of the SOAP
+// body, which names the operation.
 type message struct {
-	token     *usernameToken   // nil if the header has none
+	token     *usernameToken   // nil if the SOAP header has no UsernameToken
 	operation xml.StartElement // the first element of the body; zero if it could not be read
 	decoder   *xml.Decoder
 	parts     *multipart.Reader // nil for a plain message
-	files     map[string][]byte // the other parts read so far, by Content-ID
+	files     map[string][]byte // MIME parts that findPart has skipped, by Content-ID
 }
 
-// A usernameToken is a login of WS-Security, with the password as text.
+// A usernameToken holds the user name and plain-text password from a WS-Security header.
 type usernameToken struct{ Username, Password string }
 
-// readMessage reads body up to the operation, or up to the first error.
+// readMessage parses a SOAP request up to the operation's start tag. After an error, it returns what it has parsed so far.
 func readMessage(contentType string, body io.Reader) *message {
 	m := &message{files: make(map[string][]byte)}
 	if mediaType, params, _ := mime.ParseMediaType(contentType); mediaType == "multipart/related" {
@@ -61,8 +62,8 @@ func readMessage(contentType string, body io.Reader) *message {
 	}
 }
 
-// peekMessage is like readMessage, but r.Body afterwards returns the whole request again. The message must not be used once
-// r.Body has been read.
+// peekMessage is like readMessage, but replaces r.Body so that the body can be read again from the start. Reading r.Body invalidates
+// the returned message.
 func peekMessage(r *http.Request) *message {
 	var seen bytes.Buffer
 	body := r.Body
@@ -73,8 +74,8 @@ func peekMessage(r *http.Request) *message {
 	return readMessage(r.Header.Get("Content-Type"), io.TeeReader(body, &seen))
 }
 
-// findPart returns the MIME part with the given Content-ID, or the next part if id is empty. It keeps the parts that it
-// skips, because a file may precede the envelope.
+// findPart returns the MIME part with the given Content-ID, or the next part if id is empty. It saves skipped parts in m.files,
+// because an attachment may precede the SOAP envelope that refers to it.
 func (m *message) findPart(id string) (io.Reader, error) {
 	if file, ok := m.files[id]; ok {
 		return bytes.NewReader(file), nil
@@ -97,19 +98,19 @@ func (m *message) findPart(id string) (io.Reader, error) {
 	}
 }
 
-// writeEnvelope writes a SOAP 1.1 response with the given content of its body.
+// writeEnvelope wraps body in a SOAP 1.1 envelope and writes it as the response.
 func writeEnvelope(w http.ResponseWriter, status int, body string) {
 	wire.WriteBody(w, status, typeXML, fmt.Sprintf(envelopeFormat, body))
 }
 
-// writeFault writes a fault, which has status 500 (SOAP 1.1, section 6.2). The code has the prefix env or wsse.
+// writeFault writes a SOAP fault with status 500 (SOAP 1.1, section 6.2). The code must start with "env:" or "wsse:".
 func writeFault(w http.ResponseWriter, code, text string) {
 	writeEnvelope(w, http.StatusInternalServerError,
 		`<env:Fault xmlns:wsse="http://docs.oasis-open.org/wss/2004/01/oasis-200401-wss-wssecurity-secext-1.0.xsd">`+
 			`<faultcode>`+code+`</faultcode><faultstring>`+html.EscapeString(text)+`</faultstring><faultactor/></env:Fault>`)
 }
 
-// includeFile refers to the file of an MTOM response.
+// includeFile is the XML element that refers to the file that writeMTOM attaches.
 const includeFile = `<xop:Include xmlns:xop="http://www.w3.org/2004/08/xop/include" href="cid:file@oraclesim"/>`
 
 // writeMTOM writes an MTOM response with one file. The body must contain includeFile.

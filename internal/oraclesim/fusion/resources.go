@@ -19,7 +19,7 @@ type Resource struct {
 	// Attributes names the columns of a row. The first is the numeric key, and the others are strings. The default is "Id" and
 	// "Name".
 	Attributes []string
-	// NeedsFinder marks a query-driven resource: without finder or q it answers 400.
+	// NeedsFinder makes the resource return 400 unless the request has a "finder" or "q" query parameter.
 	NeedsFinder bool
 }
 
@@ -35,8 +35,8 @@ func standardResources() []Resource {
 		{Name: "chartOfAccountsLOV", Module: users.GeneralLedger, Attributes: []string{"ChartOfAccountsId", "Name"}},
 		{Name: "accountCombinationsLOV", Module: users.GeneralLedger, Attributes: []string{"CodeCombinationId", "Concatenated"}},
 		{Name: "accountingPeriodsLOV", Module: users.GeneralLedger, Attributes: []string{"PeriodNumber", "PeriodNameId"}},
-		// A balance is identified by ledger, account combination, period and currency, so a GET needs a finder (ledgerBalances, Get
-		// all ledger balances).
+		// A balance is identified by ledger, account combination, period and currency, so a GET needs a "finder" parameter
+		// (ledgerBalances, Get all ledger balances).
 		{
 			Name: "ledgerBalances", Module: users.GeneralLedger, NeedsFinder: true,
 			Attributes: []string{"LedgerId", "LedgerName", "PeriodName", "Currency"},

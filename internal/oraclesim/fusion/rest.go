@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/wire"
 )
 
-// restRoot is the context root of the ERP resources (Oracle Financials REST guide, Quick Start).
+// restRoot is the base path of the ERP resources (Oracle Financials REST guide, Quick Start).
 const restRoot = "/fscmRestApi/resources"
 
 // frameworkVersions is the number of REST framework versions that the pod offers.
@@ -19,7 +19,6 @@ const frameworkVersions = 9
 // restVersions returns the versions that a path may contain, the default first.
 func restVersions() []string { return []string{"11.13.18.05", "latest"} }
 
-// targetKind is the type of an endpoint.
 type targetKind int
 
 const (
@@ -41,7 +40,7 @@ type target struct {
 	below    []string // path segments after the SCIM root, "userAccounts" or "attachments"
 }
 
-// locate returns the target of path. Its kind is targetNone if the path is unknown.
+// locate returns the endpoint that path refers to. The result has the kind targetNone if the path is unknown.
 func (a *API) locate(path string) target {
 	path = strings.TrimSuffix(path, "/")
 	if t, ok := locateHCM(path); ok {
@@ -126,7 +125,7 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 	wire.Answer(w, r, switches, wire.TypeCollection, page)
 }
 
-// serveDescribe serves the metadata of a resource, without rows or an items envelope.
+// serveDescribe serves GET {resource}/describe, which returns the resource's metadata and no rows.
 func (a *API) serveDescribe(w http.ResponseWriter, r *http.Request, t target, user string) {
 	switches := a.users.Switches()
 	if a.users.AccessTo(t.resource.Module, user) == users.AccessDenied && !switches.DescribeWithoutPrivilege {

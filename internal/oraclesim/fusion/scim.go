@@ -19,7 +19,7 @@ const (
 	hcmRoot  = "/hcmRestApi/resources/"
 )
 
-// fusionUserSchema is the URN of Fusion's users; it is older than RFC 7643.
+// fusionUserSchema is the URN of Fusion's SCIM user schema. It predates the standard URN in RFC 7643.
 const fusionUserSchema = "urn:scim:schemas:core:2.0:User"
 
 // scimPage is the page size if a request has no count parameter.
@@ -87,7 +87,7 @@ func (s *scimAPI) serve(w http.ResponseWriter, r *http.Request, below []string) 
 
 func isRead(r *http.Request) bool { return r.Method == http.MethodGet || r.Method == http.MethodHead }
 
-// refuse answers a caller who lacks the privilege.
+// refuse sends the error response for a caller who lacks the privilege to use SCIM.
 func (s *scimAPI) refuse(w http.ResponseWriter) {
 	switch {
 	case s.switches.ScimWithoutPrivilege401:
@@ -127,10 +127,10 @@ func (s *scimAPI) read(w http.ResponseWriter, r *http.Request, id string, admin 
 	wire.WriteJSON(w, http.StatusOK, wire.TypeJSON, users[0])
 }
 
-// mayRead reports whether the caller may read the account. Callers without the privilege can read only their own.
+// mayRead reports whether the caller may read the account. A caller who is not an administrator may read only their own account.
 func (s *scimAPI) mayRead(a *users.Account, admin bool) bool { return admin || a.Name == s.caller }
 
-// find renders the users that the filter matches and the caller may read, in the order of their names.
+// find returns the JSON form of each user that matches the filter and is visible to the caller, sorted by name.
 func (s *scimAPI) find(r *http.Request, wanted scim.Filter, admin bool) []map[string]any {
 	attributes := scim.AttributeNames(r.URL.Query().Get("attributes"))
 	var found []map[string]any

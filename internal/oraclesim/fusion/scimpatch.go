@@ -22,7 +22,7 @@ type userPatch struct {
 	Active   *lenientBool `json:"active"`
 }
 
-// lenientBool is a boolean that may also be a JSON string, because one published client sends it that way.
+// lenientBool is a boolean that also accepts the JSON strings "true" and "false", which one published client sends.
 type lenientBool bool
 
 func (f *lenientBool) UnmarshalJSON(data []byte) error {

@@ -17,21 +17,20 @@ const (
 	erpService   = "/fscmService/ErpIntegrationService"
 	erpNamespace = "http://xmlns.oracle.com/apps/financials/commonModules/shared/model/erpIntegrationService/"
 	erpTypes     = erpNamespace + "types/"
-	// maxMessage is the size limit of a SOAP message, which may contain a whole file.
+	// maxMessage is the maximum size in bytes of a SOAP message, which may contain a whole file.
 	maxMessage = 1 << 30
 	typeXML    = "text/xml"
 )
 
-// isERPService reports whether path is that of ErpIntegrationService.
 func isERPService(path string) bool { return strings.TrimSuffix(path, "/") == erpService }
 
-// isPublisher reports whether path is that of a v2 service of BI Publisher.
+// isPublisher reports whether path belongs to a v2 SOAP service of BI Publisher, Oracle's reporting tool.
 func isPublisher(path string) bool {
 	name, ok := strings.CutPrefix(strings.TrimSuffix(path, "/"), "/xmlpserver/services/v2/")
 	return ok && slices.Contains([]string{"ReportService", "CatalogService", "ScheduleService", "SecurityService"}, name)
 }
 
-// isMessage reports whether r is a SOAP message, which may be long and may contain a login.
+// isMessage reports whether r is a SOAP request. Its body may be large and may contain credentials.
 func isMessage(r *http.Request) bool {
 	return r.Method == http.MethodPost && (isERPService(r.URL.Path) || isPublisher(r.URL.Path))
 }
@@ -44,8 +43,9 @@ func BodyLimit(r *http.Request) int64 {
 	return wire.MaxRequestBody
 }
 
-// withMessageLogin authenticates a SOAP message by its Authorization header, its UsernameToken and, for BI Publisher, the login
-// in its body. It checks each that is present, up to the first wrong one, because it is not known which of them a pod prefers.
+// withMessageLogin authenticates a SOAP message. Credentials may be in the Authorization header, in a UsernameToken or, for BI
+// Publisher, in the body. It is not known which of these a real pod prefers, so all credentials that are present must be valid.
+// Checking stops at the first failure.
 func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func(http.ResponseWriter, *http.Request, string)) {
 	user, accepted := a.authenticate(r)
 	if !accepted && r.Header.Get("Authorization") != "" {
@@ -73,7 +73,7 @@ func (a *API) withMessageLogin(w http.ResponseWriter, r *http.Request, next func
 }
 
 // publisherLogin logs in with the operation's userID and password parameters. If both are empty and the request has an access token,
-// it returns caller.
+// it accepts the token's user, whose name is passed as caller.
 func (a *API) publisherLogin(m *message, r *http.Request, caller string) (user string, accepted bool) {
 	var login struct {
 		User     string `xml:"userID"`
@@ -88,7 +88,6 @@ func (a *API) publisherLogin(m *message, r *http.Request, caller string) (user s
 	return a.users.LoginWith(login.User, login.Password, r)
 }
 
-// serveSOAP serves a request to a SOAP service.
 func (a *API) serveSOAP(w http.ResponseWriter, r *http.Request, user string) {
 	if text, ok := serviceDescription(r); ok {
 		wire.WriteBody(w, http.StatusOK, typeXML, text)

@@ -19,8 +19,8 @@ const (
 	typeActionResult = "application/vnd.oracle.adf.actionresult+json"
 )
 
-// userAccounts serves the HCM resource of that name. It requires the SCIM privilege here, although a real pod has a separate one
-// (PER_REST_SERVICE_ACCESS_USER_ACCOUNTS_PRIV).
+// userAccounts serves the REST resource /hcmRestApi/resources/{version}/userAccounts. The simulator requires the same privilege as
+// for SCIM, whereas a real pod requires PER_REST_SERVICE_ACCESS_USER_ACCOUNTS_PRIV.
 type userAccounts struct {
 	users    *users.Users
 	caller   string
@@ -118,7 +118,8 @@ func (u *userAccounts) patch(w http.ResponseWriter, r *http.Request, t target) {
 	})
 }
 
-// act runs an action on an account. The payload of updatePassword has not been observed, and is assumed to be {"password": "…"}.
+// act serves the actions resetPassword and updatePassword. No real updatePassword request has been observed, so its body is assumed
+// to be {"password": "…"}.
 func (u *userAccounts) act(w http.ResponseWriter, r *http.Request, guid, action string) {
 	var body struct {
 		Password string `json:"password"`

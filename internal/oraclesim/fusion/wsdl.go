@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// serviceDescription returns the WSDL or schema of ErpIntegrationService that r asks for, and reports whether it asks for one.
-// The WSDL imports one schema, which imports the other. All addresses are absolute.
+// serviceDescription returns the WSDL or XML schema of ErpIntegrationService that r requests, or false for any other request. The
+// WSDL imports operationsSchema, which imports documentSchema. All URLs in these documents are absolute.
 func serviceDescription(r *http.Request) (text string, ok bool) {
 	if r.Method != http.MethodGet || !isERPService(r.URL.Path) {
 		return "", false

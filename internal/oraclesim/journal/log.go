@@ -1,4 +1,4 @@
-// Package journal keeps the newest requests, and counts them.
+// Package journal logs and counts the most recent requests to the simulator.
 package journal
 
 import (
@@ -13,7 +13,7 @@ type Log struct {
 	now      func() time.Time
 	mu       sync.Mutex
 	requests Ring[*Request]
-	changed  chan struct{} // closed and renewed whenever the log changes
+	changed  chan struct{} // closed and replaced whenever the log changes
 }
 
 // NewLog returns an empty log that calls now for its timestamps.
@@ -21,7 +21,7 @@ func NewLog(now func() time.Time) *Log { return &Log{now: now, changed: make(cha
 
 // Request describes one HTTP request to the pod or its identity domain. Connections dropped before TLS are not logged.
 type Request struct {
-	// Time of arrival, on the pod's clock.
+	// Time is when the request arrived, on the pod's clock.
 	Time   time.Time `json:"time"`
 	Method string    `json:"method"`
 	Path   string    `json:"path"`
@@ -29,12 +29,12 @@ type Request struct {
 	Query string `json:"query"`
 	// Status is the response status, or zero if no response has been sent.
 	Status int `json:"status"`
-	// User is the name in the Basic header, which need not exist, or the subject of a token for the pod. At the domain's token
-	// endpoint it is a client ID. It is empty for anonymous requests.
+	// User is the user name from the Basic header, even if no such user exists, or the subject of the access token. At the domain's
+	// token endpoint it is a client ID. It is empty for anonymous requests.
 	User string `json:"user"`
 	// HadPassword is true when a Basic header carried a non-empty password.
 	HadPassword bool `json:"had_password"`
-	// Multipart reports whether the body had MIME parts, as an MTOM message has.
+	// Multipart reports whether the body was MIME multipart, such as a SOAP message with attachments (MTOM).
 	Multipart bool `json:"multipart,omitempty"`
 	// Domain is true when the request reached the identity domain and not the pod.
 	Domain bool `json:"domain,omitempty"`
@@ -101,7 +101,7 @@ func (l *Log) ForgetRequests() {
 	l.requests = Ring[*Request]{}
 }
 
-// broadcast wakes the callers of AwaitRequest. l.mu must be held.
+// broadcast wakes the callers of AwaitRequest. The caller must hold l.mu.
 func (l *Log) broadcast() {
 	close(l.changed)
 	l.changed = make(chan struct{})
@@ -115,7 +115,7 @@ type Counter struct {
 	inSecond int
 }
 
-// Add counts one request and returns both counts.
+// Add counts one request and returns the number of requests in total and in the current second.
 func (c *Counter) Add(now func() time.Time) (all, inSecond int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

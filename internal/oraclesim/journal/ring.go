@@ -2,8 +2,8 @@ package journal
 
 import "slices"
 
-// maxLogged limits the request log and each user's login log, so that a simulator that runs for weeks does not grow. It is enough for
-// any test, or for hours at one check per second, and takes a few megabytes.
+// maxLogged is the maximum number of entries in each log. It bounds the memory of a simulator that runs for weeks. A full log takes a
+// few megabytes, and covers any test or hours of one request per second.
 const maxLogged = 10_000
 
 // Ring keeps the newest maxLogged entries.

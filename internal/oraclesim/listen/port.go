@@ -24,16 +24,16 @@ const anyPort = "127.0.0.1:0"
 
 // A Port is a TLS port that can be closed and reopened at the same address.
 type Port struct {
-	name     string // for errors
+	name     string // used in error messages
 	identity Identity
-	// handler is called each time the port opens. The closing channel is closed when the port goes down.
+	// handler builds the HTTP handler each time the port opens. Its argument is closed when the port goes down.
 	handler func(closing <-chan struct{}) http.Handler
-	// drops reports whether to close a new connection before TLS.
+	// drops reports whether to close a new connection before the TLS handshake.
 	drops func() bool
 
 	mu       sync.Mutex
 	address  string             // unchanged while the port is down
-	reserved *ports.Reservation // holds the address while the port is down; nil for a configured address
+	reserved *ports.Reservation // reserves the port number while the port is down; nil if the caller chose the address
 	closed   bool
 	open     *Service // nil while the port is down
 }
@@ -92,7 +92,7 @@ func (p *Port) Close() {
 	}
 }
 
-// listen opens the port. p.mu must be held.
+// listen opens the port. The caller must hold p.mu.
 func (p *Port) listen() error {
 	if p.address == "" || p.address == anyPort {
 		reserved, err := ports.Reserve()
@@ -163,8 +163,8 @@ func Serve(listener net.Listener, handler func(closing <-chan struct{}) http.Han
 // Address returns the listener's address.
 func (s *Service) Address() string { return s.listener.Addr().String() }
 
-// count tracks open connections. Unlike requests, new connections are reported from the accept loop, so s.connected cannot grow after
-// that loop has ended.
+// count tracks open connections, so that Close can wait for them. Counting requests instead would race with Close. Connections are
+// added only by the accept loop, so s.connected cannot grow after that loop has ended.
 func (s *Service) count(_ net.Conn, state http.ConnState) {
 	switch state {
 	case http.StateNew:
@@ -175,7 +175,7 @@ func (s *Service) count(_ net.Conn, state http.ConnState) {
 	}
 }
 
-// Close stops the service. It breaks the connections before it releases delayed requests, so that those get no response.
+// Close stops the service. It closes the connections first, so that requests delayed by a fault get no response.
 func (s *Service) Close() {
 	_ = s.server.Close() // the connections are broken on purpose, so errors do not matter
 	s.accepting.Wait()

@@ -18,7 +18,7 @@ import (
 // clients use, and not on the pod's clock.
 const certificateLife = 365 * 24 * time.Hour
 
-// clockSkew is how far behind a client's clock may be.
+// clockSkew is how far certificates are backdated, so that a client whose clock is behind still accepts them.
 const clockSkew = time.Hour
 
 // Identity is the pod's certificate, and the authority that signed it.

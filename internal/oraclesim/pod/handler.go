@@ -12,7 +12,7 @@ import (
 
 // api is implemented by the APIs of the pod and of the identity domain.
 type api interface {
-	// Serve handles a request that no fault matches.
+	// Serve handles a request to which no injected fault applies.
 	Serve(w http.ResponseWriter, r *http.Request)
 	// WithLogin authenticates the request and calls next if that succeeds.
 	WithLogin(w http.ResponseWriter, r *http.Request, next func(w http.ResponseWriter, r *http.Request, caller string))
@@ -26,7 +26,7 @@ type handler struct {
 	api api
 	// domain reports whether the handler serves the identity domain.
 	domain bool
-	// closing is closed when the port goes down, to release requests that a fault is delaying.
+	// closing is closed when the port goes down, to abort requests that a fault is delaying.
 	closing <-chan struct{}
 }
 
@@ -52,7 +52,6 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// logEntry returns the log entry for r.
 func (h *handler) logEntry(r *http.Request) journal.Request {
 	user, password, _ := r.BasicAuth()
 	entry := journal.Request{

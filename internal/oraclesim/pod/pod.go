@@ -1,4 +1,4 @@
-// Package pod assembles a pod from the other simulator packages, and passes each request through the log and the faults to its API.
+// Package pod assembles a pod from the other simulator packages. It logs each request, applies faults, and calls the API.
 package pod
 
 import (
@@ -63,8 +63,8 @@ func (p *Pod) OpenDomain(address string) error {
 	return p.domain.SetDown(false)
 }
 
-// Handler returns an HTTP handler for the pod, or for its identity domain if ofDomain is true. The closing channel aborts delayed
-// requests.
+// Handler returns an HTTP handler for the pod, or for its identity domain if ofDomain is true. Closing the channel aborts any request
+// that a fault is delaying.
 func (p *Pod) Handler(ofDomain bool, closing <-chan struct{}) http.Handler {
 	h := p.handler(ofDomain)
 	h.closing = closing

@@ -115,7 +115,7 @@ func parseCharList(list string, s switches.Switches) string {
 		return list
 	}
 	chars := []rune(strings.ReplaceAll(list, " ", ""))
-	if len(chars)%2 == 0 { // a comma-separated list always has an odd length
+	if len(chars)%2 == 0 { // not a list like "a,b,c", whose length is always odd
 		return string(chars)
 	}
 	var named []rune
@@ -159,5 +159,5 @@ func (r DomainRules) allowContent(password, name string, s switches.Switches) er
 	return nil
 }
 
-// maxIgnoredName is the length of the longest user name that a password may always contain (OCI SDK, userNameDisallowed).
+// maxIgnoredName exempts user names of up to this many characters from the rule userNameDisallowed (OCI SDK).
 const maxIgnoredName = 3

@@ -77,7 +77,7 @@ func WindowOf[T any](list []T, w Window) []T {
 	return append([]T{}, list[first:first+min(w.Count, len(list)-first)]...)
 }
 
-// AttributeNames splits an attributes parameter.
+// AttributeNames splits the value of the "attributes" query parameter at commas and spaces.
 func AttributeNames(parameter string) []string {
 	return strings.FieldsFunc(parameter, func(r rune) bool { return r == ',' || r == ' ' })
 }

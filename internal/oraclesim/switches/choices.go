@@ -35,7 +35,7 @@ type Maintenance string
 // The maintenance responses. Oracle documents none; these are the responses seen from pods and the proxies in front of them.
 const (
 	MaintenanceOff Maintenance = "off"
-	// MaintenanceUnavailable is 503 with an HTML page, and Switches.RetryAfter.
+	// MaintenanceUnavailable is 503 with an HTML page and, if Switches.RetryAfter is set, a Retry-After header.
 	MaintenanceUnavailable Maintenance = "unavailable"
 	// MaintenancePage is 200 with an HTML page.
 	MaintenancePage Maintenance = "page"
@@ -51,13 +51,13 @@ func (m Maintenance) validate() error {
 	return fmt.Errorf("maintenance %q is unknown: use off, unavailable, page or redirect", m)
 }
 
-// LocationAccess selects how location-based access control responds to a caller whose address is not allowed (Oracle Integration, ERP
-// adapter prerequisites: 401 Access Denied or 403 Forbidden).
+// LocationAccess selects how location-based access control responds to a caller whose IP address is not allowed (Oracle Integration,
+// ERP adapter prerequisites: 401 Access Denied or 403 Forbidden).
 type LocationAccess string
 
 // The values of LocationAccess.
 const (
-	// LocationOff allows every address.
+	// LocationOff allows every IP address.
 	LocationOff LocationAccess = "off"
 	// LocationUnauthorized answers 401, like a refused login.
 	LocationUnauthorized LocationAccess = "unauthorized"
@@ -102,7 +102,7 @@ func (c PasswordPolicy) validate() error {
 // Audience selects the audience that assertions must have.
 type Audience string
 
-// The values of Audience. The empty value accepts both.
+// The values of Audience. If Switches.DomainAudience is empty, the domain accepts either audience.
 const (
 	// AudienceDomain is the domain's own URL, with or without a trailing slash.
 	AudienceDomain Audience = "domain"

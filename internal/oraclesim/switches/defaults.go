@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// Defaults of a pod. Oracle does not document the first three for REST. They come from user reports on Oracle Customer Connect
-// (thread 829584, users locked in the API interface): five bad passwords lock a user for 30 to 60 minutes, and the API then refuses
-// logins for about as long again.
+// Defaults of the switches. Oracle does not document the lockout values for REST. They come from user reports on Oracle Customer
+// Connect (thread 829584, users locked in the API interface): five bad passwords lock a user for 30 to 60 minutes, and the API then
+// refuses logins for about as long again.
 const (
 	// DefaultLockThreshold is how many refused logins in a row lock a user.
 	DefaultLockThreshold = 5
@@ -17,11 +17,11 @@ const (
 	DefaultLockDuration = 60 * time.Minute
 	// DefaultAPILockLag is how long the REST API keeps refusing logins after an administrator unlocks a user.
 	DefaultAPILockLag = 60 * time.Minute
-	// DefaultPasswordMaxAge is the usual "Days Before Password Expiration" of a Security Console user category.
+	// DefaultPasswordMaxAge is the usual value of "Days Before Password Expiration" in Oracle's Security Console.
 	DefaultPasswordMaxAge = 90 * 24 * time.Hour
 	// DefaultPageLimit is the maximum page size of a collection. Public connectors disagree on whether it is 499 or 500.
 	DefaultPageLimit = 500
-	// DefaultExpireWarning is "Days Before Password Expiry Warning" of a Security Console user category.
+	// DefaultExpireWarning corresponds to "Days Before Password Expiry Warning" in Oracle's Security Console.
 	DefaultExpireWarning = 10 * 24 * time.Hour
 	// DefaultTokenLifetime is the assumed lifetime of the domain's access tokens. No Oracle page was found that states it.
 	DefaultTokenLifetime = time.Hour

@@ -1,10 +1,10 @@
-// Package switches holds a setting for everything that is not known about a real pod, with its default.
+// Package switches defines the simulator's settings and their defaults. Each covers an unknown behaviour of a real pod.
 package switches
 
 import "time"
 
-// Switches selects the behaviour in cases where a real pod's is unknown, with one field for each open question. The zero value is the
-// default pod. Durations are measured on the pod's clock. The control port uses the JSON names.
+// Switches selects how the simulator behaves where the behaviour of a real pod is unknown. Each field covers one open question. The
+// zero value selects all defaults. Durations are measured on the pod's clock. The control port uses the JSON names.
 //
 // Sources and open questions:
 //   - No REST API documents lockout or which logins count towards it. The figures come from Oracle Customer Connect, thread 829584.
@@ -45,9 +45,9 @@ type Switches struct {
 	// LockedLoginsExtendLock restarts a lock whenever the locked user tries to log in.
 	LockedLoginsExtendLock bool `json:"locked_logins_extend_lock"`
 	// LockedLoginsUncounted excludes logins during a lock or APILockLag from the failure count. By default they count, so logins
-	// during the lag can lock the user again.
+	// shortly after an unlock can lock the user again.
 	LockedLoginsUncounted bool `json:"locked_logins_uncounted"`
-	// OnlyWrongPasswordsCount excludes all other refusals (expired, disabled, locked, lag, change required) from the failure count.
+	// OnlyWrongPasswordsCount counts only wrong passwords towards a lock. By default every refused login counts.
 	OnlyWrongPasswordsCount bool `json:"only_wrong_passwords_count"`
 	// MustChangeAccepted accepts logins with a password that must be changed. By default they get 401.
 	MustChangeAccepted bool `json:"must_change_accepted"`
@@ -66,8 +66,8 @@ type Switches struct {
 	PasswordHistory int `json:"password_history"`
 	// PasswordMinAge is how old a password must be before it can be changed.
 	PasswordMinAge time.Duration `json:"password_min_age"`
-	// ForbiddenCharacters lists characters that passwords must not contain. The domain's policy shows it as disallowedChars, and it
-	// has the same format. It is empty by default, because no list from Oracle was found.
+	// ForbiddenCharacters lists characters that passwords must not contain, such as "#,@". The domain's policy shows the list as
+	// disallowedChars. It is empty by default, because no list from Oracle was found.
 	ForbiddenCharacters string `json:"forbidden_characters"`
 
 	// ExpiredAcceptedUntilReport accepts an expired password until the Password Expiry Report has replaced it.
@@ -75,23 +75,22 @@ type Switches struct {
 	ExpiredAcceptedUntilReport bool `json:"expired_accepted_until_report"`
 	// ExpiryReportOff makes RunExpiryReport do nothing, as on a pod where the report is not scheduled.
 	ExpiryReportOff bool `json:"expiry_report_off"`
-	// DailyExpiryReport runs the report every midnight UTC. By default it runs only on demand.
+	// DailyExpiryReport runs the Password Expiry Report every midnight UTC. By default it runs only on demand.
 	DailyExpiryReport bool `json:"daily_expiry_report"`
 
-	// ForbiddenBody is the body format of a 403. The default is BodyADF. SCIM is not an ADF service, and sends its own Errors object
-	// instead of BodyADF.
+	// ForbiddenBody is the body format of a 403. The default is BodyADF. The SCIM API is not built on Oracle's ADF framework, so for
+	// BodyADF it uses its own JSON error format.
 	ForbiddenBody BodyForm `json:"forbidden_body"`
 	// ErrorBodyWithoutAccept sends structured ADF errors to every client. By default a client gets plain text, unless it accepts
 	// application/vnd.oracle.adf.error+json or requests version 4 or later of the REST framework.
 	ErrorBodyWithoutAccept bool `json:"error_body_without_accept"`
-	// ResourceBeforeLogin answers 404 for an unknown resource without looking at the password.
-	// Default: 404 only after an accepted login.
+	// ResourceBeforeLogin returns 404 for an unknown resource before checking the password. By default the login comes first.
 	ResourceBeforeLogin bool `json:"resource_before_login"`
-	// CatalogueWithoutLogin serves the version catalogue at the context root without a login.
+	// CatalogueWithoutLogin serves the list of API versions at /fscmRestApi/resources without a login.
 	CatalogueWithoutLogin bool `json:"catalogue_without_login"`
 	// DescribeWithoutPrivilege lets users read {resource}/describe without the module's privilege. By default they get 403.
 	DescribeWithoutPrivilege bool `json:"describe_without_privilege"`
-	// BareFinderEmpty returns an empty list instead of 400 if a resource such as ledgerBalances is read without its required finder.
+	// BareFinderEmpty returns an empty list instead of 400 if a request omits the "finder" parameter that its resource requires.
 	BareFinderEmpty bool `json:"bare_finder_empty"`
 	// PageLimit is the maximum page size; larger limits are reduced to it. Zero means DefaultPageLimit.
 	PageLimit int `json:"page_limit"`
@@ -102,16 +101,16 @@ type Switches struct {
 	// of such self-service was found.
 	SelfChangeWithoutPrivilege bool `json:"self_change_without_privilege"`
 	// ActiveFlipsOnLock shows a locked user as "active": false in SCIM, and lets "active": true unlock the user, as one public test
-	// suite does. By default "active" reflects only suspension.
+	// suite assumes. By default "active" is false only for suspended users.
 	ActiveFlipsOnLock bool `json:"active_flips_on_lock"`
-	// PatchUnlocks unlocks a user and clears the failure count when a password is set through SCIM, userAccounts or the domain.
-	// APILockLag applies.
+	// PatchUnlocks unlocks a user and clears the failure count when a password is set through SCIM, userAccounts or the domain. As
+	// after any unlock, logins are still refused for APILockLag.
 	PatchUnlocks bool `json:"patch_unlocks"`
 	// ResetForcesChange requires users to change a password that another caller set through SCIM, userAccounts or the domain. By
 	// default the password works as it is, which two published vault integrations rely on.
 	ResetForcesChange bool `json:"reset_forces_change"`
-	// ScimPasswordIgnored makes SCIM answer 200 to a password change without applying it, as a pod might if its login store is
-	// elsewhere.
+	// ScimPasswordIgnored makes SCIM answer 200 to a password change without applying it, as a pod might if another service checks
+	// its logins.
 	ScimPasswordIgnored bool `json:"scim_password_ignored"`
 	// PasswordDelay is how long a password set through SCIM, userAccounts or the domain takes to become effective. Until then, the
 	// pod accepts only the previous password.
@@ -119,9 +118,9 @@ type Switches struct {
 	// ScimRefusalText is the error message for every password that SCIM refuses. The default is DefaultScimRefusalText.
 	ScimRefusalText string `json:"scim_refusal_text"`
 
-	// Maintenance puts the pod, but not the domain, into maintenance. Faults take precedence. The default is MaintenanceOff.
+	// Maintenance puts the pod, but not the domain, into maintenance. Injected faults take precedence. The default is MaintenanceOff.
 	Maintenance Maintenance `json:"maintenance"`
-	// LocationAccess treats every caller's address as blocked by location-based access control. The default is LocationOff.
+	// LocationAccess simulates location-based access control that blocks every caller's IP address. The default is LocationOff.
 	LocationAccess LocationAccess `json:"location_access"`
 	// LocationAccessCountsLogin checks the password, which counts as a login, before location-based access refuses the request.
 	LocationAccessCountsLogin bool `json:"location_access_counts_login"`
@@ -131,7 +130,7 @@ type Switches struct {
 	// RateLimitEvery, if set to n, answers every nth request to the pod with 429.
 	RateLimitEvery int `json:"rate_limit_every"`
 	// DomainRateLimit is the number of requests per second that the domain serves. Zero means no limit. A real domain of the type
-	// Oracle Apps allows 50 (40 for tokens).
+	// "Oracle Apps" allows 50 requests, or 40 token requests, per second.
 	DomainRateLimit int `json:"domain_rate_limit"`
 	// RetryAfter, if set, is the Retry-After header of every 429, and of a 503 during maintenance.
 	RetryAfter string `json:"retry_after"`
@@ -139,10 +138,10 @@ type Switches struct {
 	// DomainNotLoginStore gives the domain a separate copy of each account, made at creation. The domain then does not see the pod's
 	// logins and changes, and a password set in the domain has no effect on the pod.
 	DomainNotLoginStore bool `json:"domain_not_login_store"`
-	// EmptyListOmitted omits Resources from empty SCIM lists of the pod and the domain, as RFC 7644, 3.4.2 permits.
+	// EmptyListOmitted omits the "Resources" field from all empty SCIM lists, as RFC 7644, 3.4.2 permits.
 	EmptyListOmitted bool `json:"empty_list_omitted"`
-	// CommaIsCharacter treats commas in the policy's character lists, such as requiredChars, as members. By default they are
-	// separators if every second character is a comma.
+	// CommaIsCharacter treats commas as ordinary characters in the password policy's lists, such as requiredChars. By default commas
+	// are separators if every second character is a comma, as in "#,@,!".
 	CommaIsCharacter bool `json:"comma_is_character"`
 	// RepeatedInARow makes maxRepeatedChars count consecutive occurrences of a character. By default it counts all occurrences.
 	RepeatedInARow bool `json:"repeated_in_a_row"`
@@ -158,8 +157,8 @@ type Switches struct {
 	PasswordLoginsEnded bool `json:"password_logins_ended"`
 	// BearerRefusalsCount counts a refused access token as a failed login of the token's user.
 	BearerRefusalsCount bool `json:"bearer_refusals_count"`
-	// LockedUserTokenRefused refuses a user's tokens during a lock and during APILockLag. By default issued tokens keep working, as
-	// one test of a pod with its own JWT showed.
+	// LockedUserTokenRefused refuses a user's tokens during a lock and during APILockLag. By default issued tokens keep working, as a
+	// JWT did in one test of a real pod.
 	LockedUserTokenRefused bool `json:"locked_user_token_refused"`
 	// ClientCredentialsForFusion lets a client_credentials token act as the user whose name equals the client ID. By default the
 	// domain issues such a token, but the pod refuses it.
@@ -175,13 +174,13 @@ type Switches struct {
 	DomainErrorForm ErrorForm `json:"domain_error_form"`
 	// PartnerCertificateEnough accepts a trusted partner certificate even if it is not assigned to the application.
 	PartnerCertificateEnough bool `json:"partner_certificate_enough"`
-	// DomainTokensPerMinute is how many token requests the domain answers in any 60 seconds. Default 0: no limit. A domain of the
-	// type Oracle Apps has 1,000.
+	// DomainTokensPerMinute is the number of token requests that the domain serves in any 60 seconds. Zero means no limit. A real
+	// domain of the type "Oracle Apps" allows 1,000.
 	DomainTokensPerMinute int `json:"domain_tokens_per_minute"`
-	// PartnerCertificateLimit is how many trusted partner certificates the domain holds. Default 0: no limit. A domain of the type
-	// Oracle Apps has 20.
+	// PartnerCertificateLimit is the maximum number of trusted partner certificates in the domain. Zero means no limit. A real domain
+	// of the type "Oracle Apps" allows 20.
 	PartnerCertificateLimit int `json:"partner_certificate_limit"`
-	// ConsoleReplacesCertificate makes AssignCertificate, which simulates the console, replace an application's other certificates.
-	// The API always adds to them.
+	// ConsoleReplacesCertificate makes Domain.AssignCertificate, which simulates Oracle's web console, replace an application's
+	// existing certificates. Assigning a certificate through the HTTP API never replaces any.
 	ConsoleReplacesCertificate bool `json:"console_replaces_certificate"`
 }

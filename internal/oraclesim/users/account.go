@@ -23,11 +23,11 @@ import (
 //	             +------------ lagging <----------------+
 //	               lag over    (every login refused, right password or not)
 //
-// By default every refused login counts, whatever its cause. Oracle does not document this, and a client that is tested against the
-// stricter rule will not lock a real account.
+// By default every refused login counts, whatever its cause. Oracle does not document which refusals count, but a client that
+// is tested against this strictest rule will not lock a real account.
 type Account struct {
 	Name          string
-	Number        int    // in the order of creation
+	Number        int    // sequence number, starting at 1 for the first user created
 	ID            string // in Fusion
 	DomainID      string // in the identity domain
 	Created       time.Time
@@ -82,7 +82,8 @@ func (a *Account) setPassword(password string, at time.Time) {
 	}
 }
 
-// effectivePassword returns the digest that logins are checked against. During Switches.PasswordDelay it is the previous password's.
+// effectivePassword returns the digest that logins are checked against. For Switches.PasswordDelay after a change, this is still the
+// digest of the previous password.
 func (a *Account) effectivePassword(now time.Time) Digest {
 	if now.Before(a.effectiveAt) {
 		return a.previous
@@ -95,7 +96,7 @@ func (a *Account) Expired(now time.Time) bool {
 	return !a.PasswordExpiry.IsZero() && !now.Before(a.PasswordExpiry)
 }
 
-// Locked reports whether the account is locked. The account must have been refreshed.
+// Locked reports whether the account is locked. The caller must refresh the account first.
 func (a *Account) Locked() bool { return !a.LockedUntil.IsZero() }
 
 func (a *Account) lock(now time.Time, s switches.Switches) {
@@ -107,7 +108,7 @@ func (a *Account) lock(now time.Time, s switches.Switches) {
 	a.LockedByAdmin = false
 }
 
-// LockByAdmin locks the account as failed logins would, but the identity domain shows a different reason.
+// LockByAdmin locks the account for s.LockDuration. The identity domain shows that an administrator caused the lock.
 func (a *Account) LockByAdmin(now time.Time, s switches.Switches) {
 	a.lock(now, s)
 	a.LockedByAdmin = true
@@ -142,7 +143,7 @@ func (a *Account) endLock(now time.Time, s switches.Switches) {
 	a.Failed = 0
 }
 
-// login records a login attempt and returns its outcome. The account must have been refreshed.
+// login records a login attempt and returns its outcome. The caller must refresh the account first.
 func (a *Account) login(password string, now time.Time, s switches.Switches) Reason {
 	a.endLock(now, s)
 	reason := a.judge(password, now, s)

@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// SetPassword sets a password as an administrator does. It resets the password's age and forces no change. Locks, the API's lag and
-// the failure count are unaffected. No policy is checked, so the new password may equal the old one.
+// SetPassword sets a password as an administrator does, which resets its age and clears MustChange. It does not affect a lock,
+// APILockLag or the count of failed logins. No policy is checked, so the new password may equal the old password.
 func (u *Users) SetPassword(user, password string) error {
 	if password == "" {
 		return fmt.Errorf("user %q needs a password", user)
@@ -52,13 +52,12 @@ func (u *Users) Enable(user string) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.Disabled = false })
 }
 
-// SetIdentityAdmin grants or revokes the right to use SCIM and userAccounts.
+// SetIdentityAdmin grants or revokes the right to use the SCIM and userAccounts APIs.
 func (u *Users) SetIdentityAdmin(user string, granted bool) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.identityAdmin = granted })
 }
 
-// SetFederated sets whether the user is barred from logging in with only a password, as when a sign-on policy requires a second
-// factor.
+// SetFederated sets whether the user's password logins are refused, as when a sign-on policy requires a second factor.
 func (u *Users) SetFederated(user string, federated bool) error {
 	return u.change(user, func(a *Account, _ time.Time) { a.federated = federated })
 }

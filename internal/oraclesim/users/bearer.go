@@ -27,7 +27,7 @@ const (
 	BearerLocked BearerReason = "locked"
 )
 
-// BearerReasons lists every reason.
+// BearerReasons returns all values of BearerReason.
 func BearerReasons() []BearerReason {
 	return []BearerReason{
 		BearerAccepted, BearerForeign, BearerWrongAudience, BearerExpired, BearerRevoked, BearerClientCredentials, BearerUnknownUser,
@@ -37,7 +37,7 @@ func BearerReasons() []BearerReason {
 
 // A BearerRequest records one attempt to authenticate at the pod with an access token.
 type BearerRequest struct {
-	// Time on the pod's clock.
+	// Time is read from the pod's clock.
 	Time     time.Time    `json:"time"`
 	Method   string       `json:"method"`
 	Path     string       `json:"path"`
@@ -53,8 +53,8 @@ type bearerEntry struct {
 	BearerRequest
 }
 
-// BearerRequests returns the requests made with a user's access tokens, oldest first. They do not count as logins. An empty name
-// selects the tokens without a user.
+// BearerRequests returns the requests made with a user's access tokens, oldest first. They do not count as logins. If user is empty,
+// it returns the requests whose token identified no user.
 func (u *Users) BearerRequests(user string) []BearerRequest {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -73,7 +73,7 @@ type JudgedToken struct {
 	Reason   BearerReason
 }
 
-// LoginWithToken authenticates a request by its access token. It returns the user's name as the pod spells it.
+// LoginWithToken authenticates a request by its access token. It returns the user name in its stored letter case.
 func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, accepted bool) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -97,8 +97,8 @@ func (u *Users) LoginWithToken(t JudgedToken, r *http.Request) (name string, acc
 	return name, accepted
 }
 
-// judgeBearer returns the outcome of using a valid token for the account. It ignores the password and, by default, locks. The account
-// must have been refreshed, or be nil for an unknown user.
+// judgeBearer decides whether the account's state allows a request with a valid token. By default a locked account is accepted. The
+// password's state never matters. The receiver is nil for an unknown user; otherwise the caller must refresh it first.
 func (a *Account) judgeBearer(now time.Time, s switches.Switches) BearerReason {
 	switch {
 	case a == nil:

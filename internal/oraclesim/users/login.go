@@ -27,7 +27,7 @@ const (
 
 // A Login records one attempt by a known user to authenticate with a password, such as in a Basic header or a UsernameToken.
 type Login struct {
-	// Time on the pod's clock.
+	// Time is read from the pod's clock.
 	Time     time.Time `json:"time"`
 	Accepted bool      `json:"accepted"`
 	Reason   Reason    `json:"reason"`
@@ -47,7 +47,7 @@ func (u *Users) Logins(user string) []Login {
 	return a.logins.All()
 }
 
-// Login authenticates one request by its password. It returns the user's name as the pod spells it.
+// Login authenticates one request by its password. It returns the user name in its stored letter case.
 func (u *Users) Login(r *http.Request) (name string, accepted bool) {
 	user, password, ok := r.BasicAuth()
 	if !ok {

@@ -14,13 +14,13 @@ const (
 	byAdmin  = "admin"
 	byReport = "report"
 	bySelf   = "self"
-	// ByReset is the prefix for the name of a caller who reset the password to a random one.
+	// ByReset marks a reset to a random password. The caller's name follows this prefix.
 	ByReset = "reset:"
 )
 
 // A PasswordChange records a change of a user's password on the pod, without the password.
 type PasswordChange struct {
-	// Time on the pod's clock.
+	// Time is read from the pod's clock.
 	Time time.Time `json:"time"`
 	// By is the source of the change: "admin" (Pod.SetPassword or the control port), "report" (the Password Expiry Report), "self"
 	// (the user, through SCIM or userAccounts), "scim:CALLER", "user_accounts:CALLER", "domain:CLIENT", or "reset:CALLER" (a reset to
@@ -29,7 +29,7 @@ type PasswordChange struct {
 }
 
 // PasswordChanges returns the user's last 10,000 password changes, oldest first. It omits changes that had no effect on the pod
-// because of Switches.ScimPasswordIgnored or Switches.DomainNotLoginStore. ResetLogs does not clear them.
+// because of Switches.ScimPasswordIgnored or Switches.DomainNotLoginStore. ResetLogs does not clear this history.
 func (u *Users) PasswordChanges(user string) []PasswordChange {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -37,7 +37,7 @@ func (u *Users) PasswordChanges(user string) []PasswordChange {
 	if !ok {
 		return nil
 	}
-	u.refresh(a, u.now()) // the nightly report may be due
+	u.refresh(a, u.now()) // the nightly expiry report may have to replace the password
 	return a.changes.All()
 }
 
@@ -48,8 +48,8 @@ func (a *Account) ReplacePassword(password, by string, at time.Time) {
 	a.Modified = at
 }
 
-// SetByDirectory sets a password as SCIM and the identity domain do, with the side effects that s selects. If Allows returns an
-// error, nothing changes.
+// SetByDirectory sets a password on behalf of the SCIM API or the identity domain. Depending on the switches, it may also delay the
+// change, require another change, or unlock the user. If Account.Allows rejects the password, nothing changes.
 func (a *Account) SetByDirectory(password, by string, now time.Time, s switches.Switches) error {
 	if err := a.Allows(password, now, s); err != nil {
 		return err
@@ -80,7 +80,7 @@ func (a *Account) Allows(password string, now time.Time, s switches.Switches) er
 	return nil
 }
 
-// ByCaller returns the value of PasswordChange.By for a change that caller makes to the account.
+// ByCaller returns a value for PasswordChange.By: "self" if the account is the caller's own, and prefix+caller otherwise.
 func ByCaller(prefix, caller string, a *Account) string {
 	if caller == a.Name {
 		return bySelf

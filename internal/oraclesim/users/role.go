@@ -12,7 +12,7 @@ import (
 const (
 	// RoleFinancialIntegrationSpecialist is the job role of an integration user.
 	RoleFinancialIntegrationSpecialist = "ORA_FUN_FINANCIAL_INTEGRATION_SPECIALIST_JOB"
-	// RoleITSecurityManager is the predefined job role that includes the SCIM privilege.
+	// RoleITSecurityManager is the predefined job role that includes the privilege to use the SCIM API.
 	RoleITSecurityManager = "ORA_FND_IT_SECURITY_MANAGER_JOB"
 )
 
@@ -31,7 +31,6 @@ func (r Role) validate() error {
 	return nil
 }
 
-// withDefaultName returns r with Name filled in if it is empty.
 func (r Role) withDefaultName() Role {
 	r.Name = cmp.Or(r.Name, map[string]string{
 		RoleFinancialIntegrationSpecialist: "Financial Integration Specialist",

@@ -13,9 +13,9 @@ type State struct {
 	ID string `json:"id"`
 	// DomainID is the user's separate ID in the identity domain: 32 hexadecimal digits in lower case.
 	DomainID string `json:"domain_id"`
-	// Federated users are refused whatever password they send.
+	// Federated reports whether the user must use single sign-on, in which case every password is refused.
 	Federated bool `json:"federated"`
-	// IdentityAdmin is the right to use SCIM and userAccounts.
+	// IdentityAdmin is the right to use the SCIM and userAccounts APIs.
 	IdentityAdmin bool `json:"identity_admin"`
 	// Disabled reports whether the user is suspended, which is the documented meaning of "active": false.
 	Disabled bool `json:"disabled"`
@@ -24,7 +24,7 @@ type State struct {
 	LockedUntil time.Time `json:"locked_until,omitzero"`
 	// APILockedUntil is when the API accepts logins again after an unlock, or zero if it already does.
 	APILockedUntil time.Time `json:"api_locked_until,omitzero"`
-	// Expired is true when the password is past its expiry and the report has not replaced it yet.
+	// Expired reports whether the password has expired and the Password Expiry Report has not yet replaced it.
 	Expired     bool      `json:"expired"`
 	PasswordSet time.Time `json:"password_set_time"`
 	// PasswordTakenFrom is when the current password becomes effective, or zero if it already is.
@@ -33,16 +33,16 @@ type State struct {
 	PasswordExpiry time.Time `json:"password_expiry_time,omitzero"`
 	// MustChange is true when the password has to be changed at the next sign-in.
 	MustChange bool `json:"must_change"`
-	// FailedInARow counts refused logins since the last accepted one or the end of a lock, as Oracle does.
+	// FailedInARow counts consecutive refused logins. As in Oracle, an accepted login or the end of a lock resets it.
 	FailedInARow int `json:"failed_in_a_row"`
 	// RefusedInARowMax is the longest streak of refused logins since the user was created or ResetLogs was called. The end of a lock
 	// does not break a streak.
 	RefusedInARowMax int `json:"refused_in_a_row_max"`
 	// Locks is the number of times the user has been locked, by failed logins or by an administrator.
 	Locks int `json:"locks"`
-	// Roles that SCIM shows.
+	// Roles lists the roles that the SCIM API shows for the user.
 	Roles []Role `json:"roles"`
-	// Access per module; a missing module is denied.
+	// Access is the user's access to each module. Unlisted modules are denied.
 	Access map[Module]Access `json:"access"`
 }
 

@@ -26,7 +26,7 @@ type User struct {
 	PasswordMaxAge time.Duration
 	// Disabled creates a suspended user ("active": false in Fusion SCIM).
 	Disabled bool
-	// Access per module. A nil map grants the six financial modules; in any other map a missing module is denied.
+	// Access is the user's access to each module. Unlisted modules are denied, but a nil map grants all six financial modules.
 	Access map[Module]Access
 	// IdentityAdmin grants the privilege "Use REST Service - Identity Integration"
 	// (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV), which SCIM and the simulator's userAccounts require. It is independent of
@@ -76,7 +76,7 @@ func (u *Users) AddUser(added User) error {
 	return nil
 }
 
-// newAccount must be called with u.mu held.
+// newAccount builds the account of a new user. The caller must hold u.mu.
 func (u *Users) newAccount(added User) *Account {
 	now := u.now()
 	u.created++

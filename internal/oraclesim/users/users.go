@@ -48,14 +48,14 @@ func (u *Users) Now() time.Time {
 	return u.now()
 }
 
-// now must be called with u.mu held.
+// now returns the time on the pod's clock. The caller must hold u.mu.
 func (u *Users) now() time.Time { return u.base().Add(u.offset).UTC() }
 
-// AdvanceClock moves the pod's clock by d. A negative d moves it back but undoes nothing: an expired lock does not return.
+// AdvanceClock moves the pod's clock by d. A negative d moves it back but undoes nothing: an expired lock stays expired.
 func (u *Users) AdvanceClock(d time.Duration) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	// Apply pending expiries first, so that moving the clock cannot undo or shift them.
+	// Locks and passwords expire lazily. Update all accounts first, so that moving the clock cannot undo or shift an expiry.
 	for _, a := range u.accounts {
 		u.refresh(a, u.now())
 	}
@@ -69,7 +69,7 @@ func (u *Users) Switches() switches.Switches {
 	return u.switches
 }
 
-// SetSwitches replaces all switches, using defaults for zero fields. Current locks and lags keep their original duration.
+// SetSwitches replaces all switches, using defaults for zero fields. A lock or APILockLag that has begun keeps its end time.
 func (u *Users) SetSwitches(s switches.Switches) error {
 	if err := s.Validate(); err != nil {
 		return err
@@ -80,7 +80,7 @@ func (u *Users) SetSwitches(s switches.Switches) error {
 	return nil
 }
 
-// change refreshes the user's account and calls f on it with u.mu held.
+// change brings the user's account up to date and calls f on it while holding u.mu.
 func (u *Users) change(user string, f func(a *Account, now time.Time)) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -94,8 +94,8 @@ func (u *Users) change(user string, f func(a *Account, now time.Time)) error {
 	return nil
 }
 
-// refresh applies the effects of elapsed time to an account: lock expiry and, if enabled, the nightly expiry report. Doing this on
-// demand has the same result as a background job at midnight.
+// refresh brings an account up to date. It clears an expired lock and, if the nightly expiry report is enabled, replaces a password
+// that had expired by midnight. Doing this on demand makes a background job unnecessary.
 func (u *Users) refresh(a *Account, now time.Time) {
 	a.refresh(now, u.switches)
 	a.domainCopy.refresh(now, u.switches)
@@ -108,7 +108,6 @@ func (u *Users) refresh(a *Account, now time.Time) {
 // accountKey returns the map key for a user name, which is case-insensitive.
 func accountKey(name string) string { return strings.ToLower(name) }
 
-// sortedAccounts returns the accounts, sorted by name.
 func (u *Users) sortedAccounts() []*Account {
 	accounts := make([]*Account, 0, len(u.accounts))
 	for _, a := range u.accounts {
@@ -118,9 +117,9 @@ func (u *Users) sortedAccounts() []*Account {
 	return accounts
 }
 
-// Visit refreshes each account that matches wanted, calls f on it in name order, and reports whether any matched. idOf selects the ID
-// to compare. f runs with the lock held and must not call methods of u. Lookups by name or ID avoid sorting, because clients make
-// thousands of them.
+// Visit refreshes each account that matches the filter and calls f on it, in name order. It reports whether any account matched. A
+// filter by ID is compared with the result of idOf. Visit holds u.mu, so f must not call methods of u. Lookups by name or ID do not
+// sort the accounts, because clients make thousands of such lookups.
 func (u *Users) Visit(wanted scim.Filter, idOf func(*Account) string, f func(a *Account, now time.Time)) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -159,13 +158,13 @@ func (u *Users) accountWith(id string, idOf func(*Account) string) *Account {
 	return nil
 }
 
-// FusionID returns the account's ID in the pod's SCIM and userAccounts.
+// FusionID returns the account's ID in the pod's SCIM and userAccounts APIs.
 func FusionID(a *Account) string { return a.ID }
 
 // DomainID returns the account's ID in the identity domain.
 func DomainID(a *Account) string { return a.DomainID }
 
-// IsIdentityAdmin reports whether a user may use SCIM and userAccounts.
+// IsIdentityAdmin reports whether a user may use the SCIM and userAccounts APIs.
 func (u *Users) IsIdentityAdmin(user string) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()

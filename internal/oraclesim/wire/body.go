@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// MaxRequestBody is the size limit of every request body except SOAP messages.
+// MaxRequestBody is the maximum size in bytes of a request body other than a SOAP message.
 const MaxRequestBody = 1 << 20
 
 // DecodeJSON decodes the JSON request body into each of the values.

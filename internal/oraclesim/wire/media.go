@@ -20,7 +20,6 @@ const (
 	TypeHTML        = "text/html"
 )
 
-// acceptHeader is a parsed Accept header.
 type acceptHeader struct {
 	types []string
 	// noBody reports whether the client wants only the status, which ADF expresses as "Accept: …resourceitem+json;q=0".
@@ -43,8 +42,8 @@ func parseAccept(r *http.Request) acceptHeader {
 	return a
 }
 
-// choose returns the content type for a response: the ADF type native, application/json, or "" if the client accepts neither. The
-// framework treats application/json as a superset of all its types.
+// choose returns the content type for a response, or "" if none is acceptable. The candidates are the resource's own media type
+// (native) and application/json, which Oracle's REST framework allows in place of any of its types.
 func (a acceptHeader) choose(native string) string {
 	switch {
 	case slices.Contains(a.types, native), len(a.types) == 0:

@@ -9,13 +9,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Challenge is the WWW-Authenticate header of the only 401 captured from a real pod. That response had no body.
+// Challenge is the WWW-Authenticate header of a 401. It is copied from the only real 401 that was captured, which had no body.
 const Challenge = `Basic realm="owsm"`
 
 // ForbiddenText is Oracle's wording of a 403 (Oracle REST guides, Status Codes).
 const ForbiddenText = "You may not have the necessary roles and privileges to use this REST resource."
 
-// adfProblem is the error payload of the ADF REST framework; its status is a string.
+// adfProblem is the error body of ADF, Oracle's REST framework. ADF encodes the HTTP status as a string.
 type adfProblem struct {
 	Title   string      `json:"title"`
 	Status  string      `json:"status"`
@@ -41,8 +41,8 @@ func Unauthorized(w http.ResponseWriter) {
 	w.WriteHeader(http.StatusUnauthorized)
 }
 
-// Write sends p as plain text or, as ADF does, as a structured error if the client asked for one. If s.ErrorBodyWithoutAccept is set,
-// the error is always structured.
+// Write sends p as a JSON error if the client asked for that format or s.ErrorBodyWithoutAccept is set. Otherwise it sends plain
+// text, as Oracle's REST framework does.
 func (p Problem) Write(w http.ResponseWriter, r *http.Request, s switches.Switches) {
 	if s.ErrorBodyWithoutAccept || wantsStructuredErrors(r) {
 		writeADFProblem(w, p)
@@ -57,7 +57,7 @@ func wantsStructuredErrors(r *http.Request) bool {
 	return err == nil && version >= 4 || slices.Contains(parseAccept(r).types, typeError)
 }
 
-// Forbidden writes a 403 in the format s.ForbiddenBody.
+// Forbidden writes a 403 in the body format that s.ForbiddenBody selects.
 func Forbidden(w http.ResponseWriter, r *http.Request, s switches.Switches, detail string) {
 	p := Problem{Status: http.StatusForbidden, Detail: detail}
 	if s.ForbiddenBody == switches.BodyADF {
@@ -101,7 +101,7 @@ func MethodNotAllowed(w http.ResponseWriter, r *http.Request, s switches.Switche
 	Problem{Status: http.StatusMethodNotAllowed, Detail: "The simulator serves " + allowed + " only here."}.Write(w, r, s)
 }
 
-// NotFound writes a 404 in plain text, as has been observed for unknown resources.
+// NotFound writes a 404 in plain text, as real pods do for unknown resources.
 func NotFound(w http.ResponseWriter) { WriteBody(w, http.StatusNotFound, TypePlain, "Not Found\n") }
 
 // RetryAfter sets the Retry-After header if s.RetryAfter is not empty.
