@@ -28,7 +28,7 @@ func allowedIntegrationsField() *framework.FieldSchema {
 
 var integrationPattern = regexp.MustCompile(`^[\w*][\w.*-]*$`)
 
-// merge reads the three lists, and returns warnings about patterns that match too much.
+// merge applies the request's allowed_* fields, and returns warnings about patterns that match too much.
 func (a allowlist) merge(f fields) (warnings []string, err error) {
 	stored := *a.usernames
 	set(f, "allowed_usernames", a.usernames, nil)
@@ -93,7 +93,7 @@ func checkUsernames(patterns []string) error {
 	return nil
 }
 
-// parseServerHosts returns host patterns and exact addresses in canonical form, each once.
+// parseServerHosts returns the host patterns and host:port values in canonical form, without duplicates.
 func parseServerHosts(patterns []string) ([]string, error) {
 	if len(patterns) > maxPatterns {
 		return nil, fmt.Errorf("must have at most %d patterns", maxPatterns)

@@ -95,7 +95,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	b.cache = b.engine.Cache()
 	b.Paths = b.paths()
 	b.local = &framework.Backend{Paths: b.Paths}
-	b.local.Route("") // anchors the shared patterns now, before concurrent requests read them
+	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
 	b.InitializeFunc, b.Clean, b.Invalidate = b.engine.Start, b.engine.Stop, b.engine.Forget
 	b.RotateCredential = b.rotateForManager
 	return b

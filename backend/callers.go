@@ -9,13 +9,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// callerName returns the display name of the request's token, followed by its role if the entity has one. Vault alone names
-// all logins of an AppRole mount "approle".
+// callerName returns the display name of the request's token, followed by the entity's role if it has one. The role tells callers
+// apart, because all tokens from an AppRole mount have the display name "approle".
 func callerName(system logical.SystemView, req *logical.Request) string {
 	if req.EntityID == "" {
 		return req.DisplayName
 	}
-	entity, _ := system.EntityInfo(req.EntityID) // without it, the display name remains
+	entity, _ := system.EntityInfo(req.EntityID) // on an error, fall back to the display name
 	for _, alias := range entity.GetAliases() {
 		role := cmp.Or(alias.Metadata["role_name"], alias.Metadata["role"])
 		if role != "" && (len(entity.Aliases) == 1 || alias.MountType == req.DisplayName) {
@@ -25,8 +25,8 @@ func callerName(system logical.SystemView, req *logical.Request) string {
 	return req.DisplayName
 }
 
-// recordReader records who reads a password. A standby cannot store that, so it makes Vault forward each reader's first read
-// of the day to the active node. If the forward fails, the standby serves the client's retry.
+// recordReader records who reads a password. A standby node cannot write storage, so on a client's first read of the day it returns
+// ErrReadOnly, which makes Vault forward the request. If forwarding fails, the standby answers the client's retry itself.
 func (b *backend) recordReader(req request, entry store.IntegrationEntry) error {
 	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string { return callerName(b.System(), req.Request) })
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {

@@ -18,10 +18,10 @@ func rotationSchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// rotationFields returns the fields that tell an application when to read its credential again. They are present even without a
-// schedule, because operators also rotate by hand, and Vault Secrets Operator stops reading after one response without them. The
-// period is computed from the time of the last rotation, so it stays constant until the next one, even while automated rotation is
-// disabled.
+// rotationFields returns ttl and rotation_period, which tell an application when to read its credential again. Vault Secrets
+// Operator stops polling after one response without these fields. They are therefore present even without a schedule, since an
+// operator may rotate by hand. The period is computed from the time of the last rotation, so it stays constant between rotations,
+// even while automated rotation is disabled.
 func rotationFields(p account.Policy, b account.RotationBasis, now time.Time) map[string]any {
 	ttl := account.MinCredentialTTL
 	if next := p.NextRotation(b, now); !next.IsZero() {

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// cutOffAnswer returns a warning that names the entries whose hosts allowed_hosts excludes, or nil if there are none.
+// cutOffAnswer returns a warning about the entries whose hosts are not in allowed_hosts, or nil if there are none.
 func cutOffAnswer(cache *store.Cache) *logical.Response {
 	names := cache.CutOff()
 	var cut []string

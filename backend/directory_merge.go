@@ -14,8 +14,7 @@ import (
 // maxPatterns limits the length of an allowlist. Longer lists should use wildcards.
 const maxPatterns = 100
 
-// mergeDirectory applies the request's fields to a directory, validates them and returns the change. It stores nothing. found is
-// false for a new directory.
+// mergeDirectory validates the request's fields and applies them to a copy of old, or to a new directory if found is false.
 func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Time) (rotation.DirectoryChange, error) {
 	m := rotation.DirectoryChange{Entry: old.Clone()}
 	if !found {
@@ -43,8 +42,8 @@ func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Tim
 	return m, nil
 }
 
-// mergeDirectoryAge updates password_set_time of a fusion directory. A time equal to the stored one is ignored, because it comes
-// from a read that was written back.
+// mergeDirectoryAge updates password_set_time of a fusion directory. If the request repeats the stored time, the field counts as
+// omitted, because the client has only written back what it read.
 func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) error {
 	stated := get(f, "password_set_time", time.Time{})
 	switch m.Entry.PasswordSetTime = old.PasswordSet(); {
@@ -59,8 +58,8 @@ func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f 
 	return nil
 }
 
-// keepDirectoryPasswords carries the directory's earlier passwords over to the new entry. It refuses a new login while a rotation
-// is unfinished.
+// keepDirectoryPasswords carries the directory's earlier passwords over to the new entry. While a rotation is unfinished, it refuses
+// a write that sends a secret or changes the URL, user or CA certificate.
 func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntry, found bool, now time.Time) error {
 	if phase := old.Rotation.Phase(); phase != account.PhaseIdle && m.Verification {
 		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation of the directory's own password is not finished (rotation_phase %s): name the valid password with directories/NAME/reconcile first", phase)
@@ -157,5 +156,5 @@ func mergeAllowed(m *rotation.DirectoryChange, _ store.DirectoryEntry, _ bool, f
 	return nil
 }
 
-// unaskable reports whether a user name contains a character that has a special meaning in a SCIM filter.
+// breaksSCIMFilter reports whether a user name contains a character that has a special meaning in a SCIM filter.
 func breaksSCIMFilter(name string) bool { return strings.ContainsAny(name, `"\`) }

@@ -34,7 +34,6 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	return b.directoryResponse(req.name, m), nil
 }
 
-// directoryResponse returns the response to a write of a directory.
 func (b *backend) directoryResponse(name string, m rotation.DirectoryChange) *logical.Response {
 	if barred := b.cache.NotServed(name); len(barred) > 0 {
 		m.Warnings = append(m.Warnings, "this directory no longer serves "+usererror.SomeOf(barred)+", which use it, because it does not allow their users or hosts, or their names")

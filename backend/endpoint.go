@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// mergeEndpoint reads the address, ca_cert and timeout of any kind of entry. hint describes a missing address.
+// mergeEndpoint applies the request's URL, ca_cert and timeout to e. If the URL is missing, the error ends with the hint.
 func mergeEndpoint(e store.Endpoint, f fields, hint string) (_ store.Endpoint, warnings []string, err error) {
 	if err := refuseNull(f, e.Field); err != nil {
 		return e, nil, err

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
-// aliases maps the connector's field names to the engine's. Requests may use either.
+// aliases maps the field names that the connector/ path returns to the engine's own names. Requests may use either form.
 var aliases = map[string]string{
 	"oracle-financials-server-url":     "server_url",
 	"oracle-financials-username":       "username",
@@ -77,7 +77,7 @@ func unknownField(schema map[string]*framework.FieldSchema, name string) error {
 	return usererror.New(usererror.UnknownField, "unknown field; this path accepts %s", strings.Join(known, ", "))
 }
 
-// similar reports whether name is candidate with a typo: dashes for underscores, or one extra, missing or wrong letter.
+// similar reports whether two field names differ at most by dashes for underscores and by one extra, missing or wrong letter.
 func similar(name, candidate string) bool {
 	name = strings.ReplaceAll(name, "-", "_")
 	if name == candidate {
@@ -137,7 +137,7 @@ func wholeNumber(raw any) (any, error) {
 	case json.Number:
 		text = number.String()
 		if float, err := number.Float64(); err == nil && strings.ContainsAny(text, ".eE") {
-			return wholeNumber(float) // 7200.0, as some programs write it
+			return wholeNumber(float) // some clients send 7200 as 7200.0
 		}
 	case int, int64:
 		text = fmt.Sprint(number)

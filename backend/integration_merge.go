@@ -38,8 +38,7 @@ const (
 // selfManagedWarning describes the risk that accept_broad_privilege confirms.
 const selfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
 
-// mergeIntegration applies the request's fields to an integration, validates them and returns the change. It stores nothing. found
-// is false for a new integration.
+// mergeIntegration validates the request's fields and applies them to a copy of old, or to a new integration if found is false.
 func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time.Time) (rotation.IntegrationChange, error) {
 	if err := required(f, found); err != nil {
 		return rotation.IntegrationChange{}, err
@@ -47,7 +46,7 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 	if err := readOnlyUnchanged(old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	// After the end of password logins no login can finish a rotation, so removing the password abandons it.
+	// Removing the password abandons a stuck rotation. Once Oracle stops accepting passwords, that rotation could never finish.
 	password, sent := f["password"]
 	if phase := old.Rotation.Phase(); sent && password == nil && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
 		old.Rotation.Progress = nil
@@ -105,7 +104,7 @@ func required(f fields, found bool) error {
 	var missing []string
 	for _, name := range []string{"server_url", "username", "password"} {
 		value, sent := f[name]
-		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess checks these cases
+		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess requires a password or a signer
 		if sent && (value == "" || value == nil && !optional) {
 			return usererror.BadRequest("%s is required and must not be empty", name)
 		}

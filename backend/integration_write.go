@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// writeOf returns the engine's options for a write request. An import may be repeated for months with the same outdated file,
-// so its cas does not insist on a password.
+// writeOf returns the engine's options for a write request. Normally, sending cas allows a write to restore a password that a
+// rotation has replaced. Imports are excluded, because they may be repeated for months with the same outdated file.
 func writeOf(req request) rotation.Write {
 	cas, versioned := req.fields["cas"]
 	isImport := cas == 0 && !get(req.fields, "auto_rotate", true)
@@ -59,7 +59,6 @@ func checkCAS(f fields, old store.IntegrationEntry) error {
 	return usererror.New(usererror.CASMismatch, "cas does not match, because credential_version is now %d: read the integration again", old.CredentialVersion)
 }
 
-// writeResponse returns the response to a write of an integration.
 func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now time.Time) *logical.Response {
 	snapshot, found := b.cache.Snapshot(req.name)
 	if !found {
@@ -106,7 +105,7 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	return withWarnings(answer, m.Warnings)
 }
 
-// ownCopyAdvice ends the warning about a rotation that a write has made due.
+// ownCopyAdvice is appended to the warning that a write triggers an immediate rotation.
 const ownCopyAdvice = ", so applications with their own copy must read creds/: to put off such a rotation, write the integration with auto_rotate=false"
 
 // readerWarnings returns a warning that names the recent readers of a password, if there are any.

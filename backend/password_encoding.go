@@ -28,7 +28,6 @@ func encodingWarning(f fields) string {
 		"a server that expects another one refuses the login as if the password were wrong, so use only ASCII characters", strings.Join(odd, " and "))
 }
 
-// withEncodingWarning adds the encoding warning, if any, to a response.
 func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
 	if warning := encodingWarning(f); answer != nil && warning != "" {
 		answer.AddWarning(warning)

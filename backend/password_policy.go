@@ -14,7 +14,7 @@ import (
 const policyDraws = 20
 
 // tryPasswordPolicy generates and discards passwords from the request's Vault password policy, so that a wrong name or an unusable
-// policy is reported before the first rotation. Its errors never quote Vault's. Passwords without a digit cause only a warning,
+// policy is reported before the first rotation. It never quotes Vault's error text. Passwords without a digit cause only a warning,
 // because an identity domain with custom rules may accept them.
 func (b *backend) tryPasswordPolicy(ctx context.Context, f fields) (warnings []string, err error) {
 	name := get(f, "password_policy", "")

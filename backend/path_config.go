@@ -185,12 +185,12 @@ func answers(description string, content map[string]*framework.FieldSchema) map[
 	return map[int][]framework.Response{http.StatusOK: {{Description: description, Fields: fields}}}
 }
 
-// noAnswer describes a 204.
+// noAnswer describes a 204 response for OpenAPI.
 func noAnswer() map[int][]framework.Response {
 	return map[int][]framework.Response{http.StatusNoContent: {{Description: http.StatusText(http.StatusNoContent)}}}
 }
 
-// noAnswerOrWarnings describes a 204 that becomes a 200 if there are warnings.
+// noAnswerOrWarnings describes a response for OpenAPI whose status is 204, or 200 if there are warnings.
 func noAnswerOrWarnings() map[int][]framework.Response {
 	responses := noAnswer()
 	responses[http.StatusOK] = []framework.Response{{Description: "Done, with warnings and no data."}}

@@ -108,7 +108,7 @@ func (b *backend) served(ctx context.Context, name string) (store.IntegrationEnt
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
-// checkEnabled returns the error for reading through an integration or signer that is disabled.
+// checkEnabled returns an error that names the integration or signer if it is disabled.
 func checkEnabled(ref store.Reference, disabled bool) error {
 	if !disabled {
 		return nil
@@ -116,8 +116,7 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 	return usererror.New(usererror.Disabled, "%s %q is disabled: ask its owner to patch disabled=false", ref.Noun(), ref.Name)
 }
 
-// readCredential returns an integration with its password, and records the reader. The state is empty unless the request
-// asks for it.
+// readCredential returns an integration with its password, and records the reader. The state is set only for watch=true.
 func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, state account.PasswordState, err error) {
 	entry, err = b.served(ctx, req.name)
 	if err == nil && !entry.NoPassword {

@@ -43,8 +43,7 @@ func directoryContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// directoryReadOnly lists the fields that the engine sets. A write ignores them, because they may have changed since the client's
-// read.
+// directoryReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
 var directoryReadOnly = []string{
 	"secret_set", "state", "message", "last_success_time", "held_since", "rotation_phase",
 	"last_rotation_time", "last_rotation_error", "password_expiry_time", "next_rotation_time",
@@ -82,7 +81,7 @@ func pathDirectories(b *backend) *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "directory"},
 		}
 	}
-	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
+	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change a directory. The engine verifies a new login first. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounDirectories + "/" + namePattern + "$",

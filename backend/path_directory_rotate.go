@@ -84,7 +84,7 @@ func (b *backend) directoryRotate(ctx context.Context, req request) (*logical.Re
 	return b.directoryAfter(ctx, req, outcome, err)
 }
 
-// directoryAfter returns the directory after a rotation attempt, with a warning if it failed or another one is running.
+// directoryAfter builds the response to a directory's rotation. It warns if the rotation failed or was already running.
 func (b *backend) directoryAfter(ctx context.Context, req request, outcome rotation.Outcome, err error) (*logical.Response, error) {
 	if err != nil && !errors.Is(err, rotation.ErrRunning) {
 		return nil, err
@@ -125,7 +125,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
-	options := account.ReconcileOptions{Statement: account.UseCurrent} // without an open rotation, release tests the current password
+	options := account.ReconcileOptions{Statement: account.UseCurrent} // for action=release: test the current password
 	if get(req.fields, "action", "") != actionRelease {
 		if options, err = statementOf(req.fields); err != nil {
 			return nil, err
@@ -138,7 +138,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	return b.directoryRead(ctx, req)
 }
 
-// releaseClient tests the stored secret of an identity domain's client with one login from the operator budget.
+// releaseClient tests an identity domain's stored client secret with one login, which counts against operator_login_budget.
 func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Response, error) {
 	if err := b.engine.ReleaseClient(ctx, req.name); err != nil {
 		return nil, err

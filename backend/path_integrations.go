@@ -100,7 +100,7 @@ func pathIntegrations(b *backend) *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "integration"},
 		}
 	}
-	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
+	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change an integration. The engine verifies a new user or password by a login first. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounIntegrations + "/" + namePattern + "$",
@@ -199,7 +199,7 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 	return data
 }
 
-// addLabels adds the texts that both an integration and its status show.
+// addLabels adds the descriptive fields that appear in the responses of both integrations/ and status/.
 func addLabels(data map[string]any, e store.IntegrationEntry) {
 	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
 }

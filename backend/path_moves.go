@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// moveLifetime keeps a forgotten permission from being used much later.
+	// moveLifetime is how long the permission to move a pod lasts, so that a forgotten permission cannot be used much later.
 	moveLifetime = 7 * account.Day
-	// moveBatchTime is how long one request starts new moves. The last one's logins must still fit into requestLimit.
+	// moveBatchTime is how long a request keeps starting on more entries. The rest of requestLimit is for the last entry's logins.
 	moveBatchTime = 6 * time.Second
 )
 
@@ -96,7 +96,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	for _, ref := range refs {
 		if err := b.engine.Writer().CheckMove(move, ref); err != nil {
 			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())
-			break // the others mostly have the same cause
+			break // one warning is enough: the other entries usually fail for the same reason
 		}
 	}
 	return &logical.Response{Data: readableMove(move), Warnings: warnings}, nil
@@ -119,7 +119,7 @@ func (b *backend) moveDelete(ctx context.Context, req request) (*logical.Respons
 	return nil, b.engine.Store().SetMove(ctx, req.name, nil)
 }
 
-// toMove returns the entries that a move changes. Directories come first, because their integrations need them at the new address.
+// toMove returns the entries whose URL or CA the move changes. Directories come first, because integrations depend on them.
 func toMove(cache *store.Cache, move store.Move) []store.Reference {
 	return cache.Find(func(entry store.Entry) bool {
 		_, changed := move.Target(entry)

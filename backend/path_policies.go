@@ -15,9 +15,9 @@ import (
 
 // policyField describes one field of a policy.
 //
-// To add a field, declare it in account.Policy, with a default in DefaultPolicy and bounds in Validate, and add a row to
-// policyRows. Include it in ScheduleKey if it affects the times of checks, or in RotationKey if it affects those of rotations. Then
-// run make docs and update the list in e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
+// To add a field, declare it in account.Policy, with a default in DefaultPolicy and bounds in Validate, and add a row to policyRows.
+// Include it in ScheduleKey if it affects check times, or in RotationKey if it affects rotation times. Then run make docs and update
+// the list in e2e/engine/openapi_test.go. Only mutually exclusive fields need code in policy_merge.go.
 type policyField struct {
 	name        string
 	at          func(*account.Policy) any // returns a pointer to the field
@@ -168,7 +168,7 @@ func pathPolicies(b *backend) *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "policy"},
 		}
 	}
-	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
+	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change a policy. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounPolicies + "/" + namePattern + "$",

@@ -17,10 +17,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// actionRelease spends one login to end a hold or continue a rotation.
+// actionRelease is the reconcile action that logs in once, to end a hold on the account's logins or to continue a rotation.
 const actionRelease = "release"
 
-// reconcileActions returns the valid values of the action field.
 func reconcileActions() []string {
 	actions := []string{actionRelease}
 	for _, statement := range account.Statements() {
@@ -195,8 +194,8 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings.Cause, serverURL))
 }
 
-// release spends one login from the operator budget to continue an unfinished rotation or, without one, to test the stored
-// password.
+// release handles action=release. It continues the account's unfinished rotation if there is one, and otherwise tests the stored
+// password. The login counts against operator_login_budget.
 func (b *backend) release(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) (*logical.Response, error) {
 	if _, sent := req.fields["password"]; sent {
 		return nil, usererror.BadRequest("password is allowed only with action=adopt")

@@ -77,7 +77,7 @@ func (b *backend) report(_ context.Context, req request) (*logical.Response, err
 	}
 	counts, access := b.cache.Counts(now)
 	page := []any{}
-	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // index of the first name greater than after
+	begin, _ := slices.BinarySearch(all.Names, after+"\x00") // skip the names of earlier pages
 	for _, name := range all.Names[begin:] {
 		if len(page) == limit {
 			break

@@ -70,7 +70,7 @@ func (b *backend) retire(ctx context.Context, req request) (*logical.Response, e
 	if snapshot.Token == nil {
 		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work: add a signer to the integration")
 	}
-	snapshot.Integration.Disabled = false // a leaked password is retired while its integration is disabled
+	snapshot.Integration.Disabled = false // judge tokens as if enabled, so that a disabled integration's leaked password can be removed
 	if token := account.TokenVerdict(snapshot, now); !snapshot.OpenedModule() || token.Severity == account.SeverityCritical {
 		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s", token.Message)
 	}

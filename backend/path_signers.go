@@ -46,8 +46,7 @@ func signerContent() map[string]*framework.FieldSchema {
 	}
 }
 
-// signerReadOnly lists the fields that the engine sets. A write ignores them, because they may have changed since the client's
-// read.
+// signerReadOnly lists the fields that the engine sets. Writes ignore them, because a client may send back outdated values.
 var signerReadOnly = []string{"state", "state_since", "message", "last_success_time", "certificates"}
 
 func pathSigners(b *backend) *framework.Path {
@@ -60,7 +59,7 @@ func pathSigners(b *backend) *framework.Path {
 			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "signer"},
 		}
 	}
-	// Create and update share a summary, because OpenAPI merges them into one POST and keeps only the update's.
+	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create a signer with its first key, or change one. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounSigners + "/" + namePattern + "$",
@@ -131,7 +130,6 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 	return withWarnings(answer, append(warnings, signerWarnings(b.cache, req.name)...)), nil
 }
 
-// signerOf returns the named signer, or a NotFound error.
 func (b *backend) signerOf(name string) (store.SignerEntry, error) {
 	signer, found := b.cache.Signer(name)
 	if !found {

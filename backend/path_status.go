@@ -40,7 +40,6 @@ func (b *backend) statusRead(_ context.Context, req request) (*logical.Response,
 	return b.statusOf(req)
 }
 
-// statusOf returns the status response for the request's integration.
 func (b *backend) statusOf(req request) (*logical.Response, error) {
 	name := req.name
 	snapshot, found := b.cache.Snapshot(name)

@@ -66,7 +66,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 	if entry.Signer == "" {
-		// Package client falls back to the password on the words "has no access tokens": Vault's errors carry no code.
+		// Keep the words "has no access tokens". Vault's errors have no code, so package client matches them to fall back to creds/.
 		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s",
 			req.name, req.name)
 	}
@@ -75,7 +75,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 	token, err := b.engine.Tokens().UserToken(ctx, req.name, entry, atLeast)
-	// Check again, because UserToken may have waited for the domain.
+	// The integration or signer may have been disabled while UserToken waited for the identity domain.
 	if err := cmp.Or(checkTokensEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}

@@ -10,7 +10,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// replaceUserField returns the schema of replace_user.
 func replaceUserField() *framework.FieldSchema {
 	return &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "Confirm that another user replaces the stored one, whose password is then deleted (default false). Not stored.",
@@ -20,7 +19,7 @@ func replaceUserField() *framework.FieldSchema {
 // checkUsersKept refuses a write that would delete a stored password, unless replace_user or cas confirms it. This protects two
 // teams that choose the same integration name by accident.
 func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) error {
-	if !found || f.has("cas") { // checkCAS has compared it with the stored version
+	if !found || f.has("cas") { // checkCAS has already verified the value of cas
 		return nil
 	}
 	confirmation := fmt.Sprintf("cas=%d (its credential_version) or replace_user=true", old.CredentialVersion)

@@ -14,8 +14,8 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// requestLimit keeps every request under 45 seconds, even if Oracle hangs. A request in flight delays Vault's seal and step-down,
-// Vault passes no deadline to plugins, and the command line gives up after 60 seconds.
+// requestLimit keeps every request under 45 seconds, even if Oracle hangs. Vault passes no deadline to plugins, but a request in
+// flight delays its seal and step-down. Also, the vault command gives up after 60 seconds.
 const requestLimit = 44 * time.Second
 
 // nameRule describes valid names. namePattern enforces all of it except the rule against "..", which Vault refuses in storage keys.
@@ -44,7 +44,7 @@ func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*log
 	return errorResponse(err)
 }
 
-// serve parses the request's fields and runs its operation within requestLimit. path is nil if no pattern matched.
+// serve parses the request's fields and runs its operation within requestLimit. A nil path means that no pattern matched.
 func (b *backend) serve(ctx context.Context, req *logical.Request, path *framework.Path) (*logical.Response, error) {
 	if path == nil {
 		if noun, rest, found := strings.Cut(req.Path, "/"); found && rest != "" && b.Route(noun+"/a") != nil {
@@ -95,8 +95,8 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	return withWarnings(answer, unitWarnings(path.Fields, req.Data)), nil
 }
 
-// needsCache reports whether a request waits until the whole mount is loaded. Applications read their passwords without that,
-// and damaged settings must be deleted before it can succeed.
+// needsCache reports whether a request must wait until the whole mount is loaded. Password reads do not need the full cache.
+// Deleting config must not wait either, because it repairs damaged settings that make the load fail.
 func needsCache(req *logical.Request) bool {
 	switch noun, _, _ := strings.Cut(req.Path, "/"); noun {
 	case nounCreds, nounConnector, "info":
@@ -133,8 +133,8 @@ func withNulls(data map[string]any) map[string]any {
 
 // HandleExistenceCheck implements logical.Backend. It hides the request's data, so that no error can quote it.
 //
-// If storage fails, it reports that the entry exists. For an error here, Vault would send either 400 with the reason or 500 without
-// it. The write that follows meets the same failure, and returns 500 with the reason.
+// If storage fails, it reports that the entry exists. Vault then sends the write, which hits the same failure and returns 500 with
+// the reason. An error returned from here would reach the client either as a 400 or as a 500 without the reason.
 func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request) (checkFound, exists bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, requestLimit)
 	defer cancel()
@@ -170,7 +170,7 @@ func existence[T any](b *backend, find func(name string) (T, bool)) framework.Ex
 	}
 }
 
-// path returns the path that matches the request, or nil. checked is false for operations that the framework handles alone.
+// path returns the path that matches the request, or nil. It returns false for operations that the framework handles alone.
 func (b *backend) path(req *logical.Request) (path *framework.Path, checked bool) {
 	switch req.Operation { //nolint:exhaustive // the others belong to the framework
 	case logical.CreateOperation, logical.UpdateOperation, logical.PatchOperation, logical.ReadOperation,

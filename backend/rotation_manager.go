@@ -21,7 +21,7 @@ import (
 const (
 	// managerLimit limits the time that a write waits for the manager. The policy is already stored by then.
 	managerLimit = 3 * time.Second
-	// managerLockPrefix begins the key of the lock that serializes calls to the manager for one policy.
+	// managerLockPrefix plus a policy's name is a lock key. The lock serializes calls to the rotation manager for that policy.
 	managerLockPrefix = "rotation-manager/"
 )
 
@@ -100,8 +100,8 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 	}
 }
 
-// rotateForManager handles a call from the rotation manager. It passes the policy's due rotations to the sweeper, which starts none
-// twice and obeys the lockout guard. The engine retries failed rotations itself and shows them in status.
+// rotateForManager handles a call from the rotation manager by passing the policy's due rotations to the sweeper. The sweeper skips
+// duplicates and obeys the lockout guard. The engine retries failed rotations itself and shows them in the status.
 //
 // It returns an error only if the mount cannot be loaded, because the manager abandons a job after repeated errors.
 func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) error {

@@ -13,7 +13,6 @@ import (
 type managerAnswer string
 
 const (
-	// managerOK means that the call succeeded.
 	managerOK managerAnswer = "done"
 	// managerAbsent means that Vault has no manager that is compatible with this SDK.
 	managerAbsent managerAnswer = "absent"
@@ -50,7 +49,7 @@ func (a managerAnswer) warning(registers bool, err error) string {
 	case a == managerAbsent && registers:
 		return "Vault's rotation manager accepts no jobs from this plugin, so the schedule is not registered there: " + ownSchedule + ", so you need not do anything"
 	case a == managerAbsent:
-		return "" // there can be no job
+		return "" // without a rotation manager, there is no job to deregister
 	case a == managerSilent && registers:
 		return fmt.Sprintf("Vault's rotation manager did not answer within %d seconds, so the schedule may not be registered there: %s; "+
 			"to try again, write the schedule again", seconds(managerLimit), ownSchedule)

@@ -28,7 +28,7 @@ const (
 	maxOAuthText          = 1024 // far above Oracle's client ids and scopes
 )
 
-// mergeSigner applies the request's fields to a signer and validates them. It stores nothing. found is false for a new signer.
+// mergeSigner validates the request's fields and applies them to a copy of old, or to a new signer if found is false.
 func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.SignerEntry, warnings []string, err error) {
 	next = old.Clone()
 	if !found {
@@ -49,24 +49,24 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 	}
 	changed := !found || !sameAccess(old, next)
 	if changed {
-		next.Signer.Revision++ // cached tokens are dropped
+		next.Signer.Revision++ // a new revision invalidates the cached tokens
 		next.Signer.Health = account.SignerHealth{}
 	}
 	if changed || !slices.Equal(old.Signer.AllowedUsernames, next.Signer.AllowedUsernames) {
-		for i := range next.Keys { // a refused trial may succeed now
+		for i := range next.Keys { // test each key again, because the domain may accept it with the new settings
 			next.Keys[i].Tried, next.Keys[i].ImportTried = time.Time{}, time.Time{}
 		}
 	}
 	return next, append(warnings, broad...), nil
 }
 
-// sameAccess reports whether both signers request the same tokens. The allowlists do not count: each read checks them.
+// sameAccess reports whether both signers request the same tokens. It ignores the allowlists, which every token read checks anyway.
 func sameAccess(old, next store.SignerEntry) bool {
 	a, b := old.Signer, next.Signer
 	return old.CACert == next.CACert && a.URL == b.URL && a.ClientID == b.ClientID && a.Scope == b.Scope && a.Audience == b.Audience && a.TokenTTL == b.TokenTTL
 }
 
-// newKeyWarning explains the effect of a new address on a signer's keys.
+// newKeyWarning returns the warning that changing a signer's URL has replaced its keys.
 func newKeyWarning(old store.SignerEntry) string {
 	var aliases []string
 	for _, key := range old.Keys {
@@ -76,12 +76,12 @@ func newKeyWarning(old store.SignerEntry) string {
 		"unless its directory does, and remove %s from %s", strings.Join(aliases, ", "), oracle.Host(old.Signer.URL))
 }
 
-// expiryScope asks for a token's lifetime. It is a scope of its own, so a space separates it from Fusion's.
+// expiryScope starts the OAuth scope that requests a token lifetime in seconds. A space must separate it from the Fusion scope.
 const expiryScope = "urn:opc:resource:expiry="
 
 var expiryScopes = regexp.MustCompile(expiryScope + `\d*`)
 
-// parseScope removes the white space that a copy from the console adds, except around expiryScope.
+// parseScope removes white space picked up when a scope is copied from Oracle's console. It keeps expiryScope a separate word.
 func parseScope(text string) string {
 	joined := strings.Join(strings.Fields(text), "")
 	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(joined, " $0 ")), " ")
@@ -109,7 +109,7 @@ func signerApplication(s *store.SignerEntry, f fields) error {
 	return nil
 }
 
-// checkSignerLists requires a signer to name its users and hosts, because its key can name any Fusion user.
+// checkSignerLists requires explicit lists of users and hosts, because a signer's key can get a token for any Fusion user.
 func checkSignerLists(s account.Signer) error {
 	if slices.ContainsFunc(s.AllowedUsernames, matchesAll) {
 		return usererror.BadRequest("allowed_usernames must list the integration users, because with * the signer could get tokens for any user of Fusion")

@@ -145,7 +145,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	addDirectory(data, snapshot)
 	expiry := verdict.Expiry
 	if snapshot.Integration.NoPassword {
-		expiry = time.Time{} // this is the certificate's expiry, which tokenStatus shows
+		expiry = time.Time{} // without a password, verdict.Expiry refers to the certificate, and tokenStatus reports it
 		delete(data, "password_set_source")
 	}
 	if !expiry.IsZero() {

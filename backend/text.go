@@ -109,7 +109,7 @@ func invisibleName(char rune) string {
 	return fmt.Sprintf("%s (U+%04X)", name, char)
 }
 
-// positionOf describes the position of the invisible character at byte offset at.
+// positionOf describes, for an error message, where the invisible character that starts at text[at] is.
 func positionOf(text string, at int) string {
 	switch {
 	case strings.TrimLeftFunc(text[at:], isInvisible) == "":

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// unitWarnings warns about durations that were sent as a small number without a unit. They count as seconds, but the operator may
-// have meant a larger unit. A warning turns a 204 into a 200, so check_period, where the mistake is harmless, gets none.
+// unitWarnings warns about durations sent as a small number without a unit. They count as seconds, which may be a mistake. It skips
+// check_period: the mistake is harmless there, and a warning would change the HTTP status from 204 to 200.
 func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any) []string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
@@ -39,7 +39,7 @@ func likelyUnits(name string, n int) string {
 		hour = 3600
 		// mostDays is above any realistic number of days. Service accounts use 9,999.
 		mostDays = 10_000
-		// fewSeconds is the limit below which only whole minutes are plausible as a number of seconds.
+		// A number below fewSeconds was probably not meant as seconds, unless it is a multiple of 60.
 		fewSeconds = 300
 	)
 	switch name {

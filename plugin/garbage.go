@@ -22,7 +22,7 @@ func limitGarbage() {
 	}
 }
 
-// limitUntilCollected sets the target for the next collection. A cleanup on an unreachable object calls it again afterwards.
+// limitUntilCollected sets the target for the next garbage collection, and registers a cleanup to run itself again afterwards.
 func limitUntilCollected(struct{}) {
 	live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(live)

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-// Serve runs Vault's plugin protocol until Vault ends the process. args excludes the program's name.
+// Serve runs Vault's plugin protocol until Vault ends the process. The arguments must not include the program's name.
 func Serve(args []string) error {
 	limitGarbage()
 	meta := &api.PluginAPIClientMeta{}
@@ -23,7 +23,7 @@ func Serve(args []string) error {
 	}
 	err := sdkplugin.ServeMultiplex(&sdkplugin.ServeOpts{
 		BackendFactoryFunc: backend.New(backend.Options{Version: Version()}),
-		// Only Vault before 1.12 uses this. Later versions set up TLS themselves.
+		// Only Vault before 1.12 uses TLSProviderFunc. Later versions set up TLS themselves.
 		TLSProviderFunc: api.VaultPluginTLSProvider(meta.GetTLSConfig()),
 	})
 	if err != nil {

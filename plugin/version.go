@@ -34,7 +34,7 @@ func Version() backend.Version {
 	if v.Version == "" {
 		v.Version = unreleased + dirty
 	}
-	// Vault keeps one program for each version, so two builds that no commit identifies must still differ.
+	// Vault's catalog holds one binary per version, so add a checksum to tell builds with uncommitted changes apart.
 	if version == "" && strings.HasSuffix(v.Version, dirty) {
 		v.Version += checksumSuffix()
 	}
@@ -61,7 +61,8 @@ func checksumSuffix() string {
 
 func fill(v *backend.Version, info *debug.BuildInfo) {
 	if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-		// A new mount gets the highest registered version, and Go's v0.0.0 is lower than the v0.1.0-dev of earlier builds.
+		// Go labels an untagged build v0.0.0-..., which sorts below the v0.1.0-dev of earlier builds. Replace the prefix, because Vault
+		// gives a new mount the highest registered version.
 		v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
 	}
 	for _, setting := range info.Settings {

@@ -18,8 +18,8 @@ import (
 
 // The audit record has one storage key for each event, in a folder for each day. It is never cached.
 //
-// Vault's storage has no transactions. An event is therefore first stored inside its entry, in the same write as the change,
-// and then copied to its own key. If a crash prevents the copy, the entry's next change or the next ReadAudit makes it.
+// Vault's storage has no transactions. An event is therefore first stored inside the changed entry, in the same write, and then
+// copied to its own key. If a crash prevents that, the event is copied at the entry's next change or by the next ReadAudit.
 
 // auditIDLayout formats the time at the start of an event's ID.
 const auditIDLayout = time.DateOnly + "/150405.000000000"
@@ -44,7 +44,7 @@ func WithActor(ctx context.Context, actor string) context.Context {
 	return context.WithValue(ctx, actorKey{}, actor)
 }
 
-// newEvent fills in the fields that all audit events of an entry have. The cache must not show the change yet.
+// newEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
 func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
 	actor, _ := ctx.Value(actorKey{}).(string)
 	event.Time, event.EntryType, event.Name = clock.Now().UTC(), ref.Noun(), ref.Name
@@ -64,7 +64,7 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 	return event
 }
 
-// writeAudited replaces the entry old with next, and records the events. It fails only if the entry cannot be stored.
+// writeAudited stores next in place of old, together with the audit events. It fails only if the entry cannot be stored.
 func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
 	s, pending := tx.store, old.stored().Audit
 	if len(events) > 0 {
@@ -75,7 +75,7 @@ func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next version
 	}
 	next.stored().Audit = pending
 	if err := tx.write(ctx, ref, ref.key(), next); err != nil {
-		s.auditCopied.Store(false) // the write may have been applied
+		s.auditCopied.Store(false) // a failed write may still have stored the events
 		return err
 	}
 	if len(events) > 0 {
@@ -84,7 +84,7 @@ func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next version
 	return nil
 }
 
-// uncopied returns the events that are not known to have their own key.
+// uncopied returns the events that cannot be read from their own storage key.
 func (s *Store) uncopied(ctx context.Context, events []account.AuditEvent) []account.AuditEvent {
 	return slices.DeleteFunc(slices.Clone(events), func(event account.AuditEvent) bool {
 		found, _ := s.disk.get(ctx, auditPrefix+event.ID, &auditEntry{})
@@ -103,8 +103,8 @@ func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) er
 	return nil
 }
 
-// auditDeletion records that an entry is about to be deleted, together with the events that only the entry still holds.
-// It returns the event that replaces this one once the entry is gone, or nothing if there is no entry.
+// auditDeletion records a "deletion requested" event, and copies the entry's uncopied events to the audit record. It returns the
+// "deleted" event for the caller to store afterwards under the same ID, or nil if the entry does not exist.
 func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
 	old := ref.Kind.newEntry()
 	found, err := s.disk.get(ctx, ref.key(), old)
@@ -162,7 +162,7 @@ func inParallel(n int, do func(i int) error) error {
 // An AuditQuery selects a page of the audit record.
 type AuditQuery struct {
 	From, To time.Time // To is exclusive; a zero time sets no bound
-	After    string    // Next of the previous page
+	After    string    // the previous page's Next field
 	Limit    int
 }
 
@@ -200,14 +200,14 @@ func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, er
 	for i, entry := range entries {
 		if errs[i] != nil {
 			page.Damaged = append(page.Damaged, ids[i])
-		} else if entry.Event.ID != "" { // otherwise it has just been pruned
+		} else if entry.Event.ID != "" { // the ID is empty if the event was pruned after being listed
 			page.Events = append(page.Events, entry.Event)
 		}
 	}
 	return page, err
 }
 
-// auditIDs returns the sorted IDs that match q. It stops after the day on which it has more than q.Limit.
+// auditIDs returns the sorted IDs of the events that match q. It reads whole days until it has more than q.Limit IDs.
 func (s *Store) auditIDs(ctx context.Context, q AuditQuery) (ids []string, err error) {
 	after, before := max(q.After, q.From.UTC().Format(auditIDLayout)), "~" // ~ sorts after every ID
 	if !q.To.IsZero() {
@@ -238,8 +238,9 @@ func (s *Store) auditCutoff() time.Time {
 	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
 }
 
-// advanceAuditSince returns the time since which no event was pruned, after moving it towards the cutoff by at most step.
-// It starts as the mount's first start with an audit record. It is stored, because the retention can be raised later.
+// advanceAuditSince returns the time since which the audit record is complete, after advancing that time towards auditCutoff by at
+// most step. The initial value is when the mount first ran with auditing. The time is stored rather than computed, because raising
+// the retention does not bring pruned events back.
 func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time.Time, error) {
 	var entry auditSinceEntry
 	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {

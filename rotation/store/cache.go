@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// maxTombstones limits the deleted names kept for incremental reports. Beyond it, the next report is a full one.
+// maxTombstones limits how many deleted names are remembered for incremental reports. Exceeding it forces a full report.
 const maxTombstones = 10_000
 
 // Cache is an in-memory copy of the mount, without secrets. It is loaded once, and updated after each write to storage.
@@ -56,7 +56,7 @@ type mountData struct {
 	integrations         map[string]CachedIntegration
 	directories          map[string]CachedDirectory
 	ledgers              map[account.ID]account.Ledger
-	owners               map[account.ID]string // which integration holds an account
+	owners               map[account.ID]string // the name of the integration that uses each account
 	directoriesByAccount map[account.ID]int    // how many directories log in with an account
 	signers              map[string]SignerEntry
 	signedUsers          map[signedUser][]string // the integrations that get tokens for a user
@@ -75,15 +75,14 @@ type checkResults struct {
 	Record account.Record
 	other  *account.Record // the standby's record, or nil
 	Token  *account.Record // the token record, or nil
-	// readers are the password's readers as last stored.
+	// readers lists the clients that had read the password when the record was last stored.
 	readers    []Reader
 	tokenRead  time.Time // the last stored time of a token read
 	ReadsSince time.Time
 	Roles      account.Roles
-	Recent     account.History // the events that are not in the history yet
+	Recent     account.History // the latest events, which have not been moved to the history entry yet
 }
 
-// standby returns the standby account's record, or a zero Record.
 func (r checkResults) standby() account.Record {
 	if r.other == nil {
 		return account.Record{}
@@ -91,7 +90,6 @@ func (r checkResults) standby() account.Record {
 	return *r.other
 }
 
-// withStandby returns a copy with the standby account's record replaced.
 func (r checkResults) withStandby(record account.Record) checkResults {
 	r.other = &record
 	return r
@@ -131,7 +129,7 @@ func (c *Cache) Cached(name string) (CachedIntegration, bool) {
 	return k, found
 }
 
-// snapshotOf combines an integration with its policy, ledgers and references. The caller holds c.mu.
+// snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	snapshot := c.baseSnapshot(name, &k)
 	snapshot.Violations = violations(c, name, k.Entry)
@@ -163,7 +161,7 @@ func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAcce
 func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEntry, record account.Record) account.Snapshot {
 	policy, found := c.policyLocked(entry.Policy)
 	if !found {
-		policy = account.DefaultPolicy() // the stored one is damaged, which violations reports
+		policy = account.DefaultPolicy() // the stored policy is damaged; Snapshot.Violations reports this
 	}
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 	if known, found := c.directories[entry.Directory]; found {
@@ -213,7 +211,7 @@ func (c *Cache) Names() []string {
 	return sortedKeys(c.integrations)
 }
 
-// NamesWith returns the sorted names of the integrations for which fits returns true.
+// NamesWith returns the sorted names of the integrations for which match returns true.
 func (c *Cache) NamesWith(match func(IntegrationEntry) bool) []string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -238,7 +236,7 @@ func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool)
 	return name, true
 }
 
-// Release ends the claims of a write. The integration keeps only the accounts of its stored entry.
+// Release frees the accounts that Claim reserved for a write, except for the accounts that the stored entry now uses.
 func (c *Cache) Release(name string, old, next IntegrationEntry) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -249,7 +247,7 @@ func (c *Cache) Release(name string, old, next IntegrationEntry) {
 	c.disown(name, slices.Concat(old.Accounts(), next.Accounts()), held)
 }
 
-// disown releases an integration's accounts, except those in held. The caller holds c.mu.
+// disown removes an integration's accounts from c.owners, unless they are listed in held. The caller must hold c.mu.
 func (c *Cache) disown(name string, accounts, held []account.ID) {
 	for _, user := range accounts {
 		if c.owners[user] == name && !slices.Contains(held, user) {
@@ -284,7 +282,7 @@ func (c *Cache) nextRevision(name string) int64 {
 	return c.revision
 }
 
-// spareChanges is how many superseded changes may pile up in addition, so that small mounts rarely compact the list.
+// spareChanges raises the length at which Cache.changes is compacted, so that small mounts rarely compact it.
 const spareChanges = 1000
 
 // revisionOf returns the last revision of an existing or deleted integration.
@@ -292,7 +290,7 @@ func (c *Cache) revisionOf(name string) int64 {
 	return max(c.integrations[name].revision, c.deleted[name])
 }
 
-// since returns the integrations that changed after revision, without duplicates. The caller holds c.mu.
+// since returns the integrations that changed after revision, without duplicates. The caller must hold c.mu.
 func (c *Cache) since(revision int64) []string {
 	first := sort.Search(len(c.changes), func(n int) bool { return c.changes[n].revision > revision })
 	var names []string
@@ -311,10 +309,10 @@ func (c *Cache) DirectoryNames() []string {
 	return sortedKeys(c.directories)
 }
 
-// podLogins tracks password logins by pod. One successful login shows that password logins have not ended for that pod.
+// podLogins tracks password logins by pod. A successful login by any user shows that the pod still accepts passwords.
 type podLogins struct {
-	last  map[string]time.Time // by server URL
-	ended map[string]string    // the server URL of each integration that reports the end
+	last  map[string]time.Time // the last successful login, by server URL
+	ended map[string]string    // the server URL of each integration with ReasonPasswordsEnded
 }
 
 func (p *podLogins) add(name string, k CachedIntegration) {
@@ -330,7 +328,7 @@ func (p *podLogins) add(name string, k CachedIntegration) {
 	}
 }
 
-// endedAt returns the integrations of a pod that report the end of password logins.
+// endedAt returns the integrations that report that the pod at serverURL no longer accepts passwords.
 func (c *Cache) endedAt(serverURL string) (names []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// A cacheEdit changes the cache while its lock is held, and returns the affected entries. Writes, loads and invalidations all
+// A cacheEdit changes the cache and returns the affected entries. The caller must hold Cache.mu. Writes, loads and invalidations all
 // use the same edits.
 type cacheEdit func(*Cache) []Reference
 
@@ -18,7 +18,7 @@ func (c *Cache) apply(edit cacheEdit) []Reference {
 	return edit(c)
 }
 
-// revise marks the integrations in refs as changed for incremental reports, and returns refs. The caller holds c.mu.
+// revise marks the integrations in refs as changed for incremental reports, and returns refs. The caller must hold c.mu.
 func (c *Cache) revise(refs []Reference) []Reference {
 	for _, ref := range refs {
 		if ref.Kind == KindIntegration {

@@ -15,8 +15,8 @@ import (
 // maxLoads limits how often Load starts over because of concurrent writes.
 const maxLoads = 3
 
-// Load reads the mount from storage unless the cache is current. Concurrent callers wait for one read. The old contents stay
-// available until it is complete.
+// Load reads the mount from storage unless the cache is current. Concurrent callers share one load. The old contents stay available
+// until the load is complete.
 func (c *Cache) Load(ctx context.Context) error {
 	if c.isLoaded() {
 		return nil
@@ -62,7 +62,7 @@ func (c *Cache) onlyStale() bool {
 	return c.loaded
 }
 
-// beginLoad clears the stale keys before a full load, and returns the counters that install compares.
+// beginLoad clears the stale keys before a full load. Pass its results to c.install, which uses them to detect concurrent changes.
 func (c *Cache) beginLoad() (writes, drops int64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -77,8 +77,8 @@ func (c *Cache) LoadCount() int64 {
 	return c.loads
 }
 
-// PartialSnapshot returns the snapshot that a read of creds/ needs, without records, violations or usage. If the mount is not loaded
-// yet, it reads only the entries that entry refers to. After an error, the snapshot is built from old or default values.
+// PartialSnapshot returns the snapshot that a read of creds/ needs, without records, violations or usage. If the cache is not
+// current, it reads only what this integration depends on. If that read fails, the snapshot is built from old or default values.
 func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
 	if !c.isLoaded() {
@@ -92,7 +92,7 @@ func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry Integrat
 	return source.baseSnapshot(name, &CachedIntegration{Entry: entry}), err
 }
 
-// loadReferences loads the settings, and the references and ledgers of one integration.
+// loadReferences loads the mount's settings, and the policy, directory, signer and ledgers of one integration.
 func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) error {
 	keys := []string{configKey}
 	for _, ref := range entry.References() {
@@ -107,7 +107,6 @@ func (c *Cache) loadReferences(ctx context.Context, entry IntegrationEntry) erro
 	return err
 }
 
-// emptyMount returns the contents of a new mount.
 func emptyMount() mountData {
 	return mountData{
 		config: DefaultSettings(), policies: map[string]account.Policy{}, integrations: map[string]CachedIntegration{},
@@ -144,7 +143,7 @@ func (c *Cache) invalidate() {
 	signal(c.dropped)
 }
 
-// read returns the whole mount. Integrations come last, because each of the other edits searches them.
+// read loads the whole mount. Integrations come last, because caching a policy, directory or signer scans all cached integrations.
 func (c *Cache) read(ctx context.Context) (mountData, error) {
 	fresh := newCache(c.disk, c.logError)
 	if err := fresh.loadKeys(ctx, "", []string{configKey}); err != nil {
@@ -162,7 +161,8 @@ func (c *Cache) read(ctx context.Context) (mountData, error) {
 	return fresh.mountData, nil
 }
 
-// readLedger reads a ledger for the cache, and leaves a damaged one out. Logins read it from storage, and so still fail.
+// readLedger reads a ledger for the cache, and treats a damaged ledger as missing. The user's logins stay blocked, because each
+// login first reads the ledger from storage and gets the error.
 func readLedger(ctx context.Context, c *Cache, key string) (entry ledgerEntry, found bool, err error) {
 	found, err = c.disk.get(ctx, key, &entry)
 	if errors.Is(err, ErrDamaged) {
@@ -202,8 +202,8 @@ func (c *Cache) loadKeys(ctx context.Context, prefix string, names []string) err
 	return c.readKeys(ctx, prefix, names, func(_ int, edit cacheEdit) { c.apply(edit) })
 }
 
-// readKeys calls use with the index and the edit of each name. Long lists are read concurrently, because a read spends most
-// of its time waiting for Vault.
+// readKeys reads the key prefix+names[i] for each i, and calls use(i, edit) with the edit that caches it. Long lists are read
+// concurrently, because a read spends most of its time waiting for Vault.
 func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use func(int, cacheEdit)) error {
 	const longList, maxWorkers = 100, 16
 	workers := 1

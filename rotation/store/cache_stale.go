@@ -10,20 +10,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// Forget invalidates a key that another node wrote. A performance standby is told of every check, so only that key is read again.
+// Forget invalidates a storage key that another node wrote. It avoids reloading the whole mount where possible, because on a
+// performance standby Vault calls it after every check.
 func (s *Store) Forget(key string) {
 	kind, name, _ := strings.Cut(key, "/")
 	switch kind + "/" {
 	case integrationPrefix:
 		s.creds.forgetOne(name)
 		s.cache.markStale(key)
-	case recordPrefix: // read with its integration
+	case recordPrefix: // a record is loaded together with its integration
 		s.cache.markStale(integrationPrefix + name)
-	case healthPrefix: // read with its directory
+	case healthPrefix: // health is loaded together with its directory
 		s.cache.markStale(directoryPrefix + name)
 	case directoryPrefix, policyPrefix, ledgerPrefix, signerPrefix, configKey + "/":
 		s.cache.markStale(key)
-	case historyPrefix, movePrefix, auditPrefix, auditSinceKey + "/": // never in memory
+	case historyPrefix, movePrefix, auditPrefix, auditSinceKey + "/": // these keys are never cached
 	case fingerprintKey + "/":
 		s.fingerprints.drop()
 	default:
@@ -33,7 +34,7 @@ func (s *Store) Forget(key string) {
 	}
 }
 
-// maxStale limits the stale keys that an idle node collects. Beyond it, the whole mount is read again.
+// maxStale limits how many stale keys an idle node remembers. If there are more, the next Load reads the whole mount.
 const maxStale = 10_000
 
 // markStale makes the next Load read a key again.
@@ -79,7 +80,7 @@ func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	return true, nil
 }
 
-// accountOfLedger returns the account whose hash is in key. The caller holds c.mu.
+// accountOfLedger returns the account whose hash is in key. The caller must hold c.mu.
 func (c *Cache) accountOfLedger(key string) account.ID {
 	for user := range c.ledgers {
 		if ledgerKey(user) == key {

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// changeEvents returns the audit events for replacing the entry old with next. existed is false for a new entry.
+// changeEvents returns the audit events for the differences between two versions of an entry. For a new entry, existed is false.
 func changeEvents(old, next versioned, existed bool) (events []account.AuditEvent) {
 	if fields := changedFields(old, next); !existed {
 		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields}}
@@ -57,7 +57,7 @@ var internalFields = []string{
 	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
 }
 
-// fieldValues returns the audited fields of an entry that are not empty. The values include secrets: only compare them.
+// fieldValues returns an entry's non-empty audited fields. The values include secrets, so use them only for comparison.
 func fieldValues(entry versioned) map[string]json.RawMessage {
 	values := map[string]json.RawMessage{}
 	add := func(object []byte, _ error) { _ = json.Unmarshal(object, &values) } // stored structs always encode
@@ -112,7 +112,7 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 		if facts.SetTime.IsZero() || set.Before(facts.SetTime) {
 			facts.SetTime = set
 		}
-		if facts.SetSource != SetAssumed { // an assumed age may really be the greater one
+		if facts.SetSource != SetAssumed { // SetAssumed wins, because a password of unknown age may be the older of a pair
 			facts.SetSource = login.PasswordSetSource
 		}
 		user = user.Standby

@@ -12,27 +12,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Step describes the event for a stored step of a rotation. The zero value is an intermediate step without an event.
+// Step describes a step of a rotation for the history and the audit record. The zero value is an intermediate step with no event.
 type Step struct {
 	Kind         account.EventKind // empty for an intermediate step
 	Actor        string
 	At           time.Time
-	Side         account.Side          // the account that Verification tested, after any swap
+	Side         account.Side          // the tested account's side, as it is after this step
 	Verification *account.Verification // nil if the step made no login
 	Failed       bool                  // the rotation failed
-	Done         bool                  // a password was promoted
+	Done         bool                  // a new password became current
 
-	result   account.AuditResult // set by SaveCredential, like the next two
+	result   account.AuditResult // SaveCredential sets result, username and failure
 	username string
 	failure  account.Failure
 }
 
-// auditEvents returns the audit events of a step that replaces the entry old with next.
 func (step Step) auditEvents(old, next versioned) []account.AuditEvent {
 	switch {
 	case step.Kind == "":
 		return nil
-	case step.result == "": // an operator named a password
+	case step.result == "": // not a rotation: an operator stated which password is valid
 		return changeEvents(old, next, true)
 	}
 	return []account.AuditEvent{{Kind: account.AuditRotation, Actor: step.Actor, Result: step.result, Account: step.username, Reason: step.failure}}
@@ -47,7 +46,7 @@ const (
 	eventRotateFailed logical.EventType = "oracle-financials/rotate-fail"
 )
 
-// LoadCredential reads an owner's passwords from storage. A rotation must not rely on the cache.
+// LoadCredential reads the passwords of an integration or directory from storage. A rotation must not rely on the cache.
 func (s *Store) LoadCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
 	if err := s.cache.Load(ctx); err != nil {
 		return account.Credential{}, err
@@ -79,7 +78,7 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	if known, found := s.cache.Snapshot(owner.Name); found {
 		cred.ReplacesExpired = known.ReplacesExpired(time.Now())
 	}
-	// proxy_url counts too, because this node does not see the reads that a standby serves.
+	// With proxy_url set, assume that a proxy uses the password. This node would not see its reads from a Vault standby node.
 	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
 	if directory, found := s.cache.Directory(entry.Directory); found {
 		cred.SetBy = directory.Entry.ID + " " + directory.Entry.URL
@@ -87,7 +86,7 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	return cred
 }
 
-// matches reports whether the fields that a rotation depends on are unchanged since seen.
+// matches reports whether the entry still agrees with the credential loaded earlier, in all fields that a rotation depends on.
 func (e IntegrationEntry) matches(seen account.Credential) bool {
 	if e.ID != seen.ID || e.Rotation.Revision != seen.Revision || e.ServerURL != seen.ServerURL || e.CACert != seen.Endpoint.CACert ||
 		e.Method() != seen.Method || e.Directory != seen.Integration.Directory || (e.Standby == nil) != (seen.Standby == nil) {
@@ -99,7 +98,7 @@ func (e IntegrationEntry) matches(seen account.Credential) bool {
 	return same(e.PasswordsEntry, seen.Current) && (e.Standby == nil || same(*e.Standby, *seen.Standby))
 }
 
-// withPasswords returns the entry with the passwords and the progress of cred.
+// withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
 func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) IntegrationEntry {
 	next := e.Clone()
 	if next.Standby != nil && next.Username != cred.Current.Username {
@@ -121,11 +120,11 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 	return next
 }
 
-// recordStep stores the record and event of a step. It compares with was, the ledger from before the rotation, so that
-// intermediate states cause no events.
+// recordStep stores the check record and history event of a rotation step. The old state is computed with the ledger from before the
+// rotation (the parameter "was"), so that intermediate states do not cause events.
 func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step) error {
 	records := old
-	if entry.Standby != nil && entry.Username != stored.Username { // the records swap with the accounts, but the reported state stays
+	if entry.Standby != nil && entry.Username != stored.Username { // the pair swapped accounts: swap their records too, except for Reported
 		records.Record = old.standby()
 		records.checkResults = records.withStandby(old.Record)
 		records.Record.Reported = old.Record.Reported
@@ -140,7 +139,7 @@ func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedI
 	if step.Verification != nil {
 		records = s.cache.withVerification(name, records, step)
 		if entry.Standby != nil && records.standby().Failures > 0 {
-			records.Record.Slot = step.At // the standby's login had no result, so check the current account at once
+			records.Record.Slot = step.At // the standby's login was inconclusive, so check the current account now
 		}
 	}
 	after := s.cache.SnapshotOfCached(name, records)
@@ -154,12 +153,12 @@ func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedI
 	if err != nil {
 		return err
 	}
-	// Cache both together, or the new password would briefly show as unchecked.
+	// Cache the entry and its results in one edit, or the new password would briefly show as unchecked.
 	tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry, k.checkResults = entry, results }))
 	return nil
 }
 
-// withVerification returns k with the result of the step's login.
+// withVerification returns a copy of k in which the tested account's record includes step.Verification.
 func (c *Cache) withVerification(name string, k CachedIntegration, step Step) CachedIntegration {
 	snapshot := c.SnapshotOfCached(name, k)
 	if step.Side == account.SideStandby && snapshot.Standby != nil {
@@ -216,8 +215,8 @@ func (s *Store) directoryCredentialOf(owner account.Owner, entry DirectoryEntry)
 	return cred
 }
 
-// SaveCredential stores the passwords and the phase in one write, and then the step's record. If another writer changed them
-// since seen was loaded, it stores nothing and returns ErrOvertaken.
+// SaveCredential stores the passwords and the rotation phase in one write, and then records the step. The argument seen is the
+// credential as the caller loaded it. If another writer has changed it since, nothing is stored and the error is ErrOvertaken.
 func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credential, step Step) (account.Credential, error) {
 	ref, save := IntegrationRef(seen.Owner.Name), s.saveIntegrationCredential
 	if seen.Owner.Kind == account.OwnerDirectory {
@@ -260,7 +259,7 @@ func (s *Store) saveIntegrationCredential(ctx context.Context, tx *Tx, seen, nex
 		return saved, nil
 	}
 	if err := s.recordStep(ctx, tx, name, before, stored, entry, seen.Ledger, step); err != nil {
-		// The passwords are safe. The outdated record is ignored, and the next check replaces it.
+		// Do not fail, because the passwords are already stored. The outdated record is ignored until the next check replaces it.
 		s.vault.Logger().Error("the result of a rotation was stored, but not its record", "integration", name, "error", err)
 		tx.publish(setEntry)
 	}

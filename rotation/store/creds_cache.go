@@ -9,21 +9,20 @@ import (
 	"time"
 )
 
-// credsCache keeps served passwords in the active node's memory, because reading storage costs a third of the throughput. An entry
-// is removed before each write, and is not cached again until a write has succeeded. A suspended process may have been replaced
-// without knowing it, so the cache is also cleared after a pause between reads.
+// credsCache keeps the passwords that applications read in the active node's memory. Reading storage instead costs a third of the
+// throughput. An entry is removed before each write, and is not cached again until a write has succeeded. A gap between reads clears
+// the whole cache, because this process may have been suspended while another node became active.
 type credsCache struct {
 	mu              sync.RWMutex
 	on              bool
 	last            time.Time // time of the last read, accurate to maxReadGap/8
 	entries         map[string]IntegrationEntry
 	changes         int64          // counts starts and ends of writes, to detect outdated reads
-	writing         map[string]int // running writes by integration
+	writing         map[string]int // the number of writes in progress, by integration name
 	lastWriteFailed map[string]bool
 	writeFailed     chan struct{} // signals a failed write
 }
 
-// start enables the cache.
 func (s *credsCache) start() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -31,7 +30,6 @@ func (s *credsCache) start() {
 	s.changes++
 }
 
-// stop clears and disables the cache.
 func (s *credsCache) stop() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -39,7 +37,6 @@ func (s *credsCache) stop() {
 	s.changes++
 }
 
-// forget clears the cache.
 func (s *credsCache) forget() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -49,7 +46,6 @@ func (s *credsCache) forget() {
 	s.changes++
 }
 
-// forgetOne removes one entry.
 func (s *credsCache) forgetOne(name string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -57,11 +53,10 @@ func (s *credsCache) forgetOne(name string) {
 	s.changes++
 }
 
-// maxReadGap is the pause between reads that clears the cache. Raft cannot elect another writer in less time.
+// maxReadGap is the time without reads after which the cache is cleared. Raft cannot elect another leader in less time.
 const maxReadGap = time.Second
 
-// elapsed returns the elapsed time by the monotonic or the wall clock, whichever is longer. The monotonic clock may stop during
-// sleep.
+// elapsed returns the longer of the monotonic and wall-clock intervals, because the monotonic clock may stop during system sleep.
 func elapsed(last, now time.Time) time.Duration {
 	return max(now.Sub(last), now.Round(0).Sub(last.Round(0)).Abs())
 }
@@ -112,7 +107,7 @@ func (e IntegrationEntry) onlyServed() IntegrationEntry {
 	return kept
 }
 
-// write calls do. If key belongs to an integration, that entry is kept out of the cache meanwhile.
+// write runs the storage operation do. If the key is an integration's, that integration is not cached while the operation runs.
 func (s *credsCache) write(key string, do func() error) error {
 	name, is := strings.CutPrefix(key, integrationPrefix)
 	if !is || s == nil {
@@ -150,7 +145,6 @@ func (s *credsCache) end(name string, succeeded bool) {
 	signal(s.writeFailed)
 }
 
-// failedWrites lists the integrations whose last write failed.
 func (s *credsCache) failedWrites() []string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

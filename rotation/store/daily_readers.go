@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// maxDailyReaders limits the memory of DailyReaders. Beyond it, the cache starts again.
+// maxDailyReaders limits the number of names in DailyReaders. When the limit is reached, all names are dropped.
 const maxDailyReaders = 50_000
 
 type readerKey struct{ integration, entity, displayName string }
@@ -20,8 +20,7 @@ type DailyReaders struct {
 	names map[readerKey]string
 }
 
-// Name returns a reader's name, and reports whether this is its first read of the integration today. It calls lookUp only for the
-// first read.
+// Name returns a client's name, and reports whether this is its first read of the integration today. Only then is lookUp called.
 func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key, today := readerKey{integration, entity, displayName}, time.Now().Truncate(account.Day)
 	d.mu.Lock()

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// directoryRetries is low, because a check waits for the look-up and the next check repeats it anyway.
+// directoryRetries is how often a request to a directory is retried. Retries delay a check, and the next check asks again anyway.
 const directoryRetries = 1
 
 // DirectoryEntry is the stored form of a directory.
@@ -38,7 +38,7 @@ type DirectoryEntry struct {
 	Revision           int64                `json:"writes"`
 
 	AllowedIntegrations []string  `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
-	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // use PasswordSet
+	PasswordSetTime     time.Time `json:"password_set_time,omitzero"`     // zero in older entries, so call PasswordSet instead
 	Policy              string    `json:"policy,omitempty"`               // the policy for the directory's own password, or empty
 }
 
@@ -59,7 +59,7 @@ func (e DirectoryEntry) Passwords() PasswordsEntry {
 	}
 }
 
-// withPasswords returns the entry with the passwords and the progress of cred.
+// withPasswords returns a copy of the entry with the passwords and the rotation state taken from cred.
 func (e DirectoryEntry) withPasswords(cred account.Credential) DirectoryEntry {
 	passwords := e.Passwords().with(cred.Current)
 	if passwords.Password != e.Secret {
@@ -172,7 +172,7 @@ func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryE
 	return directory, err
 }
 
-// SaveHealth records the result of a look-up, unless the directory's login has changed since seen.
+// SaveHealth records the result of a directory lookup, unless the directory's login has changed since the caller loaded it.
 func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look oracle.LookUp, now time.Time) error {
 	return s.Update(ctx, func(tx *Tx) error {
 		known, found := s.cache.Directory(seen.Name)
@@ -193,7 +193,7 @@ func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look ora
 				s.vault.Logger().Info("directory changed state", "directory", seen.Name, "from", string(known.Health.State), "to", string(next.State))
 			}
 		} else {
-			next.LastSuccess = known.Health.LastSuccess // keep the cache equal to storage
+			next.LastSuccess = known.Health.LastSuccess // the new time was not stored, so do not cache it either
 		}
 		tx.publish(setHealth(seen.Name, next))
 		return nil
@@ -219,13 +219,12 @@ func (c *Cache) DirectoryStatus(name string, k CachedDirectory, now time.Time) a
 	return account.DirectoryStatusOf(d, k.Health, c.LedgerOf(d.Account()), policy, now)
 }
 
-// usersOfDirectory lists the integrations that name a directory.
 func (c *Cache) usersOfDirectory(directory string) []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Directory == directory })
 }
 
-// PasswordSet returns when the password of a fusion directory was set, or zero for an identity domain. Entries of earlier
-// releases have no date, so their last rotation or write stands in.
+// PasswordSet returns when the password of a fusion directory was set, or zero for an identity domain. Earlier releases did not
+// store that time, so for their entries it returns the time of the last rotation or write.
 func (e DirectoryEntry) PasswordSet() time.Time {
 	switch {
 	case e.Kind != oracle.FusionDirectory:
@@ -238,7 +237,7 @@ func (e DirectoryEntry) PasswordSet() time.Time {
 	return e.Modified
 }
 
-// DirectoryPolicy returns the policy of a directory's own login. Only a policy that the directory names rotates it.
+// DirectoryPolicy returns the policy for a directory's own password. If none is set, it returns the default with rotation off.
 func (c *Cache) DirectoryPolicy(entry DirectoryEntry) account.Policy {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -270,8 +269,8 @@ func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapsh
 	}
 }
 
-// ProbeUser returns the name to look up when testing a directory. It need not exist. The directory's own user is the last choice,
-// because some pods let all users look up themselves.
+// ProbeUser returns the user name to look up when testing a directory. The user need not exist. The directory's own user is the last
+// choice: some pods let all users look up themselves, so that lookup would not test the directory's privileges.
 func ProbeUser(entry DirectoryEntry) string {
 	for _, pattern := range entry.AllowedUsernames {
 		name := strings.ReplaceAll(pattern, "*", "")

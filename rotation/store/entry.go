@@ -54,7 +54,7 @@ type Entry interface {
 
 // Endpoint is the server to which an entry's secrets are sent.
 type Endpoint struct {
-	Field       string // the request field of URL
+	Field       string // the name of the request field that sets URL
 	URL, CACert string
 	Timeout     time.Duration
 }
@@ -65,7 +65,6 @@ type Login struct {
 	PasswordsEntry
 }
 
-// key returns the entry's storage key.
 func (r Reference) key() string { return string(r.Kind) + r.Name }
 
 // Label returns the name under which the scheduler and messages refer to the entry.
@@ -82,7 +81,7 @@ func (r Reference) plural() string {
 	return r.Noun() + "s"
 }
 
-// references returns the names that are set, in the order in which they are locked.
+// references returns a reference for each non-empty name, in the lock order that Store.Update requires.
 func references(policy, directory, signer string) []Reference {
 	all := []Reference{PolicyRef(policy), DirectoryRef(directory), SignerRef(signer)}
 	return slices.DeleteFunc(all, func(r Reference) bool { return r.Name == "" })
@@ -132,7 +131,8 @@ func (e DirectoryEntry) References() []Reference { return references(e.Policy, "
 // Endpoint returns the identity domain.
 func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
 
-// Logins returns nil. A request cannot resend a private key, so WriteSigner replaces the keys when the address changes.
+// Logins returns nil, which exempts signers from CheckSecretsSent: an operator cannot resend a private key. Instead, WriteSigner
+// replaces the keys when the URL changes.
 func (e SignerEntry) Logins() []Login { return nil }
 
 // References returns the directory, if one is named.

@@ -17,11 +17,11 @@ type fingerprinter struct {
 	reading chan struct{} // a lock, held while the key is read or created
 
 	mu    sync.Mutex
-	key   *salt.Salt // nil until it was read
+	key   *salt.Salt // nil until loaded from storage
 	drops int
 }
 
-// of returns a password's fingerprint. It includes the account, to hide that two users share a password.
+// of returns a password's fingerprint. The account is part of the hash, so two users with the same password get different results.
 func (f *fingerprinter) of(ctx context.Context, user account.ID, password string) (account.Fingerprint, error) {
 	key, err := f.loadSalt(ctx)
 	if err != nil {

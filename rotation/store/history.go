@@ -18,7 +18,7 @@ const (
 	eventDeleted logical.EventType = "oracle-financials/integration-delete"
 )
 
-// History returns the events that no longer fit into the record. A damaged history counts as empty.
+// History returns an integration's older events; the latest are in its check record. A damaged history counts as empty.
 func (s *Store) History(ctx context.Context, name string) (account.History, error) {
 	var entry historyEntry
 	_, err := s.disk.get(ctx, historyPrefix+name, &entry)
@@ -28,8 +28,8 @@ func (s *Store) History(ctx context.Context, name string) (account.History, erro
 	return entry.History, err
 }
 
-// auditRoles records the changes of roles that snapshot shows, and returns the roles and history events to store. If the audit
-// record cannot be written, it returns the old roles, so that the next check finds the changes again.
+// auditRoles writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a
+// write fails, it returns the old roles, so that the next check detects the changes again.
 func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
 	roles, changes := cached.Roles.Observed(snapshot, now)
 	var events []account.Event

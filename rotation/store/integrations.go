@@ -35,7 +35,7 @@ func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (
 	return entry.Account(), nil
 }
 
-// LoadIntegration reads an integration from storage, with the password of the account on that side.
+// LoadIntegration reads an integration from storage, and returns the snapshot and login of its current or standby account.
 func (s *Store) LoadIntegration(ctx context.Context, name string, side account.Side) (account.Snapshot, StoredLogin, error) {
 	if err := s.cache.Load(ctx); err != nil {
 		return account.Snapshot{}, StoredLogin{}, err
@@ -46,7 +46,7 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	}
 	seen, found := s.cache.Cached(name)
 	if !found || seen.Entry.ID != entry.ID || seen.Entry.Revision != entry.Revision {
-		s.reload(ctx, IntegrationRef(name)) // otherwise SaveRecord would discard the result
+		s.reload(ctx, IntegrationRef(name)) // with a stale cache, SaveRecord would discard the check's result
 		if seen.checkResults, err = s.cache.readRecord(ctx, name); err != nil {
 			return account.Snapshot{}, StoredLogin{}, err
 		}
@@ -62,8 +62,8 @@ func (s *Store) LoadIntegration(ctx context.Context, name string, side account.S
 	return snapshot, credential, err
 }
 
-// SaveRecord applies change to the current record and stores the result. It stores nothing if the integration or its password has
-// changed since seen, because the result would describe the old login.
+// SaveRecord updates and stores an integration's check record. The argument seen is the snapshot from before the check. If the
+// integration's login has changed since then, the result is outdated and nothing is stored.
 func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger account.Ledger, change account.Change) error {
 	name := seen.Integration.Name
 	if err := s.cache.Load(ctx); err != nil {
@@ -111,8 +111,8 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	}, IntegrationRef(name))
 }
 
-// noteLogin marks the stored password as verified. This allows rotation, and keeps the password as the previous one when it is
-// replaced.
+// noteLogin marks the stored password as verified. This allows rotation. When a verified password is later replaced, it is saved in
+// PasswordsEntry.Previous.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(seen.Integration)
 	if passwords == nil || passwords.verifiedAlready(at) {
@@ -131,7 +131,7 @@ func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account
 	return stored, tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
 }
 
-// passwordsOf returns the passwords of the account in seen, or nil if they have changed since.
+// passwordsOf returns the passwords of the given account, or nil if its login has changed since the caller loaded it.
 func (e *IntegrationEntry) passwordsOf(seen account.Integration) *PasswordsEntry {
 	switch {
 	case e.ID != seen.ID:
@@ -143,7 +143,7 @@ func (e *IntegrationEntry) passwordsOf(seen account.Integration) *PasswordsEntry
 	return nil
 }
 
-// LoadLedger reads a user's ledger from storage. It never uses the cache, because another process may have charged a login.
+// LoadLedger reads a user's ledger from storage. It bypasses the cache, because another process may have recorded a login attempt.
 func (s *Store) LoadLedger(ctx context.Context, user account.ID) (account.Ledger, error) {
 	ledger, err := s.disk.loadLedger(ctx, user)
 	if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {
@@ -154,7 +154,7 @@ func (s *Store) LoadLedger(ctx context.Context, user account.ID) (account.Ledger
 	return ledger, err
 }
 
-// StoreLedger stores a user's ledger. The caller holds the account's lock.
+// StoreLedger stores a user's ledger. The caller must hold the account's lock.
 func (s *Store) StoreLedger(ctx context.Context, user account.ID, ledger account.Ledger) error {
 	return s.writeLedger(ctx, user, ledger, &ledgerEntry{Account: user, Ledger: ledger})
 }

@@ -8,13 +8,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A Move is an administrator's permission to send the stored passwords of a pod to a new address or certificate authority.
+// A Move is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords.
 type Move struct {
 	header
 	ID      string    `json:"id"` // new with each write
 	From    string    `json:"server_url"`
 	To      string    `json:"new_server_url"`
-	CACert  *string   `json:"new_ca_cert,omitempty"` // if nil, each entry keeps its own
+	CACert  *string   `json:"new_ca_cert,omitempty"` // nil leaves each entry's CA certificate unchanged
 	Expires time.Time `json:"expiry_time"`
 }
 

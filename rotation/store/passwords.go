@@ -42,7 +42,7 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	for i, c := range kept {
 		e.Candidates[i] = candidateEntry{redacted, c.Deadline, c.Own, c.Acknowledged}
 		if c.Password == e.Password {
-			e.Candidates[i].Password = "" // match the cleared e.Password, so that Kept still skips this candidate
+			e.Candidates[i].Password = "" // stay equal to e.Password, cleared below; the Kept method compares the two
 		}
 	}
 	e.Password = ""
@@ -60,7 +60,7 @@ func (e PasswordsEntry) Kept() int {
 	return n
 }
 
-// ToAccount converts the stored form to the type that package account decides on.
+// ToAccount converts the entry to an account.Passwords.
 func (e PasswordsEntry) ToAccount() account.Passwords {
 	passwords := account.Passwords{
 		Username: e.Username, LoginRevision: e.LoginRevision, Stored: secret.New(e.Password), LoggedIn: e.LoggedIn, KnownUser: e.KnownUser, Own: e.Own,
@@ -78,7 +78,7 @@ func (e PasswordsEntry) keptUntil() (last, full time.Time) {
 	return account.KeptUntil(e.ToAccount().Candidates)
 }
 
-// with returns the entry updated from passwords. An unchanged password keeps its date and its verified flag.
+// with returns a copy of the entry that has the given passwords. An unchanged password keeps its set time and LoggedIn flag.
 func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	if e.Password != passwords.Stored.Reveal() {
 		e.PasswordSetTime, e.PasswordSetSource, e.LoggedIn, e.Own = passwords.Set, SetAssumed, false, passwords.Own
@@ -107,7 +107,7 @@ func (e PasswordsEntry) loggedIn(now time.Time) PasswordsEntry {
 	return e.with(e.ToAccount().Verified(now))
 }
 
-// rotationEntry is the stored state of an owner's rotations.
+// rotationEntry is the stored rotation state of an integration or directory.
 type rotationEntry struct {
 	account.Rotations
 	Progress *progressEntry `json:"turn,omitempty"` // nil if no rotation is running
@@ -143,7 +143,8 @@ func progressOf(progress account.Progress) *progressEntry {
 	return &progressEntry{progress, password}
 }
 
-// Moved returns the state after a move to another address. A running rotation gets ErrOvertaken, and retries are due at once.
+// Moved returns the rotation state for use after the pod's URL or CA has changed. It clears the retry delays. It also increments
+// Revision, so that a running rotation fails with ErrOvertaken.
 func (e rotationEntry) Moved() rotationEntry {
 	e.Revision++
 	e.Retry, e.KeptWait = account.Retry{}, account.Retry{}
@@ -168,14 +169,12 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	}
 }
 
-// with returns the entry with the rotation state of cred.
 func (e rotationEntry) with(cred account.Credential) rotationEntry {
 	next := rotationEntry{cred.Rotations, progressOf(cred.Progress)}
 	next.LastLoginRevision = max(e.LastLoginRevision, cred.LastLoginRevision)
 	return next
 }
 
-// credential converts the stored fields to an account.Credential.
 func (e rotationEntry) credential(owner account.Owner, id string, current PasswordsEntry, standby *PasswordsEntry) account.Credential {
 	cred := account.Credential{Owner: owner, ID: id, Current: current.ToAccount(), Progress: e.progress(), Rotations: e.Rotations}
 	if standby != nil {
@@ -185,8 +184,8 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 	return cred
 }
 
-// KeptPasswords returns next with the old passwords that must survive a write. renamed is true if the user name's spelling changed.
-// same is true if the account and its certificate authority are unchanged.
+// KeptPasswords returns a copy of next that includes the old passwords that must survive an operator's write. Set renamed if the
+// user name or URL differs, even if only in spelling. Set same if the account and its CA certificate are unchanged.
 func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
 		next.LoggedIn, next.KnownUser = false, false
@@ -202,7 +201,7 @@ func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) 
 	switch {
 	case old.LoggedIn:
 		next.Previous, next.PreviousSet = old.Password, old.PasswordSetTime
-	case old.Own: // Oracle confirmed this password, and no other copy exists
+	case old.Own: // the engine set this password in Oracle, and nobody else has a copy
 		next.Candidates = append(next.Candidates, candidateEntry{Password: old.Password, Deadline: now, Own: true, Acknowledged: true})
 	}
 	next.LoggedIn, next.Own = false, false

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// CheckIntegration returns an error if next may not replace old under this name.
+// CheckIntegration returns an error if changing the named integration from old to next is not allowed.
 func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	if next.Disabled && OnlyDisables(&old, &next) {
 		return nil
@@ -33,8 +33,8 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	return nil
 }
 
-// checkSignerUse returns an error if next may not get tokens for one of its users. A rule that the stored entry already breaks
-// does not refuse a write of other fields: status reports it.
+// checkSignerUse returns an error if the integration may not get tokens for the user. Conflicts with other integrations, and a
+// standby user, are checked only if AddsSignedUser is true. Existing violations appear in the status and do not block other edits.
 func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -45,12 +45,12 @@ func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username 
 	if err := SignerServes(signer, name, next, username); err != nil || !isNew {
 		return err
 	}
-	// The token opens the signer's pod, even if the user's integration there has only a password.
+	// A token is also valid at signer.Pod, so an integration with this user on that pod conflicts even if it has no signer.
 	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
 		checkSoleUser(name, c.owners[account.IDOf(username, signer.Pod)]))
 }
 
-// AddsSignedUser reports whether a write combines a signer, a user and an address that the stored entry does not.
+// AddsSignedUser reports whether a write gives the integration a new combination of signer, user and server URL.
 func AddsSignedUser(old, next IntegrationEntry, username string) bool {
 	return next.Signer != "" && (next.Signer != old.Signer || !slices.Contains(old.Accounts(), account.IDOf(username, next.ServerURL)))
 }
@@ -63,7 +63,7 @@ func SignerServes(signer account.Signer, name string, entry IntegrationEntry, us
 	return signer.PermitsAddress(entry.ServerURL)
 }
 
-// checkSoleUser returns an error if an integration other than name is among the holders of a user.
+// checkSoleUser returns an error if holders, the integrations that use one Oracle user, include any but the named integration.
 func checkSoleUser(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
@@ -73,7 +73,7 @@ func checkSoleUser(name string, holders ...string) error {
 	return nil
 }
 
-// signedUser is a user of a signer at any address: a token does not depend on the integration's server_url.
+// signedUser identifies a user for whom a signer gets tokens. It has no URL, because a token does not depend on server_url.
 type signedUser struct {
 	signer string
 	user   account.ID
@@ -94,7 +94,7 @@ func (e IntegrationEntry) signedUsers() []signedUser {
 	return users
 }
 
-// indexSignedUsers updates the index for one integration, and returns the others with which it shared a user.
+// indexSignedUsers updates the index for one integration. If its users changed, it returns the integrations that shared a user.
 func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
 	if slices.Equal(before, after) {
 		return nil
@@ -112,7 +112,7 @@ func indexSignedUsers(index map[signedUser][]string, name string, before, after 
 	return others
 }
 
-// NotServed returns the integrations and signers that name a directory which does not serve them.
+// NotServed returns the integrations and signers that refer to the named directory but are not allowed to use it.
 func (c *Cache) NotServed(name string) []string {
 	known, _ := c.Directory(name)
 	directory := known.Entry.ToAccount(name)
@@ -126,8 +126,8 @@ func (c *Cache) NotServed(name string) []string {
 	}))...)
 }
 
-// CheckSameDomain returns an error unless the directory manages the signer's own domain. Another domain must not trust the
-// key, because the signer's address could use its assertions there.
+// CheckSameDomain returns an error unless the directory manages the signer's own identity domain. Otherwise the directory would make
+// a second domain trust the signer's key. The server at the signer's URL could then replay assertions to that domain.
 func CheckSameDomain(signer SignerEntry, directory account.Directory) error {
 	if directory.Kind != oracle.IdentityDomain || directory.URL != signer.Signer.URL {
 		return usererror.BadRequest("directory must be of type identity_domain and of the same domain as url")

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// ParseProxyURL applies the rules of server_url, except that it allows plain HTTP. It refuses the pod's own address, where the
-// proxy's password would be a failed login.
+// ParseProxyURL validates proxy_url like server_url, but allows plain HTTP. It refuses the pod's own URL, because clients would then
+// send the proxy's password to Oracle and cause failed logins.
 func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 	const maxLength = 300 // scheme, the longest host name, and a port
 	text = strings.TrimRight(strings.TrimSpace(text), "/")
@@ -23,7 +23,7 @@ func ParseProxyURL(text, serverURL string) (*url.URL, error) {
 	}
 	proxy, pod := url.URL{Host: oracle.Host(canonical)}, url.URL{Host: oracle.Host(serverURL)}
 	same := proxy.Hostname() == pod.Hostname()
-	if IsLoopback(pod.Hostname()) { // a simulator or a tunnel shares its host with the proxy
+	if IsLoopback(pod.Hostname()) { // a local simulator or tunnel has the same host as the proxy, so compare ports
 		same = IsLoopback(proxy.Hostname()) && proxy.Port() == pod.Port()
 	}
 	if same {

@@ -22,14 +22,13 @@ func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
 
 // Listing names the integrations in a report.
 type Listing struct {
-	Full    bool     // Names lists all integrations, not only changed ones
-	Names   []string // sorted
+	Full    bool     // true if Names lists all integrations
+	Names   []string // if Full is false, only the changed integrations; sorted
 	Deleted []string
 	Token   string // pass to Changed to get later changes
 }
 
-// Changed returns the integrations changed or deleted since an earlier listing. If its token is from another epoch, it returns
-// all.
+// Changed lists the integrations changed or deleted since an earlier Listing.Token. An empty or outdated token lists them all.
 func (c *Cache) Changed(since string) (Listing, error) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -54,7 +53,7 @@ func (c *Cache) Changed(since string) (Listing, error) {
 	return all, nil
 }
 
-// parseRevision returns the revision in a listing's token, or -1 if it is from another epoch. The caller holds c.mu.
+// parseRevision returns the revision in a listing's token, or -1 if it is from another epoch. The caller must hold c.mu.
 func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil
@@ -70,7 +69,7 @@ func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	return revision, nil
 }
 
-// tally counts integrations by state and access. It recounts only those with a new revision. Its zero value is ready.
+// tally counts integrations by state and kind of access. Only changed integrations are recounted. The zero value is ready to use.
 type tally struct {
 	mu       sync.Mutex
 	epoch    string
@@ -86,7 +85,7 @@ type counted struct {
 	access account.Access
 }
 
-// Counts updates and returns the counts. judge returns the state of a snapshot.
+// Counts updates and returns the counts. It calls judge to get the state of each changed integration.
 func (t *tally) Counts(c *Cache, judge func(account.Snapshot) account.State) (states, access map[string]any) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -115,7 +114,7 @@ func numbers[Key ~string](counts map[Key]int) map[string]any {
 	return all
 }
 
-// count recounts one integration. The caller holds t.mu and the cache's lock.
+// count recounts one integration. The caller must hold t.mu and c.mu.
 func (t *tally) count(c *Cache, name string, judge func(account.Snapshot) account.State) {
 	if before, found := t.counted[name]; found {
 		delete(t.counted, name)

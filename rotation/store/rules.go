@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// CheckSecretsSent returns an error if a stored secret would go to another address, authority or user without being sent again.
-// Otherwise a person who may write but not read could have it sent to a server of their own.
+// CheckSecretsSent returns an error if a write changes the URL, CA certificate or user name without supplying the secret again.
+// Otherwise a person with only write access could make the engine send the stored secret to their own server.
 func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	from, to := old.Endpoint(), next.Endpoint()
 	for before, after := range keptLogins(old, next) {
@@ -24,8 +24,8 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	return nil
 }
 
-// LostLogin returns a login whose password a write would delete although the writer may not know it. That happens if the user
-// changes, or if the address changes and the engine generated the password. Client secrets are exempt, because Oracle's console
+// LostLogin returns a login whose password the write would delete, although the operator may have no other copy. That happens if the
+// user changes, or if the URL changes and the engine generated the password. Client secrets are exempt, because Oracle's console
 // shows them.
 func LostLogin(old, next Entry) (Login, bool) {
 	from, to := old.Endpoint().URL, next.Endpoint().URL
@@ -39,7 +39,7 @@ func LostLogin(old, next Entry) (Login, bool) {
 	return Login{}, false
 }
 
-// keptLogins yields each login of old that has a secret, with the login that takes its place in next.
+// keptLogins pairs each of the old entry's logins with the login that replaces it. It skips logins that had no secret.
 func keptLogins(old, next Entry) iter.Seq2[Login, Login] {
 	return func(yield func(Login, Login) bool) {
 		before, after := old.Logins(), next.Logins()
@@ -72,7 +72,7 @@ func CheckUnused(c *Cache, ref Reference) error {
 	return nil
 }
 
-// CutOff returns the names of the entries whose hosts allowed_hosts excludes, by the path that lists them.
+// CutOff returns the names of the entries whose hosts are not in allowed_hosts. The keys are kinds of entry, such as "signers".
 func (c *Cache) CutOff() map[string][]string {
 	hosts, cut := c.Settings().AllowedHosts, map[string][]string{}
 	for _, ref := range c.Find(func(entry Entry) bool { return !oracle.HostAllowed(hosts, entry.Endpoint().URL) }) {
@@ -129,7 +129,7 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 	return found
 }
 
-// violations returns a sentence for each rule that a stored integration breaks although it is served. The caller holds c.mu.
+// violations describes each rule that a stored integration breaks while it remains usable. The caller must hold c.mu.
 func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	var found []string
 	for _, ref := range entry.References() {

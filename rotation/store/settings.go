@@ -32,7 +32,7 @@ const (
 // PasswordsEnd returns password_end_date as a time, or zero for PasswordsNeverEnd.
 func (s Settings) PasswordsEnd() time.Time {
 	at, err := time.Parse(time.DateOnly, cmp.Or(s.PasswordEndDate, DefaultPasswordEnd))
-	if err != nil { // PasswordsNeverEnd
+	if err != nil { // the value is PasswordsNeverEnd
 		return time.Time{}
 	}
 	return at
@@ -44,7 +44,7 @@ const DefaultAuditRetention = 400 * account.Day
 // Retention returns how long audit events are kept.
 func (s Settings) Retention() time.Duration { return cmp.Or(s.AuditRetention, DefaultAuditRetention) }
 
-// ResetSettings restores the default settings. It also replaces damaged ones, with which the mount does not open.
+// ResetSettings restores the default settings. It works even if the stored settings are damaged and the mount cannot load.
 func (s *Store) ResetSettings(ctx context.Context) error {
 	if _, err := s.disk.get(ctx, configKey, &Settings{}); errors.Is(err, ErrDamaged) {
 		ref := Reference{Kind: kindSettings}
@@ -54,7 +54,7 @@ func (s *Store) ResetSettings(ctx context.Context) error {
 	}
 	return s.ChangeSettings(ctx, func(old Settings) (Settings, error) {
 		settings := DefaultSettings()
-		if old.AuditRetention > DefaultAuditRetention { // a reset must not delete events
+		if old.AuditRetention > DefaultAuditRetention { // shortening the retention would delete audit events
 			settings.AuditRetention = old.AuditRetention
 		}
 		return settings, nil

@@ -56,7 +56,7 @@ func (e SignerEntry) StateSince() time.Time {
 	return e.Signer.Health.Since
 }
 
-// WithState returns the entry updated from s. It drops keys that s lacks, and the private part of destroyed keys.
+// WithState returns a copy of the entry updated from s. It drops keys missing from s.Keys, and the private part of destroyed keys.
 func (e SignerEntry) WithState(s account.Signer) SignerEntry {
 	var kept []SigningKey
 	for _, k := range e.Keys {
@@ -88,7 +88,7 @@ func (e SignerEntry) Clone() SignerEntry {
 	return e
 }
 
-// Key returns the key in a phase.
+// Key returns the first key that is in the given phase, and reports whether there is one.
 func (e SignerEntry) Key(phase account.KeyPhase) (SigningKey, bool) {
 	at := slices.IndexFunc(e.Keys, func(k SigningKey) bool { return k.Phase == phase })
 	if at < 0 {

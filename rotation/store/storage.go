@@ -22,7 +22,7 @@ import (
 const (
 	passwordVersion = 1
 	tokenVersion    = 2 // signers, and integrations that have one
-	switchVersion   = 3 // entries that an earlier release would serve or rotate against the operator's will
+	switchVersion   = 3 // entries with disabled=true or auto_rotate=false, which earlier releases would ignore
 
 	storageVersion = switchVersion // the highest format that this release opens
 )
@@ -36,7 +36,7 @@ const (
 	ledgerPrefix      = "ledger/"
 	historyPrefix     = "history/"
 	directoryPrefix   = "directory/" // holds secrets: seal-wrapped
-	healthPrefix      = "health/"    // of directories
+	healthPrefix      = "health/"    // the health of each directory
 	signerPrefix      = "signer/"    // holds keys: seal-wrapped
 	movePrefix        = "move/"
 	auditPrefix       = "audit/"
@@ -82,7 +82,7 @@ type IntegrationEntry struct {
 	Standby           *PasswordsEntry   `json:"standby,omitempty"` // the other account of a pair
 	Rotation          rotationEntry     `json:"rotation,omitzero"`
 	CredentialVersion int               `json:"credential_version"`
-	BecameCurrent     time.Time         `json:"became_current"` // last_vault_rotation
+	BecameCurrent     time.Time         `json:"became_current"` // shown in the API as last_vault_rotation
 	Timeout           time.Duration     `json:"timeout"`
 	RetryAttempts     int               `json:"retry_attempts"`
 	Modules           []oracle.Module   `json:"modules"`
@@ -92,8 +92,8 @@ type IntegrationEntry struct {
 	Signer            string            `json:"signer,omitempty"` // empty without token access
 	NoPassword        bool              `json:"no_password,omitempty"`
 	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
-	ProxyPassword     string            `json:"connector_password,omitempty"` // opens the proxy and nothing else
-	ProxyUsername     string            `json:"connector_username,omitempty"` // the user name before a pair first swapped; empty means Username
+	ProxyPassword     string            `json:"connector_password,omitempty"` // accepted only by the proxy, not by Oracle
+	ProxyUsername     string            `json:"connector_username,omitempty"` // the proxy's user name, which survives a pair's swaps; empty means Username
 	SelfManaged       bool              `json:"self_managed,omitempty"`
 	CACert            string            `json:"ca_cert,omitempty"`
 	PausedUntil       time.Time         `json:"paused_until,omitzero"`
@@ -107,8 +107,8 @@ type IntegrationEntry struct {
 	// removed passwords were then replaced in Oracle.
 	RetiredStandby string `json:"retired_standby,omitempty"`
 	Invalidated    bool   `json:"password_invalidated,omitempty"`
-	// StrictAddress is set by every write that gives the entry a signer or an address for tokens. Entries of earlier releases
-	// lack it, and are served even if account.Signer.PermitsAddress objects.
+	// StrictAddress makes the engine refuse tokens if account.Signer.PermitsAddress rejects ServerURL. Every write that gives the
+	// entry a signer, or a new URL for tokens, sets it. It is false in entries from earlier releases, so they keep working.
 	StrictAddress bool `json:"strict_address,omitempty"`
 	// Revision counts the writes of this entry, to detect concurrent ones.
 	Revision int64 `json:"writes"`
@@ -121,14 +121,13 @@ type recordEntry struct {
 	Token      *account.Record `json:"token,omitzero"` // the results of token checks
 	Readers    []Reader        `json:"password_readers,omitempty"`
 	TokenRead  time.Time       `json:"token_read,omitzero"`
-	ReadsSince time.Time       `json:"reads_since,omitzero"` // the time since which all readers are recorded
+	ReadsSince time.Time       `json:"reads_since,omitzero"` // when the recording of readers began
 	Roles      account.Roles   `json:"roles,omitzero"`
-	// Events holds the latest events, stored in the same write as their sequence number. Earlier releases kept all events in the
-	// history.
+	// Events holds the latest history events, so that one write stores both them and Record.Reported.Seq. Earlier releases stored all
+	// events in historyEntry.
 	Events []account.Event `json:"events,omitempty"`
 }
 
-// results converts the entry to its cached form.
 func (e recordEntry) results() checkResults {
 	recent := account.History{IntegrationID: e.Record.Of.IntegrationID, Events: e.Events}
 	return checkResults{

@@ -32,7 +32,7 @@ type Store struct {
 
 	started     time.Time
 	auditCount  atomic.Uint32 // orders audit events with equal times
-	auditCopied atomic.Bool   // every audit event is known to have its own key
+	auditCopied atomic.Bool   // true if all audit events are known to have been copied to their own keys
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.
@@ -49,7 +49,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 // Cache returns the in-memory copy of the mount.
 func (s *Store) Cache() *Cache { return s.cache }
 
-// StartCaching lets Served keep passwords in memory. Only the active node may call it.
+// StartCaching enables the password cache behind Store.Served. Only the active node may call it.
 func (s *Store) StartCaching() { s.creds.start() }
 
 // StopCaching removes all passwords from memory.

@@ -23,9 +23,9 @@ type Tx struct {
 	afterUnlock func()
 }
 
-// Update is the only way to change an entry. It locks refs and calls change, which reads from the Store and writes through tx.
-// Then it reads the entries of failed writes again, because such a write may have been applied. Finally it releases the locks
-// and reports the changed entries to the scheduler.
+// Update is the only way to change an entry. It locks refs and calls change, which reads from the Store and writes through tx. If a
+// write failed, Update reloads that entry, because storage may have applied the write anyway. Finally it releases the locks and
+// reports the changed entries to the scheduler.
 //
 // To avoid deadlocks, list refs in this order: integration, policy, directory, signer.
 func (s *Store) Update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
@@ -107,15 +107,15 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 	if ref.Kind == KindIntegration {
 		s.creds.forgetOne(ref.Name)
 	}
-	// Update fails only if a writer keeps the lock, and that writer updates the cache.
+	// The error is safe to ignore. Update fails only while another writer holds the lock, and that writer updates the cache.
 	_ = s.Update(ctx, func(tx *Tx) error {
 		tx.refresh(ctx, ref)
 		return nil
 	}, ref)
 }
 
-// Delete removes an entry, even a damaged one, and then its record, history or health. If a crash leaves those behind, a new
-// entry of the same name ignores them, because they contain the old ID. Login ledgers are kept.
+// Delete removes an entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left
+// behind by a crash carries the old entry's ID, so a new entry of the same name ignores it.
 func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 	keys, name := []string{ref.key()}, ref.Name
 	var edit cacheEdit
@@ -154,8 +154,8 @@ func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
 	return nil
 }
 
-// PutIntegration stores an integration that an operator wrote. It also caches the records in after, so that status never shows
-// the new entry with old records. The caller stores those next, with PutRecords.
+// PutIntegration stores an integration that an operator wrote. It also caches the snapshot's check records, so that the status never
+// shows the new entry with old records. The caller must then store the records with PutRecords.
 func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after account.Snapshot) error {
 	name := after.Integration.Name
 	err := tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) {
@@ -169,7 +169,7 @@ func (tx *Tx) PutIntegration(ctx context.Context, entry IntegrationEntry, after 
 	return err
 }
 
-// PutRecords stores the records in after, with an event for each difference from before.
+// PutRecords stores the new snapshot's check records, with a history event for each difference between the two snapshots.
 func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, change account.Change) error {
 	results, err := tx.writeRecords(ctx, before, after, change)
 	if err == nil {

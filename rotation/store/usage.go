@@ -17,7 +17,7 @@ const maxPasswordReaders = 20
 type Reader struct {
 	Name   string    `json:"display_name"` // as Vault shows it
 	Entity string    `json:"entity_id,omitempty"`
-	Time   time.Time `json:"time"` // of the last read
+	Time   time.Time `json:"time"` // the time of the last read
 }
 
 // withReader adds or updates a reader. If the list is full, the least recent reader is dropped.
@@ -60,8 +60,8 @@ func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 	return names
 }
 
-// HasUnsavedRead reports whether the last read of a password that could be retired is a day newer than the stored one.
-// Unless it is stored soon, a restart would hide a monthly reader.
+// HasUnsavedRead reports whether an integration with a signer has a password read that is over a day newer than any stored read. The
+// read should be stored soon. If a restart lost it, retire/ could remove a password that a monthly job still needs.
 func (c *Cache) HasUnsavedRead(name string) bool {
 	cached, _ := c.Cached(name)
 	var stored time.Time
@@ -92,7 +92,7 @@ func (u *usage) withReaders(name string, stored []Reader) []Reader {
 const (
 	// usageHours is how far back reads are counted.
 	usageHours = 24
-	// maxReaders limits the entities remembered per integration and hour. Beyond it, the reported count is a lower bound.
+	// maxReaders limits the Vault entities remembered per integration and hour. Any further entities are not counted.
 	maxReaders = 1000
 )
 
@@ -173,8 +173,8 @@ func (u *usage) lastReads(name string, stored checkResults) account.Usage {
 	return account.Usage{Password: last.Password.UTC().Truncate(time.Second), Token: last.Token.UTC().Truncate(time.Second)}
 }
 
-// RecordPasswordRead records a reader. It may reschedule an integration with a signer, whose severity depends on the credential in
-// use.
+// RecordPasswordRead records that a client read the password. If the integration has a signer, the first read in 24 hours notifies
+// the scheduler, because the status's severity depends on whether clients use the password or tokens.
 func (s *Store) RecordPasswordRead(name string, entry IntegrationEntry, entity, displayName string) {
 	if s.cache.usage.recordRead(name, entity, displayName, time.Now()) && entry.Signer != "" {
 		s.onChange(IntegrationRef(name))
@@ -188,7 +188,6 @@ func (s *Store) RecordTokenRead(name string) {
 	}
 }
 
-// recordWatch records that a reader of the password asked for its state.
 func (u *usage) recordWatch(name string, now time.Time) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -197,7 +196,7 @@ func (u *usage) recordWatch(name string, now time.Time) {
 	}
 }
 
-// watched reports whether a reader may still rely on a password state that it read.
+// watched reports whether a client read password_state so recently that it may still rely on the answer.
 func (u *usage) watched(name string, now time.Time) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -220,7 +219,7 @@ func (r *reads) counter(hour int64) *hourOfReads {
 	if free == len(r.hours) && free < usageHours {
 		r.hours = append(r.hours, fresh)
 	} else {
-		free %= usageHours // after the clock was set back, no counter may have expired
+		free %= usageHours // if the clock was set back, all counters may still be in use: overwrite the first
 		r.hours[free] = fresh
 	}
 	return &r.hours[free]
@@ -232,7 +231,6 @@ func (u *usage) start(now time.Time) {
 	}
 }
 
-// report returns an integration's reads in the last 24 hours.
 func (u *usage) report(name string, now time.Time) UsageReport {
 	u.mu.Lock()
 	defer u.mu.Unlock()
