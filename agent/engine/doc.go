@@ -1,5 +1,5 @@
 // Package engine is the agent's client for the secrets engine. It sends requests over an existing Vault session, and makes no
 // decisions about integrations.
 //
-// Every failed request returns a *Fault, which has a Kind and a one-sentence message with the next step.
+// Every failed request returns a *Fault, which has a Kind and a one-sentence message that says what to do.
 package engine

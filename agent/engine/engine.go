@@ -104,7 +104,8 @@ func (e *Engine) Rotate(ctx context.Context, mount, name string) (estate.Status,
 	return e.writeForStatus(ctx, mount, "rotate", name)
 }
 
-// writeForStatus writes to a path that responds with a status. The body is empty, because the agent's policy forbids force.
+// writeForStatus writes to path/name and returns the status in the response. It sends no fields, because the agent's Vault policy
+// forbids the "force" parameter.
 func (e *Engine) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
 	req, err := integrationRequest(mount, path, "update", name)
 	if err != nil {
@@ -127,7 +128,6 @@ func integrationRequest(mount, path, capability, name string) (call, error) {
 	return call{mount: mount, path: path + "/" + name, capability: capability, name: name}, nil
 }
 
-// status decodes a response that holds a status.
 func (c call) status(data []byte) (estate.Status, error) {
 	status, err := estate.ReadStatus(c.mount, c.name, data)
 	if err == nil && status.State == "" {

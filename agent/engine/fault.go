@@ -38,7 +38,7 @@ const (
 // Fault is the error of a failed request.
 type Fault struct { //nolint:errname // the agent's output calls failed requests faults
 	Kind  Kind
-	Text  string // one sentence, with the next step
+	Text  string // one sentence that says what went wrong and what to do
 	cause error
 }
 
@@ -73,7 +73,6 @@ func noLogin(err error) *Fault {
 	return &Fault{Kind: kindOf(failure.Reason), Text: failure.Text, cause: err}
 }
 
-// kindOf converts the reason of a failed login to a Kind.
 func kindOf(reason login.Reason) Kind {
 	switch reason {
 	case login.Unreachable:
@@ -88,7 +87,6 @@ func kindOf(reason login.Reason) Kind {
 	return Broken
 }
 
-// fault converts an error of Vault's client to a Fault.
 func (c call) fault(err error) *Fault {
 	if unavailable := login.Unavailable(err); unavailable != nil {
 		return &Fault{Kind: kindOf(unavailable.Reason), Text: unavailable.Text, cause: err}
@@ -131,7 +129,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
 }
 
-// policy returns the shipped policy that allows the request.
+// policy returns the name of the Vault policy file that allows the request, for use in an error message.
 func (c call) policy() string {
 	switch c.firstSegment() {
 	case "report", "sweep", "status", "history", "check":

@@ -23,10 +23,10 @@ const smallestPage = 4
 // IsLast reports whether page is the last page of a report.
 func IsLast(page estate.Report) bool { return !page.More && len(page.Statuses) < PageSize }
 
-// Report reads one page of a mount's report. If since is a revision, the report holds only later changes. The argument after is
-// the last name of the previous page.
+// Report reads one page of a mount's report. A nonempty "since" limits the report to changes after that revision. The "after"
+// argument is the name of the last integration on the previous page.
 //
-// Vault withholds a response that no audit device can record, and syslog rejects large entries. After such a failure, Report
+// Vault fails a request if no audit device can log the response, which happens when a page is too large for syslog. Report then
 // retries with a fifth of the page size, up to three times. It remembers the size that worked for the mount.
 func (e *Engine) Report(ctx context.Context, mount, since, after string) (estate.Report, error) {
 	for size := e.pageSize(mount); ; size /= 5 {

@@ -128,8 +128,8 @@ func (e *Engine) read(ctx context.Context, req call, query url.Values) ([]byte, 
 	return envelope.Data, nil
 }
 
-// write sends a request once, and returns the data and warnings of the response. It avoids the raw writes of Vault's client,
-// which cancel their context before the caller can read the body.
+// write sends a request once, and returns the data and warnings of the response. It does not use the Vault client's WriteRaw
+// methods, because they cancel their context before the caller can read the body.
 func (e *Engine) write(ctx context.Context, req call, fields Fields) (data []byte, warnings []string, err error) {
 	client, err := e.vault.Client()
 	if err != nil {

@@ -23,7 +23,7 @@ type Mount struct {
 	Revision    string // empty until a complete report has been read
 	Version     string
 	Generated   time.Time // the time of the last report, by the engine's clock
-	ReadAt      time.Time // the time of the last complete read by the agent's clock, or zero
+	ReadAt      time.Time // the time of the last complete read, by the agent's clock; zero before the first read
 	// Up reports whether the last read succeeded. After a failure, the mount keeps its earlier data.
 	Up    bool
 	Fault string // the error message of the last read

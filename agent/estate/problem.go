@@ -11,7 +11,7 @@ import (
 // Problem lists the integrations of one mount and pod that have the same state, severity and reason. It is never empty.
 type Problem []Status
 
-// GroupProblems groups the statuses whose severity is not ok. Problems are ordered by severity, and within a severity those that
+// GroupProblems groups the statuses whose severity is not ok. Problems are ordered by severity. Within a severity, problems that
 // affect several integrations come first. Otherwise problems and their members are ordered as by ByUrgency.
 func GroupProblems(statuses []Status) []Problem {
 	type key struct {

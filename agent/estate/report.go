@@ -12,11 +12,11 @@ import (
 // Report is one page of a response from a mount's report path. It holds either the full state or only changes.
 type Report struct {
 	Generated   time.Time
-	Revision    string // the next poll sends the first page's revision as "since"
+	Revision    string // identifies this state; the next poll sends the first page's Revision as "since"
 	Full        bool   // the report replaces all earlier data, even if "since" was sent
 	Counts      map[account.State]int
 	Statuses    []Status // ordered by name
-	More        bool     // the page is full, so another may follow
+	More        bool     // the page is full, so another page may follow
 	Directories []Directory
 	Signers     []Signer
 	Access      map[account.Access]int // integrations per kind of access; nil if the engine does not support tokens
@@ -30,7 +30,7 @@ type Report struct {
 type Sweep struct {
 	Started  *time.Time `json:"last_started_time,omitempty"`
 	Finished *time.Time `json:"last_finished_time,omitempty"`
-	Lag      int        `json:"lag_seconds"` // the age of the oldest overdue task
+	Lag      int        `json:"lag_seconds"` // how long the oldest overdue task has waited, in seconds
 	Due      int        `json:"due"`
 }
 

@@ -13,7 +13,7 @@ type Signer struct {
 	Mount string `json:"-"`
 	Name  string `json:"name"`
 
-	URL          string              `json:"url"` // the identity domain's address
+	URL          string              `json:"url"` // the identity domain's URL
 	State        account.SignerState `json:"state"`
 	Disabled     bool                `json:"disabled"`
 	StateSince   *time.Time          `json:"state_since"`
@@ -68,11 +68,11 @@ func (s Signer) CertificateDue() *time.Time {
 
 // States that the agent derives from the expiry of a signer's certificate.
 const (
-	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring) // no successor is trusted yet
+	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring) // the identity domain does not trust the next certificate yet
 	SignerCertificateExpired  = account.SignerState(account.ReasonCertificateExpired)
 )
 
-// SignerDisabled is the standing of a signer that is disabled in Vault.
+// SignerDisabled is the result of Signer.Standing for a signer that is disabled in Vault.
 const SignerDisabled account.SignerState = "disabled"
 
 // Standing returns the state to display: s.State, unless the signer is disabled or its certificate is overdue for renewal.
@@ -89,7 +89,7 @@ func (s Signer) Standing(now time.Time) account.SignerState {
 	return s.State
 }
 
-// Since returns the time at which the current standing began, or zero if that is unknown.
+// Since returns the time at which the signer entered the state that Standing reports, or zero if that is unknown.
 func (s Signer) Since(now time.Time) time.Time {
 	since := s.StateSince
 	switch s.Standing(now) { //nolint:exhaustive // the others are the engine's own states
@@ -120,8 +120,8 @@ func SignerSeverity(standing account.SignerState) account.Severity {
 	return account.SeverityUnknown
 }
 
-// SignerSeverities returns the severity of each signer by name. A signer is reported in place of the integrations that fail
-// because of it, so it is critical if one of them is.
+// SignerSeverities returns the severity of each signer by name. When integrations fail because of a signer, the agent reports the
+// signer instead of the integrations. The signer is therefore critical if any such integration is critical.
 func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	all := make(map[string]account.Severity, len(m.Signers))
 	for _, signer := range m.Signers {
@@ -138,7 +138,7 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	return all
 }
 
-// FaultySigner returns the name of the signer if it is the only cause of the integration's problem, and otherwise "".
+// FaultySigner returns the name of the integration's signer if only the signer causes its problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
 	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
 		return ""

@@ -23,8 +23,8 @@ type Reason string
 // The reasons, in order of precedence.
 const (
 	PasswordTooOld   Reason = "password_too_old"  // a password was older than password_max_age
-	RotationOverdue  Reason = "rotation_overdue"  // a scheduled rotation was later than rotationGrace
-	RecordIncomplete Reason = "record_incomplete" // the record does not cover the whole period
+	RotationOverdue  Reason = "rotation_overdue"  // a scheduled rotation was late by more than rotationGrace
+	RecordIncomplete Reason = "record_incomplete" // the audit record does not cover the whole period
 	AgeAssumed       Reason = "age_assumed"       // a password was stored without password_set_time
 	WithinPolicy     Reason = "within_policy"     // every password was replaced in time
 	NoLimit          Reason = "no_limit"          // the policy limits neither age nor rotation
@@ -53,7 +53,7 @@ func graver(a, b Reason) Reason {
 	return NoPassword
 }
 
-// rotationGrace allows for the spread and the retries of a scheduled rotation.
+// rotationGrace is how late a scheduled rotation may be. It allows for the engine staggering and retrying rotations.
 const rotationGrace = account.Day
 
 // Period is the time from From up to, but not including, To.
@@ -65,7 +65,7 @@ func assumed(s *account.PasswordFacts) bool {
 	return s.SetSource == "assumed"
 }
 
-// judgeAge judges a password that was in use until end.
+// judgeAge compares the password's age at the given end time with its maximum age.
 func judgeAge(s *account.PasswordFacts, end time.Time) Reason {
 	switch {
 	case s == nil:
@@ -75,15 +75,15 @@ func judgeAge(s *account.PasswordFacts, end time.Time) Reason {
 	case s.MaxAgeSeconds == 0:
 		return NoLimit
 	case end.Sub(s.SetTime) > time.Duration(s.MaxAgeSeconds)*time.Second:
-		return PasswordTooOld // also with an assumed age, because the true one is greater
+		return PasswordTooOld // even if the age is only assumed, because the real age can only be greater
 	case assumed(s):
 		return AgeAssumed
 	}
 	return WithinPolicy
 }
 
-// overdue reports whether a password that became current at since should have been rotated by now, under a schedule that has
-// applied since start.
+// overdue reports whether schedule s required a rotation before now. The start argument is when the schedule took effect, and the
+// since argument is when the password became current.
 func overdue(s account.RotationSchedule, start, since, now time.Time) bool {
 	now = now.Add(-max(rotationGrace, time.Duration(s.Window)*time.Second))
 	if s.Cron == "" {

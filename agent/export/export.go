@@ -31,7 +31,7 @@ type Engine interface {
 	List(ctx context.Context, mount, path string) ([]string, error)
 }
 
-// Event is an entry of the audit record. New fields go last, because they are columns.
+// Event is an entry of the audit record. Add fields at the end to keep the CSV column order.
 type Event struct {
 	Time         time.Time              `json:"time"`
 	Mount        string                 `json:"mount"`
@@ -69,15 +69,15 @@ type Summary struct {
 	Unknown       int       `json:"unknown"`
 }
 
-// An Export is a request for the record and the inventory of some mounts.
+// An Export is a request for the audit record and the inventory of some mounts.
 type Export struct {
 	Engine   Engine
 	Mounts   []estate.Mount
-	Period   Period                             // a zero From is the start of the record, and a zero To is now
-	Progress func(done, total int, name string) // called with the days read so far
+	Period   Period                             // a zero From means the start of the audit record; a zero To means now
+	Progress func(done, total int, name string) // reports how many days of the audit record have been read
 }
 
-// Write writes the export to the writers that open returns for the names in Files.
+// Write writes the export. It calls open to get a writer for each name in Files.
 func (x Export) Write(ctx context.Context, open func(name string) io.Writer) ([]Summary, error) {
 	document := bufio.NewWriter(open(jsonFile))
 	fmt.Fprintf(document, `{"schema": %q`, Schema)
@@ -123,7 +123,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	inventory := newInventory(period, s.CompleteSince, schedules)
 	for {
 		for _, e := range page.Events {
-			if e.Time.Before(now) { // a later event would contradict the statuses
+			if e.Time.Before(now) { // skip events newer than mount.Statuses, which they could contradict
 				inventory.add(e)
 			}
 			if e.Mount = mount.Path; period.contains(e.Time) {
@@ -206,7 +206,7 @@ func (p *pager) read(ctx context.Context, after string) (page, error) {
 	}
 }
 
-// ParsePeriod parses the bounds of a period, each of which may be empty. A plain date is a whole day in UTC, so the day of to is included.
+// ParsePeriod parses --from and --to, either of which may be empty. Dates without a time are whole days in UTC, and inclusive.
 func ParsePeriod(from, to string) (Period, error) {
 	start, fromErr := parseBound("--from", from, 0)
 	end, toErr := parseBound("--to", to, 1)

@@ -19,8 +19,8 @@ const (
 // Files returns the names of the files of an export.
 func Files() []string { return []string{eventsFile, inventoryFile, summaryFile, jsonFile} }
 
-// WriteFolder writes the export to dir, which it creates if necessary. The files get their names only when all are complete, so an
-// interrupted export leaves no truncated file, and keeps an earlier export.
+// WriteFolder writes the export to dir, which it creates if necessary. It writes temporary files and renames them once all are
+// complete. An interrupted export therefore leaves no truncated file and does not overwrite an earlier export.
 func (x Export) WriteFolder(ctx context.Context, dir string) ([]Summary, error) {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return nil, fmt.Errorf("create the folder: %w", err)

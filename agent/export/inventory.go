@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// User is a row of the inventory: an integration that existed during the period. New fields go last, because they are columns.
+// User is a row of the inventory: an integration that existed during the period. Add fields at the end to keep the CSV column order.
 type User struct {
 	Mount           string    `json:"mount"`
 	Name            string    `json:"name"`
@@ -34,7 +34,7 @@ type User struct {
 	Created         time.Time `json:"created_time,omitzero"`
 	Deleted         time.Time `json:"deleted_time,omitzero"`
 
-	// These describe the integration at the time of the export.
+	// The remaining fields describe the integration at the time of the export.
 	State        account.State  `json:"state,omitempty"`
 	Access       account.Access `json:"access,omitempty"`
 	AutoRotate   bool           `json:"auto_rotate"`
@@ -47,14 +47,14 @@ type User struct {
 	Invalidated  bool           `json:"password_invalidated"`
 }
 
-// An inventory judges the integrations of one mount from their events. It does no I/O, and keeps only the events of policies.
+// An inventory computes the compliance of one mount's integrations from audit events. It does no I/O and retains only policy events.
 type inventory struct {
 	period        Period
 	completeSince time.Time
-	schedules     map[string]account.RotationSchedule // of the existing policies
+	schedules     map[string]account.RotationSchedule // the current schedule of each policy, by name
 
 	policyChanges map[string][]Event   // by policy, oldest first
-	latest        map[string]*timeline // by name, which a new integration can reuse
+	latest        map[string]*timeline // the newest timeline for each name; a name can be reused after a deletion
 	timelines     []*timeline
 	damaged       bool // an event could not be read, and may have concerned any integration
 }
@@ -62,15 +62,15 @@ type inventory struct {
 // A timeline follows one integration from its creation to its deletion.
 type timeline struct {
 	User
-	judged  time.Time // the time up to which Reason is known
-	current time.Time // when the served password became current, or zero if that is not in the record
+	judged  time.Time // compliance has been evaluated up to this time
+	current time.Time // when applications first got the current password; zero if no audit event shows that
 
-	schedule      account.RotationSchedule // the schedule that applied at the time judged
+	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
 	scheduleStart time.Time
 
 	// An operator or a directory may supply or correct the age of a password long after it was stored.
 	set      time.Time // when the password was really set, or zero if that is not known yet
-	earliest time.Time // the earliest set that complies with the limits so far, or zero if there was no limit
+	earliest time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
 }
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
@@ -88,7 +88,7 @@ func (v *inventory) timeline(name string) *timeline {
 	return v.latest[name]
 }
 
-// add takes the next event. It needs those outside the period too, because they describe passwords that were in use during it.
+// add processes the next audit event. Pass events outside the period too, because they describe passwords used in the period.
 func (v *inventory) add(e Event) {
 	switch e.EntryType {
 	case "policy":
@@ -132,7 +132,8 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
-// learnAge judges the password's past again by its true age, and returns s with that age if it is known.
+// learnAge records when the password was really set, if s says so, and checks that time against the age limits that applied
+// earlier. It returns s with the real time, if known.
 func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
 	if s.SetTime.IsZero() {
 		return &s
@@ -149,7 +150,7 @@ func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
 	return &s
 }
 
-// endPassword gives up waiting for the age of a password.
+// endPassword stops tracking the current password. If an age limit applied but the real age is unknown, it records AgeAssumed.
 func (t *timeline) endPassword() {
 	if t.set.IsZero() && !t.earliest.IsZero() {
 		t.Reason = graver(t.Reason, AgeAssumed)
@@ -157,8 +158,8 @@ func (t *timeline) endPassword() {
 	t.set, t.earliest = time.Time{}, time.Time{}
 }
 
-// advance judges the time from t.judged to until, at whose end the integration was in state s. Each part of that time is judged
-// by the limits that its policy had then.
+// advance evaluates compliance for the interval [t.judged, until], where s describes the password at the end of the interval. It
+// splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
 func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Time) {
 	if s != nil {
 		s = t.learnAge(*s)
@@ -176,7 +177,7 @@ func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Ti
 	v.judge(t, s, until)
 }
 
-// judge judges the time from t.judged to until, during which s did not change.
+// judge evaluates compliance for the interval [t.judged, until]. The facts in s must hold for the whole interval.
 func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time) {
 	start, end := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince)), clock.Earlier(until, v.period.To)
 	if s != nil && s.RotationSchedule != t.schedule {
@@ -187,7 +188,7 @@ func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time
 		return
 	}
 	reason := judgeAge(s, end)
-	if reason == AgeAssumed || reason == WithinPolicy { // learnAge or endPassword decides
+	if reason == AgeAssumed || reason == WithinPolicy { // provisional: learnAge or endPassword may record a worse reason later
 		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
 	}
 	t.Reason = graver(t.Reason, reason)
@@ -198,14 +199,14 @@ func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time
 	switch since := clock.Later(s.SetTime, t.current); {
 	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
 		t.Reason = graver(t.Reason, RotationOverdue)
-	case overdue(t.schedule, t.scheduleStart, since, end): // the previous rotation is older than the record
+	case overdue(t.schedule, t.scheduleStart, since, end): // a rotation may have happened before the audit record began
 		t.Reason = graver(t.Reason, RecordIncomplete)
 	case t.schedule != account.RotationSchedule{}:
 		t.Reason = graver(t.Reason, WithinPolicy)
 	}
 }
 
-// finish returns the rows, ordered by name, after the last event.
+// finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
 func (v *inventory) finish(mount estate.Mount) ([]User, error) {
 	for _, status := range mount.Statuses {
 		t := v.timeline(status.Name)
@@ -215,7 +216,7 @@ func (v *inventory) finish(mount estate.Mount) ([]User, error) {
 		}
 		state.RotationSchedule = v.schedules[state.Policy]
 		v.advance(t, state, v.period.To)
-		t.Deleted = time.Time{} // an interrupted deletion leaves an event too
+		t.Deleted = time.Time{} // the integration still exists, so any delete event came from an interrupted deletion
 	}
 	var users []User
 	for _, t := range v.timelines {
@@ -272,7 +273,7 @@ func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 	}
 	u.PasswordSet, u.MaxAgeDays = a.Set, a.Rules.MaxAge/int64(account.Day/time.Second)
 	state.SetTime, state.SetSource = a.Set, a.Source
-	if a.Standby != nil { // a pair is as old as its older password, which is known only if both ages are
+	if a.Standby != nil { // use the older of the pair's passwords; if either age is assumed, so is the result
 		u.StandbyUsername, state.SetTime = a.Standby.Username, clock.Earlier(a.Set, a.Standby.Set)
 		if !assumed(state) {
 			state.SetSource = a.Standby.Source

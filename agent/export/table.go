@@ -13,13 +13,13 @@ import (
 )
 
 // A table writes structs both as the rows of a CSV file and as the elements of a JSON array. The JSON tags name the columns, so the
-// two formats cannot differ. The writers keep the first error for Flush.
+// two formats cannot differ. Write errors need no check, because a bufio.Writer returns its first error from Flush.
 type table[Row any] struct {
 	csv, json *bufio.Writer
 	rows      int
 }
 
-// newTable writes the header, and opens the array as a further member of a JSON object.
+// newTable writes the CSV header, and starts a JSON array with the given member name in an object that is already open.
 func newTable[Row any](csv, json *bufio.Writer, member string) *table[Row] {
 	var header []string
 	for field := range reflect.TypeFor[Row]().Fields() {

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// Check checks each integration in Oracle, and returns the answers in the same order. It passes its tasks to run.
+// Check checks each integration in Oracle, and returns the answers in the same order. The run function executes the checks.
 func Check(ctx context.Context, e once.Engine, selected []estate.Status, run func(context.Context, []Task) []Result) []once.Answer {
 	answers := make([]once.Answer, len(selected))
 	tasks := make([]Task, len(answers))

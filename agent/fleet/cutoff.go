@@ -12,11 +12,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// maxClockLead is how far a cutoff may be ahead of Vault's clock, for a time taken from the local clock.
+// maxClockLead is how far a cutoff may be ahead of Vault's clock. It allows for a local clock that runs slightly fast.
 const maxClockLead = 5 * time.Second
 
-// ParseCutoff parses the value of --before, which is "now" or an RFC 3339 time with optional seconds. The zone is required,
-// because a wrong guess would leave leaked passwords in place. The argument now is the time on Vault's clock.
+// ParseCutoff parses the value of --before, which is "now" or an RFC 3339 time with optional seconds. The zone is required, because
+// guessing the wrong zone could leave leaked passwords in place. The caller passes Vault's current time as now.
 func ParseCutoff(text string, now time.Time) (time.Time, error) {
 	if text == "now" {
 		return now, nil
@@ -33,16 +33,16 @@ func ParseCutoff(text string, now time.Time) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("--before needs now or a time with its zone: to replace all current passwords, use --before %s", stamp(now))
 }
 
-// WaitPast waits until Vault's clock, which showed now, has left the second of the cutoff. The engine reports whole seconds, so
-// a later run could not tell that a rotation within that second came after the cutoff.
+// WaitPast sleeps until one second after the cutoff, given Vault's current time. The engine reports times in whole seconds. Without
+// the wait, a rotation could get the same timestamp as the cutoff, and a later run would repeat that rotation.
 func WaitPast(ctx context.Context, cutoff, now time.Time) {
 	once.Sleep(ctx, cutoff.Add(time.Second).Sub(now))
 }
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// newPasswords returns the kinds of the events after the cutoff that stored a new password, oldest first. It compares versions,
-// because a rotation's event may only have verified a password that applications could read earlier.
+// newPasswords returns the kind of each event that stored a new password after the cutoff, oldest first. An event counts only if
+// the credential version increased, because some rotation events merely verify a password that applications could already read.
 func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind {
 	history = slices.SortedFunc(slices.Values(history), func(a, b estate.Event) int { return cmp.Compare(a.Seq, b.Seq) })
 	var kinds []account.EventKind
@@ -54,8 +54,8 @@ func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind 
 	return kinds
 }
 
-// rotationsSince returns the number of rotations since both the cutoff and the last password that a person stored. Rotations of
-// a pair alternate, so two of them replace both passwords. Missing events can only lower the number.
+// rotationsSince counts the rotations after the cutoff. The count restarts whenever a person stores a password. A pair rotates its
+// accounts in turn, so a count of two means that both passwords are new. Gaps in the history can only lower the count.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
 	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) {
 		return 0
@@ -69,7 +69,7 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 	return count
 }
 
-// passwordRefused reports whether the status suggests that Oracle has another password than the stored one.
+// passwordRefused reports whether the status suggests that the password in Oracle differs from the stored password.
 func passwordRefused(s estate.Status) bool {
 	return s.Refused > 0 && s.State == account.StateRejected && s.Reason != account.ReasonUnlockedWaiting
 }

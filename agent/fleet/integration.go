@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Action is the work of a command for one integration. The rules of Task.Run apply.
+// Action is the work of a command for one integration. Like Task.Run, it must honour dryRun and be safe to repeat.
 type Action func(ctx context.Context, status estate.Status, dryRun bool) Result
 
 // Tasks returns a task for each integration.
@@ -38,7 +38,6 @@ func readEntry(ctx context.Context, e *engine.Engine, s estate.Status) (entry, e
 	return settings, err
 }
 
-// usernames returns the user of a single account, or both users of a pair.
 func (e entry) usernames() []string {
 	if e.Standby == "" {
 		return []string{e.Username}
@@ -46,7 +45,7 @@ func (e entry) usernames() []string {
 	return []string{e.Username, e.Standby}
 }
 
-// rotatingAccount returns the side and status of the account that a rotation changes, which is the standby of a pair.
+// rotatingAccount returns the account whose password a rotation changes: the standby of a pair, or else the only account.
 func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
 	var pair struct {
 		Standby *estate.Status `json:"standby"`

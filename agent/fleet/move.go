@@ -9,29 +9,30 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Move is an administrator's permission to give a pod a new address or CA.
+// Move is an administrator's permission to give a pod a new URL or CA certificate.
 type Move struct {
 	Mount string `json:"-"`
 	Name  string `json:"-"`
-	ID    string `json:"id"` // changes with each write, so that only the move that the operator confirmed is carried out
+	ID    string `json:"id"` // changes when moves/NAME is rewritten; Run sends it so that only the confirmed version is applied
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
 }
 
-// ReadMove reads the permission moves/NAME.
+// ReadMove reads the Move stored at moves/NAME.
 func ReadMove(ctx context.Context, e *engine.Engine, mount, name string) (Move, error) {
 	move := Move{Mount: mount, Name: name}
 	err := e.Read(ctx, mount, "moves/"+name, nil, &move)
 	return move, err
 }
 
-// Size returns the number of integrations and directories at the old address.
+// Size returns the number of integrations and directories that still use the pod's old URL.
 func (m Move) Size(mount estate.Mount) int {
 	return len(slices.DeleteFunc(slices.Clone(mount.Statuses), func(s estate.Status) bool { return s.ServerURL != m.From })) +
 		len(slices.DeleteFunc(slices.Clone(mount.Directories), func(d estate.Directory) bool { return d.URL != m.From }))
 }
 
-// Run carries out the move, and calls progress for each entry. It needs no Runner, because the engine orders and paces the work.
+// Run switches the pod's integrations and directories to the new URL or CA, and calls progress for each. It does not use a Runner,
+// because the engine orders and paces the work itself.
 func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress func(name string)) Report {
 	var report Report
 	add := func(name string, result Result) {

@@ -22,7 +22,7 @@ func CheckOnePod(selected []estate.Status) error {
 	return nil
 }
 
-// CheckSigners returns a task for each signer of the selected integrations, which tests whether the identity domain trusts it.
+// CheckSigners returns a task for each signer of the selected integrations. The task tests whether its identity domain trusts it.
 func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
@@ -48,14 +48,15 @@ func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
 	return tasks
 }
 
-// Recover is the action that restores an integration after its pod was refreshed from another one. It rotates without testing
-// the stored passwords: a wrong one brings the account closer to a lock, and a right one is also valid on the source pod.
+// Recover is the action that restores an integration after a refresh, which overwrites its pod with a copy of another pod. Recover
+// rotates without testing the stored passwords. Testing a wrong password would bring the account closer to a lockout. A correct
+// password must be replaced anyway, because it also works on the source pod.
 func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Result {
 	settings, err := readEntry(ctx, r.Engine, s)
 	if err != nil {
 		return Failure(err)
 	}
-	settings.SelfManaged = false // the user would have to log in with the password that the refresh replaced
+	settings.SelfManaged = false // the user cannot change its own password, because the refresh overwrote the old password
 	if advice := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
 	}
@@ -67,7 +68,7 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
 	if s.Invalidated && result.Outcome.Succeeded() {
-		s.Invalidated = false // the refresh has copied a password
+		s.Invalidated = false // invalidate again, because the refresh copied a password from the source pod
 		result = result.and(Retire(r.Engine, RetireOptions{Force: true, Invalidate: true})(ctx, s, dryRun))
 	}
 	if dryRun || !result.Outcome.Succeeded() {
@@ -76,10 +77,10 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	return result.and(r.verifyAccess(ctx, s))
 }
 
-// verifyAccess fails if the user cannot work although the password is new. A refresh also replaces the user's roles.
+// verifyAccess fails if the user lacks access despite its new password. That can happen because a pod refresh also replaces roles.
 func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
 	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
-	if err == nil && lacksAccess(s) && s.Version == selected.Version && !s.Held { // the status may predate a repair
+	if err == nil && lacksAccess(s) && s.Version == selected.Version && !s.Held { // access may have been repaired since the last check
 		s, _, err = r.Engine.Check(ctx, s.Mount, s.Name)
 	}
 	switch {
@@ -91,7 +92,8 @@ func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Resul
 	return Result{Outcome: Unchanged}
 }
 
-// lacksAccess reports whether Oracle denies the login or a module. It looks at the modules because a pause hides that state.
+// lacksAccess reports whether Oracle denies the login or access to a module. It reads the module results directly, because the
+// state of a paused integration does not show a denied module.
 func lacksAccess(s estate.Status) bool {
 	for _, module := range s.Modules {
 		if !module.Accessible() {
@@ -101,7 +103,7 @@ func lacksAccess(s estate.Status) bool {
 	return s.Severity == account.SeverityCritical && !s.Disabled
 }
 
-// directoryAdvice returns the repair for an integration's directory if Oracle refuses its login, and otherwise "".
+// directoryAdvice returns repair instructions if the integration's directory cannot log in to Oracle, and otherwise "".
 func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) string {
 	var d estate.Directory
 	path := "directories/" + s.Directory
@@ -115,7 +117,7 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) string {
 		"vault write %s/%s/reconcile action=adopt password=@FILE, and run this command again", s.Mount, path)
 }
 
-// explainFailure replaces the engine's general advice for a failed rotation if a refresh is the likely cause.
+// explainFailure returns more specific advice than the engine's if a pod refresh probably caused the rotation to fail.
 func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
 	if advice := r.directoryAdvice(ctx, s); advice != "" {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
@@ -129,7 +131,7 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 		"or run vault delete %s/integrations/%s", cmp.Or(missing.Username, s.Username), s.Mount, s.Name)
 }
 
-// verifyToken tests access by token, which also ends the wait after a refused token.
+// verifyToken tests that tokens work. It forces a check, because the engine otherwise delays tests after a token was refused.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	works := func(token *estate.Token) bool {
 		return token == nil || (s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)

@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Release returns the action that tests each held account with one login. If countReset is set, the operator states that
-// Oracle's count of failed logins is zero again.
+// Release returns the action that tries to lift the hold on an account's logins by sending one test login. By setting countReset,
+// the operator states that Oracle's count of failed logins is zero again.
 func Release(e *engine.Engine, countReset bool) Action {
 	return func(ctx context.Context, selected estate.Status, dryRun bool) Result {
 		if len(heldSides(selected)) == 0 {
@@ -26,7 +26,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 		var warnings []string
 		for _, side := range heldSides(s) {
 			if accountOn(side, s).Refused > accountOn(side, selected).Refused {
-				continue // refused since the selection, for example during ReleaseDirectories
+				continue // Oracle refused another login since this command started, for example in ReleaseDirectories
 			}
 			var more []string
 			s, more, err = writeForStatus(ctx, e, s, "reconcile", engine.Fields{"action": "release", "account": side, "count_reset": countReset})
@@ -42,7 +42,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 	}
 }
 
-// heldSides returns the accounts that wait for a release, because of a hold, a refused token or an open rotation.
+// heldSides returns the accounts that Release acts on. Each has a hold on its logins, a refused token or an unfinished rotation.
 func heldSides(s estate.Status) []account.Side {
 	var sides []account.Side
 	if s.Held || s.Token != nil && s.Token.Reason == account.ReasonTokenRefused {
@@ -61,8 +61,8 @@ func accountOn(side account.Side, s estate.Status) estate.Status {
 	return s
 }
 
-// ReleaseDirectories returns a task for each held directory of the selected integrations. An operator can release only a fusion
-// directory, and only together with its whole pod.
+// ReleaseDirectories returns a task for each directory that the selected integrations use and whose logins are on hold. An operator
+// can lift the hold only for a directory of type fusion, and only by selecting every integration on its pod.
 func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
 	var tasks []Task
 	for _, d := range directoriesOf(all, selected) {
@@ -100,7 +100,6 @@ func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate
 // fusionDirectory is the type of a directory that logs in to the pod as a user.
 const fusionDirectory = "fusion"
 
-// directoriesOf returns the directories that the selected integrations use.
 func directoriesOf(all estate.Snapshot, selected []estate.Status) []estate.Directory {
 	var used []estate.Directory
 	for _, mount := range all.Mounts {

@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Replace returns the action that replaces every secret which a reader of an integration can have: the proxy's password, and the
-// password of each account. Its warnings name the access that it cannot end.
+// Replace returns the action that replaces every secret that a client of an integration may have read: the proxy's password and
+// each account's password. The action warns about credentials that it cannot revoke.
 func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 	replaced := map[string]map[string]bool{}
 	for _, mount := range mounts {
@@ -55,8 +55,8 @@ func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryR
 	return Resultf(Done, "replaced the proxy's password").withWarnings("programs that log in to the proxy need the new password from connector/")
 }
 
-// newProxyPasswords returns the integrations whose proxy password changed after the cutoff. If the audit record cannot be read,
-// it returns those found so far: replacing a password twice is better than leaving a leaked one.
+// newProxyPasswords returns the integrations whose proxy password changed after the cutoff. If the audit record cannot be read, it
+// returns the names found so far. At worst a password is then replaced twice, which is safer than keeping a leaked password.
 func (r Rotator) newProxyPasswords(ctx context.Context, mount string) map[string]bool {
 	names := map[string]bool{}
 	query := url.Values{"from": {stamp(r.Cutoff.Add(time.Second))}}

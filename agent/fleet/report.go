@@ -34,7 +34,7 @@ const (
 // Succeeded reports whether the outcome counts as success.
 func (o Outcome) Succeeded() bool { return o == Done || o == Planned || o == Unchanged }
 
-// The exit codes of a bulk command that has started. One that cannot start exits with output.ExitUnknown.
+// The exit codes of a bulk command that has started. A command that cannot start exits with output.ExitUnknown.
 const (
 	ExitAll  = 0 // every task succeeded
 	ExitSome = 1 // some tasks succeeded
@@ -60,7 +60,7 @@ func (r Result) withWarnings(warnings ...string) Result {
 	return r
 }
 
-// and combines the results of two steps of a task. The first failure decides the outcome.
+// The and method combines the results of two steps of a task. The first failure decides the outcome.
 func (r Result) and(next Result) Result {
 	if r.Outcome.Succeeded() && next.Outcome != Unchanged {
 		r.Outcome = next.Outcome
@@ -107,7 +107,7 @@ func (r Report) counts() map[Outcome]int {
 
 // WriteJSON writes the report as one JSON object.
 func (r Report) WriteJSON(w io.Writer, now time.Time) error {
-	r.Results = append([]Result{}, r.Results...) // never null
+	r.Results = append([]Result{}, r.Results...) // encode an empty list as [], not null
 	encoder := json.NewEncoder(w)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")

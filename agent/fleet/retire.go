@@ -10,7 +10,7 @@ import (
 // RetireOptions configure Retire.
 type RetireOptions struct {
 	Force      bool // also retire a password that was read in the last 35 days
-	Invalidate bool // also set a password in Oracle that is not stored anywhere
+	Invalidate bool // also overwrite the password in Oracle with a value that is not stored anywhere
 }
 
 // Retire returns the action that removes the passwords of an integration whose tokens work.
@@ -20,7 +20,7 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 			Result      string `json:"result"`
 			Invalidated bool   `json:"invalidated"`
 		}
-		// With force, the engine would repeat an invalidation.
+		// Do not send force if the password is already invalidated, or the engine would invalidate it again.
 		fields := engine.Fields{"force": o.Force && !s.Invalidated, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
 		if err != nil {

@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// settleTime limits the wait for one open rotation, so that a few stuck ones do not block the queue of their pod.
+	// settleTime limits the wait for one rotation to finish, so that stuck rotations do not block the other tasks for their pod.
 	settleTime = 2 * time.Minute
-	// settlePoll is the interval at which the status of an open rotation is read.
+	// settlePoll is the interval at which the status of an unfinished rotation is read.
 	settlePoll = time.Second
 )
 
@@ -23,7 +23,7 @@ type Rotator struct {
 	Cutoff time.Time
 }
 
-// Rotate is the action that rotates an integration once. The password that a pair served until then stays valid.
+// Rotate is the action that rotates an integration once. For a pair of accounts, the previous password stays valid.
 func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Result {
 	settings, err := readEntry(ctx, r.Engine, s)
 	switch {
@@ -69,7 +69,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	case rotationOpen(s) && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
 	case rotationOpen(s):
-		// Unlike rotate/, a release cannot start another rotation if this one has just ended.
+		// Resume the rotation through reconcile/. If it has just finished, a write to rotate/ would start a second rotation.
 		side, _ := rotatingAccount(s)
 		if s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side}); result.Outcome != Done {
 			return result
@@ -87,7 +87,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 		return Resultf(Planned, "would rotate twice, to replace both passwords of the pair")
 	}
 	for range missing {
-		// With cas, a concurrent run or a scheduled rotation cannot cause an extra rotation.
+		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.
 		if s, result = r.advance(ctx, s, "rotate", engine.Fields{"cas": s.Version}); result.Outcome != Done {
 			return result
 		}
@@ -121,7 +121,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	return s, Resultf(Done, "rotated; the version is %d", s.Version)
 }
 
-// blocked reports whether the lockout guard prevents the login that would verify an open rotation.
+// blocked reports whether the lockout guard prevents the login that would verify a rotation's new password.
 func blocked(s estate.Status) bool {
 	_, rotating := rotatingAccount(s)
 	return s.Phase == account.PhaseUnverified && rotating.Held

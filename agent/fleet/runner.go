@@ -14,7 +14,7 @@ import (
 type Task struct {
 	Mount string
 	Name  string
-	Pod   string // the URL of the pod that the task loads, if any
+	Pod   string // the URL of the pod that the task sends requests to, if any
 
 	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
 	// Done. It must be safe to repeat. The runner fills in the mount and name of the result.
@@ -27,8 +27,8 @@ type Limits struct {
 	PerPod int `json:"max_concurrent_checks_per_host"`
 }
 
-// ReadLimits returns the lowest limits that the mounts have configured, and at most 8 tasks in total and 4 for each pod.
-// It ignores a mount whose configuration cannot be read, because not every policy allows that.
+// ReadLimits returns the lowest limits that the mounts have configured, and at most 8 tasks in total and 4 for each pod. It ignores
+// a mount whose configuration cannot be read, because the caller's Vault policy may not allow that read.
 func ReadLimits(ctx context.Context, e *engine.Engine, mounts []string) Limits {
 	limits := Limits{Total: 8, PerPod: 4}
 	for _, mount := range mounts {
@@ -83,10 +83,10 @@ const (
 	lastBackoff  = 32 * time.Second
 )
 
-// throttled matches the report of a rate limit. Vault passes on only the text of the engine's errors.
+// throttled matches the error message for a rate limit. The agent must match text, because Vault passes on only the message.
 var throttled = regexp.MustCompile(`\b(HTTP|answers|answered) 429\b`)
 
-// runWithBackoff repeats a task that hit a rate limit. While it waits, it slows down only the queue of its own pod.
+// runWithBackoff runs a task, and retries it after a rate limit. Waiting for a retry does not delay the tasks for other pods.
 func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct{}) Result {
 	if r.Progress != nil && ctx.Err() == nil {
 		defer r.Progress(task.Name)

@@ -14,8 +14,8 @@ import (
 // ErrEmpty is the error of a selection that has no criterion or matches no integration.
 var ErrEmpty = errors.New("no integration is selected")
 
-// Selection picks the integrations that match at least one value of each list that is set. Except in states, * matches any
-// text and ? matches one character.
+// Selection picks integrations. An integration must match at least one value in each nonempty list. In every list except States, *
+// matches any text and ? matches one character.
 type Selection struct {
 	All         bool     // select every integration; no list may be set
 	Names       []string // NAME or MOUNT/NAME
@@ -56,7 +56,7 @@ func (s Selection) Validate() error {
 }
 
 // Select returns the matching statuses, in their order. A value that matches no integration at all is an error, so that a
-// misspelling does not silently leave integrations out. Errors never quote a value, which could be a misplaced secret.
+// misspelling does not silently leave integrations out. Errors never quote a value, which could be a secret typed by mistake.
 func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	if err := s.Validate(); err != nil {
 		return nil, err
@@ -109,7 +109,6 @@ type criterion struct {
 	mayMiss bool // a value that matches no integration is not an error
 }
 
-// criteria returns the criteria that have values.
 func (s Selection) criteria() []criterion {
 	return slices.DeleteFunc([]criterion{
 		{"NAME", s.Names, matchName, false},
@@ -121,7 +120,7 @@ func (s Selection) criteria() []criterion {
 	}, func(c criterion) bool { return len(c.values) == 0 })
 }
 
-// describe names the value at index i by its position.
+// describe refers to the value at index i without quoting it, as in "--pod number 2".
 func (c criterion) describe(i int) string {
 	if len(c.values) == 1 {
 		return c.flag
@@ -129,7 +128,7 @@ func (c criterion) describe(i int) string {
 	return fmt.Sprintf("%s number %d", c.flag, i+1)
 }
 
-// matchField returns a compiler for patterns of one field. Patterns ignore letter case, and never match an empty field.
+// matchField returns a function that turns a pattern into a matcher for field. Patterns ignore case and never match an empty field.
 func matchField(field func(estate.Status) string) func(string) matcher {
 	return func(pattern string) matcher {
 		quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
@@ -150,7 +149,7 @@ func matchPod(pattern string) matcher {
 	return matchField(func(s estate.Status) string { return podOf(s.ServerURL) })(podOf(pattern))
 }
 
-// podOf returns the host of a URL or host in lower case, with its port unless that is 443.
+// podOf normalizes a URL or host name to a lower-case host. It keeps any port other than 443.
 func podOf(address string) string {
 	address = strings.ToLower(strings.TrimSpace(address))
 	if _, rest, found := strings.Cut(address, "://"); found {

@@ -85,7 +85,7 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 	}
 }
 
-// planSet checks that the entries to which the fields refer exist, and warns of a change that can start a rotation.
+// planSet is the dry run of Set. It checks that any named policy, directory or signer exists, and warns if a rotation could start.
 func planSet(ctx context.Context, e *engine.Engine, s estate.Status, fields engine.Fields, changed []string) Result {
 	paths := map[string]string{"policy": "policies/", "directory": "directories/", "signer": "signers/"}
 	for _, field := range changed {
@@ -107,13 +107,13 @@ func planSet(ctx context.Context, e *engine.Engine, s estate.Status, fields engi
 	return result
 }
 
-// changedFields returns the sorted names of the fields whose values differ from the stored ones. Another spelling of the same
-// value counts as a difference, which costs only a patch without effect.
+// changedFields returns the sorted names of the fields whose values differ from the stored values. It compares text, so "1m"
+// differs from "60". Such a false difference only causes a harmless patch.
 func changedFields(stored, fields engine.Fields) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(fields)), func(field string) bool {
 		value := fields[field]
 		switch old := stored[field].(type) {
-		case nil: // reads omit empty fields
+		case nil: // the engine omits empty fields from its response
 			return value == nil || value == "" || field == "accept_broad_privilege"
 		case []any:
 			return strings.ReplaceAll(strings.Trim(fmt.Sprint(old), "[]"), " ", ",") == value

@@ -14,7 +14,7 @@ const maxTitleRows = 50
 
 var (
 	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([^"\n])`)
-	plainLabel    = regexp.MustCompile(`^[\pL _-]{1,40}$`) // safe to print: Oracle's passwords have a digit
+	plainLabel    = regexp.MustCompile(`^[\pL _-]{1,40}$`) // a label without digits is safe to print, because Oracle passwords contain a digit
 
 	errTooMany = fmt.Errorf("the source has more than %d entries: import it in parts", MaxUsers)
 )
@@ -49,7 +49,8 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 	return source, err
 }
 
-// findHeader returns the sheet for the separator and row that name the most fields, preferring those with a user and a password.
+// findHeader detects the separator and the header row. It picks the combination that matches the most field names, but prefers a
+// row with both a user name column and a password column.
 func (o Options) findHeader(text string) sheet {
 	separators := []string{",", ";", "\t", "|"}
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
@@ -142,7 +143,8 @@ func (s *sheet) readRows(o Options) (Source, error) {
 	return source, nil
 }
 
-// usualWidth returns the number of cells in the header, or in the shortest row if all rows end with further separators.
+// usualWidth returns the expected number of cells in a row. That is the header's width, unless trailing separators make every row
+// wider. In that case it is the width of the shortest row.
 func (s *sheet) usualWidth() int {
 	width := maxColumns
 	for ahead := s.scanner; ahead.text != "" && width > s.width; {
@@ -169,7 +171,7 @@ func (s *sheet) isDecoration(cells []string) bool {
 		if strings.HasPrefix(cells[0], "#") || fold(cells[0]) == "" {
 			return true
 		}
-		if strings.ContainsAny(cells[0], ",;\t") { // probably a user, saved with another separator
+		if strings.ContainsAny(cells[0], ",;\t") { // probably a data row that uses a different separator
 			return false
 		}
 	}
@@ -193,7 +195,6 @@ func (s *sheet) checkShape(cells []string, broken, width int) error {
 	return nil
 }
 
-// columnName returns a spreadsheet's name for the column with index i.
 func columnName(i int) string {
 	const alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	letters := ""

@@ -37,7 +37,7 @@ const (
 // A field is a value that an import can set.
 type field struct {
 	name    string
-	aliases string // other labels, folded and separated by spaces
+	aliases string // other accepted labels, normalized by fold and separated by spaces
 	parse   func(string) (string, error)
 }
 
@@ -75,8 +75,8 @@ func fold(label string) string {
 	}, norm.NFKC.String(label))
 }
 
-// match returns the indexes of the labels that name each field. A label from Options.Map takes precedence over the field's name, and
-// that over an alias. More than one index means that the labels are ambiguous.
+// match returns, for each field, the indexes of the labels that refer to it. It uses the label in Options.Map if there is one, or
+// else the field's name, or else its aliases. More than one index means that the labels are ambiguous.
 func (o Options) match(labels []string) map[string][]int {
 	indexes := map[string][]int{}
 	for i, label := range labels {
@@ -105,7 +105,6 @@ func (o Options) match(labels []string) map[string][]int {
 	return found
 }
 
-// validate returns an error if an option names an unknown field or has an invalid value.
 func (o Options) validate() error {
 	var names []string
 	for _, f := range o.fields() {
@@ -135,7 +134,7 @@ func (o Options) validate() error {
 	return nil
 }
 
-// unmatched returns the indexes of the labels that name no field.
+// unmatched returns the indexes of the labels that do not match any field.
 func unmatched(labels []string, matches map[string][]int) []int {
 	used := slices.Concat(slices.Collect(maps.Values(matches))...)
 	var rest []int

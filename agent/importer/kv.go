@@ -24,7 +24,7 @@ type Vault interface {
 	ListWithContext(ctx context.Context, path string) (*api.Secret, error)
 }
 
-// A kvReader collects the users of one KV mount. Its methods take paths below the mount.
+// A kvReader collects the users of one KV mount. Its methods take paths relative to the mount.
 type kvReader struct {
 	vault     Vault
 	options   Options
@@ -35,8 +35,8 @@ type kvReader struct {
 	ignored   map[string]bool
 }
 
-// ReadKV reads one secret, or all secrets below a folder, from a KV engine of version 1 or 2. root is a path as "vault kv" takes it.
-// progress is called after each secret.
+// ReadKV reads one secret, or all secrets below a folder, from a KV engine of version 1 or 2. The root path has the form that the
+// "vault kv" command accepts. ReadKV calls progress after each secret.
 func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress func(done, total int, name string)) (Source, error) {
 	if err := o.validate(); err != nil {
 		return Source{}, err
@@ -50,7 +50,7 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	if err != nil {
 		return Source{}, err
 	}
-	// root may itself be a secret, and then needs no permission to list.
+	// The root path may itself be a secret. Importing a single secret needs no list permission, so discard a failure to list it.
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.entries == 0 {
 			r.source.Users = nil
@@ -78,7 +78,8 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	return r.source, nil
 }
 
-// findMount looks up the mount as Vault's CLI does, which needs no permission of its own, and returns the rest of root.
+// findMount finds the KV mount that contains root, and returns root relative to that mount. It uses the same endpoint as Vault's
+// CLI, which needs no extra permission.
 func (r *kvReader) findMount(ctx context.Context, root string) (string, error) {
 	found, err := r.vault.ReadWithContext(ctx, "sys/internal/ui/mounts/"+root)
 	if err != nil {
@@ -104,7 +105,6 @@ func (r *kvReader) apiPath(prefix, name string) string {
 	return path.Join(r.mount, prefix, name)
 }
 
-// list returns the secrets in a folder and its subfolders.
 func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 	listed, err := r.vault.ListWithContext(ctx, r.apiPath("metadata", folder))
 	if err != nil {
@@ -144,7 +144,7 @@ func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error
 	return data, nil
 }
 
-// fail records a request that Vault refused as a failed user. If Vault could not be asked, it returns an error instead.
+// fail handles a failed request. If Vault refused it, fail adds a User with Err set and returns nil. Other errors are returned.
 func (r *kvReader) fail(name, action string, err error) error {
 	if login.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)
@@ -168,7 +168,6 @@ func kvError(action string, err error) error {
 	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
 }
 
-// add converts a secret to a user.
 func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	where, keys := r.mount+name, slices.Sorted(maps.Keys(data))
 	matches := r.options.match(keys)
@@ -201,10 +200,10 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	r.source.Users = append(r.source.Users, user)
 }
 
-// exactNumber matches the numbers whose digits are certain. KV 2 returns numbers as float64, which rounds long ones and turns 1.50 into 1.5.
+// exactNumber matches integers that survive KV version 2 unchanged. It uses float64, which rounds long numbers and turns 1.50 into 1.5.
 var exactNumber = regexp.MustCompile(`^\d{1,15}$`)
 
-// kvText returns a JSON value as text, and reports whether that is possible without a change.
+// kvText returns a JSON value as text, and reports whether the conversion is exact.
 func kvText(field string, value any) (text string, ok bool) {
 	switch value := value.(type) {
 	case string:

@@ -32,7 +32,7 @@ type target struct {
 	lists    map[string][]string   // the names in a folder, or nil if it cannot be listed
 }
 
-// An entry holds the restrictions of the mount's config, a directory or a signer. Policies have none.
+// An entry holds the allowlists of the mount's config, a directory or a signer. For a policy, only err is used.
 type entry struct {
 	Hosts        []string             `json:"allowed_hosts"`
 	Kind         oracle.DirectoryKind `json:"type"`
@@ -42,10 +42,10 @@ type entry struct {
 	ServerHosts  []string             `json:"allowed_server_hosts"`
 	Integrations []string             `json:"allowed_integrations"`
 
-	err error // from reading the entry
+	err error // the error from reading the entry, if any
 }
 
-// Import creates an integration for each user that the mount lacks. run executes the tasks and returns their results in order.
+// Import creates an integration for each user that the mount lacks. The run function must return its results in task order.
 func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, run func(context.Context, []fleet.Task) []fleet.Result) fleet.Report {
 	t := newTarget(e, mount)
 	tasks := make([]fleet.Task, len(source.Users))
@@ -154,7 +154,8 @@ func (e entry) serves(name, username, serverURL string) error {
 	}.Serves(name, username, serverURL)
 }
 
-// lacks reports whether a folder is known not to have an entry. Reading the entry instead would put name into Vault's audit log.
+// lacks reports whether name is known to be missing from folder. It lists the folder, because reading the entry would put the name,
+// which may be a misplaced password, into Vault's audit log.
 func (t *target) lacks(ctx context.Context, folder, name string) bool {
 	names, found := t.lists[folder]
 	if !found {
@@ -166,7 +167,7 @@ func (t *target) lacks(ctx context.Context, folder, name string) bool {
 	return names != nil && !slices.Contains(names, name)
 }
 
-// entry reads a path of the mount once.
+// entry reads a path of the mount, and caches the result.
 func (t *target) entry(ctx context.Context, path string) entry {
 	e, found := t.entries[path]
 	if !found {
@@ -177,7 +178,7 @@ func (t *target) entry(ctx context.Context, path string) entry {
 	return e
 }
 
-// adviceToSkipLogin ends the engine's error for a pod that is down. An import has no such option.
+// adviceToSkipLogin is the last sentence of the engine's error for an unreachable pod. It does not apply to an import.
 const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
 
 func (t *target) create(ctx context.Context, u User) fleet.Result {

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/text/encoding/unicode/utf32"
 )
 
-// ReadText reads at most MaxBytes, and returns them as UTF-8 with "\n" as the line end. guessed reports that the text was not
-// Unicode and was read as Windows-1252.
+// ReadText reads at most MaxBytes, and converts the text to UTF-8 with "\n" line endings. The guessed result is true if the input
+// was not Unicode and was read as Windows-1252.
 func ReadText(r io.Reader) (text string, guessed bool, err error) {
 	data, err := io.ReadAll(io.LimitReader(r, MaxBytes+1))
 	if err != nil {
@@ -23,7 +23,7 @@ func ReadText(r io.Reader) (text string, guessed bool, err error) {
 	}
 	starts := func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) }
 	head := data[:min(len(data), 1024)]
-	var zeros [2]int // at even and odd offsets: every ASCII character has one in UTF-16
+	var zeros [2]int // counts of zero bytes at even and odd offsets; in UTF-16, every ASCII character has a zero byte
 	for i, b := range head {
 		if b == 0 {
 			zeros[i%2]++
@@ -59,14 +59,14 @@ const maxColumns = 16384
 // A scanner splits text into rows. Unlike encoding/csv, it accepts a quote inside an unquoted password, and continues at the next
 // line after a quote that is never closed.
 type scanner struct {
-	text      string // not yet read
+	text      string // the remaining input
 	separator string
 	padded    bool // a space follows each separator
 	width     int  // number of columns in the header, or zero before it is known
-	row       int  // number of the last row, from 1
+	row       int  // number of the row last read, starting at 1
 }
 
-// next returns the cells of the next row, and the index of the first with unbalanced quotes or -1.
+// next returns the cells of the next row, and the index of the first cell with unbalanced quotes, or -1 if there is none.
 func (s *scanner) next() (cells []string, broken int) {
 	s.row++
 	broken = -1
@@ -109,9 +109,9 @@ func (s *scanner) quoted() (cell string, ok bool) {
 	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {
 		return "", false
 	}
-	// Two stray quotes must not turn the rows between them, passwords included, into one description.
+	// Reject a cell that seems to span whole rows. Two stray quotes could otherwise put other rows' passwords into a description.
 	separators := strings.Count(cell, s.separator)
-	if !s.padded { // in prose, a space follows a comma
+	if !s.padded { // a comma followed by a space is probably prose, not a separator
 		separators -= strings.Count(cell, s.separator+" ")
 	}
 	if s.width > 1 && strings.Contains(cell, "\n") && separators >= s.width-1 {

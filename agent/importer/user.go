@@ -20,8 +20,8 @@ import (
 
 // Options describe how to read a source.
 type Options struct {
-	Set       map[string]string // values for fields that a user lacks
-	Map       map[string]string // the column or key of a field; an empty one ignores the field
+	Set       map[string]string // default values, by field name
+	Map       map[string]string // the column or key to read each field from; "" means ignore the field
 	Name      string            // template for names, or empty for {name}
 	DateOrder string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
 	Now       time.Time
@@ -30,7 +30,7 @@ type Options struct {
 // A Source is the content of a file or a KV folder.
 type Source struct {
 	Users []User
-	Notes []string // the parts that were skipped or guessed
+	Notes []string // messages about input that was skipped or guessed at
 }
 
 func (s *Source) noteIgnored(names []string) {
@@ -43,15 +43,14 @@ type User struct {
 	Err   error  // why the user cannot be imported
 
 	values  map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
-	places  map[string]string       // the column or key of each field that the source has
-	namedBy string                  // the field from which the name was made, or empty for a secret's path
+	places  map[string]string       // the column or key that each field was read from
+	namedBy string                  // the field that the name came from; empty if it came from a secret's path
 	aligned bool                    // the password's cell looks like a password, so the columns are probably not swapped
 }
 
 // A cell is a value with the name of its column or key.
 type cell struct{ text, where string }
 
-// trim removes the spaces and invisible characters around text.
 func trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
 }
@@ -60,14 +59,14 @@ func hasText(text string) bool { return trim(text) != "" }
 
 func (u User) get(field string) string { return u.values[field].Reveal() }
 
-// name returns the name of the integration. Use label for output.
+// name returns the name of the integration. It could be a misplaced password, so print u.label() instead.
 func (u User) name() string { return u.get(fieldName) }
 
 func (u User) serverURL() string { return u.get(fieldURL) }
 
 func (u User) id() account.ID { return account.IDOf(u.get(fieldUsername), u.serverURL()) }
 
-// errorf returns an error about a field that starts with its position.
+// errorf returns an error about a field. The message starts with the field's column or key, if known.
 func (u User) errorf(field, format string, args ...any) error {
 	if place := u.places[field]; place != "" {
 		field = place + ": " + field
@@ -75,7 +74,7 @@ func (u User) errorf(field, format string, args ...any) error {
 	return fmt.Errorf("%s %w", field, fmt.Errorf(format, args...))
 }
 
-// newUser parses the cells of one user. defaultName is used if they have no name.
+// newUser parses the cells of one user. It uses defaultName if the cells do not include a name.
 func (o Options) newUser(where, defaultName string, cells map[string]cell) User {
 	u := User{Where: where, values: map[string]secret.Value{}, places: map[string]string{}}
 	for _, f := range o.fields() {
@@ -107,7 +106,7 @@ func (o Options) newUser(where, defaultName string, cells map[string]cell) User 
 	}
 	password := trim(cells[fieldPassword].text)
 	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(u.get(u.namedBy), password)
-	// The name becomes part of a path, which Vault's audit log shows even if the login fails.
+	// Reject a name that may be a password. The name goes into the request path, which Vault logs even if the Oracle login fails.
 	if u.Err == nil && password != "" && !u.aligned && resemblesPassword(u.get(u.namedBy)) {
 		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
 	}
@@ -129,7 +128,7 @@ var (
 	usernameShape = regexp.MustCompile(`^(\pL[\pL-]*|\p{Lu}[\p{Lu}\d-]*|\pL[\pL\d-]*([_.@][\pL\d-]+)+)$`)
 )
 
-// slug converts text to a name.
+// slug removes accents from text, and replaces characters that are invalid in an integration's name with hyphens.
 func slug(text string) string {
 	return strings.Trim(notInName.ReplaceAllString(withoutAccents(text), "-"), "-.")
 }
@@ -151,7 +150,7 @@ func resemblesUsername(text string) bool {
 	return usernameShape.MatchString(text) && !resemblesPassword(text)
 }
 
-// checkFields returns an error if a required field is empty, or a field that status shows contains a password.
+// checkFields returns an error if a required field is empty, or if a password appears in a field that is visible in the status.
 func (u User) checkFields() error {
 	required := []string{fieldUsername, fieldURL}
 	if u.get(fieldSigner) == "" || u.places[fieldPassword] != "" {
@@ -184,8 +183,8 @@ func (u User) accounts(yield func(string, account.ID) bool) {
 	}
 }
 
-// markDuplicates sets Err for each repeated account or name. If the passwords of an account differ, its first row fails too, because
-// trying the wrong one would count towards a lockout.
+// markDuplicates sets Err on each user that repeats an earlier account or name. If two rows give different passwords for one
+// account, both rows fail, because trying the wrong password would count towards a lockout.
 func markDuplicates(users []User) {
 	byAccount, byName := map[account.ID]*User{}, map[string]*User{}
 	for i := range users {
@@ -212,7 +211,7 @@ func markDuplicates(users []User) {
 	}
 }
 
-// request returns the body of the write that creates the integration. It fails if the integration exists.
+// request returns the request body that creates the integration. With cas=0, the engine refuses to overwrite an integration.
 func (u User) request() engine.Fields {
 	body := engine.Fields{"cas": 0, "auto_rotate": false}
 	for field, value := range u.values {
@@ -233,22 +232,24 @@ func (u User) label() string {
 	return u.name()
 }
 
-// failedLabel is like label, for a user that failed. Swapped columns are a likely cause, so it also wants the password in its place.
+// failedLabel is like label, but for a user whose import failed. Swapped columns are a likely cause of failure, so failedLabel also
+// returns "" unless the password cell looks like a password.
 func (u User) failedLabel() string {
-	if !u.aligned || u.namedBy == "" { // a secret is easier to find by its path
+	if !u.aligned || u.namedBy == "" { // for a KV secret, the caller shows the path, which is easier to find
 		return ""
 	}
 	return u.label()
 }
 
-// redact replaces the user's names and passwords in a message of Vault's by the names of their fields.
+// redact replaces the user's names and passwords in a message from Vault with placeholders such as PASSWORD.
 func (u User) redact(message string) string {
 	fields := []string{fieldPassword, fieldStandbyPassword, fieldName, fieldUsername, fieldStandbyUsername}
-	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) }) // one may contain another
+	slices.SortStableFunc(fields, func(a, b string) int { return len(u.get(b)) - len(u.get(a)) }) // longest first, as one value may contain another
 	var pairs []string
 	for _, field := range fields {
 		value, mark := u.get(field), strings.ToUpper(field)
-		// Replacing a short value, or a password such as "password", would garble ordinary words, and the gaps would reveal it.
+		// Skip short values and passwords that are plain words. They could match ordinary words of the message, and a reader could then
+		// guess the value from the words that were replaced.
 		isWord := isSecret(field) && strings.TrimFunc(value, unicode.IsLetter) == ""
 		if len(value) >= minPassword && !isWord && !strings.EqualFold(value, u.failedLabel()) {
 			pairs = append(pairs, strconv.Quote(value), mark, value, mark, strings.ToLower(value), mark)

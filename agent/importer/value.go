@@ -20,7 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// The errors of this file continue a sentence that starts with the field's name. None contains the value.
+// Callers prefix each error from this file with the field's name. Errors never contain the value, which could be a password.
 
 func parseName(text string) (string, error) {
 	if !engine.ValidName(text) {
@@ -32,7 +32,7 @@ func parseName(text string) (string, error) {
 // parseTitle converts a name as people write it, such as "GL Zürich", to GL-Zurich.
 func parseTitle(text string) (string, error) {
 	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return fold(word) == "" })
-	if len(words) > 1 { // a single word with punctuation is more likely a misplaced password
+	if len(words) > 1 { // do not clean up a single word: with punctuation, it is probably a misplaced password
 		for i, word := range words {
 			words[i] = slug(word)
 		}
@@ -40,7 +40,7 @@ func parseTitle(text string) (string, error) {
 	return parseName(strings.Join(words, "-"))
 }
 
-// parseURL accepts a pod's address, its host name, or the address of any of its pages.
+// parseURL returns a pod's base URL, given its host name or the URL of any of its pages.
 func parseURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
 		text = "https://" + text
@@ -62,7 +62,7 @@ func parseUsername(text string) (string, error) {
 	return norm.NFC.String(text), nil
 }
 
-// checkPassword returns text unchanged. It reports the slips that the engine would refuse, so that a dry run shows them too.
+// checkPassword returns a valid password unchanged. It rejects the same typing mistakes as the engine, so a dry run shows them.
 func checkPassword(text string) (string, error) {
 	switch {
 	case strings.ContainsFunc(text, isInvisible):
@@ -86,7 +86,7 @@ func parseModules(text string) (string, error) {
 	var codes []string
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",;|/+\n", r) }) {
 		names := strings.Fields(part)
-		if whole, err := oracle.ParseModule(strings.Join(names, " ")); err == nil { // such as General Ledger
+		if whole, err := oracle.ParseModule(strings.Join(names, " ")); err == nil { // a name may have several words, such as "General Ledger"
 			names = []string{string(whole)}
 		}
 		for _, name := range names {
@@ -107,7 +107,7 @@ func parseTimeout(text string) (string, error) {
 	return parseNumber(text, 1, 60)
 }
 
-// parseNumber accepts a whole number in a spreadsheet's formats, such as 30, 30,00 and 3.0E+01.
+// parseNumber accepts a whole number in a spreadsheet's formats, such as "30", "30,00" and "3.0E+01".
 func parseNumber(text string, lowest, highest float64) (string, error) {
 	n, err := strconv.ParseFloat(strings.Replace(norm.NFKC.String(text), ",", ".", 1), 64)
 	if err != nil || n != math.Trunc(n) || n < lowest || n > highest {
@@ -149,9 +149,9 @@ func (o Options) parseDate(text string) (string, error) {
 	}
 	at, err := parseAny(day.Format(time.DateOnly)+" "+clock, layouts...)
 	switch {
-	case err != nil || at.Year() < 1980: // spreadsheets show an empty date as 1899 or 1900, and programs as 1970
+	case err != nil || at.Year() < 1980: // an empty date appears as 1899 or 1900 in spreadsheets, and as 1970 elsewhere
 		return "", errDate
-	case at.After(o.Now.Add(14 * time.Hour)): // no time zone is further ahead of UTC
+	case at.After(o.Now.Add(14 * time.Hour)): // time zones are at most 14 hours ahead of UTC
 		return "", errors.New("is in the future: give the date on which the password was set, not its expiry")
 	case at.After(o.Now):
 		at = o.Now
@@ -162,7 +162,7 @@ func (o Options) parseDate(text string) (string, error) {
 func (o Options) parseDay(text string) (time.Time, error) {
 	if m := serialDate.FindStringSubmatch(text); m != nil {
 		days, err := strconv.Atoi(m[1])
-		return time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC), err // day 0 of Excel and LibreOffice
+		return time.Date(1899, time.December, 30+days, 0, 0, 0, 0, time.UTC), err // Excel and LibreOffice count days from 1899-12-30
 	}
 	m := numericDate.FindStringSubmatch(text)
 	if m == nil {
@@ -172,7 +172,7 @@ func (o Options) parseDay(text string) (time.Time, error) {
 	}
 	var found time.Time
 	for order, layouts := range map[string][]string{"dmy": {"2 1 2006", "2 1 06"}, "mdy": {"1 2 2006", "1 2 06"}, "ymd": {"06 1 2"}} {
-		unusual := order == "ymd" && m[2] != "-" || order == "mdy" && m[2] == "." // no spreadsheet writes these
+		unusual := order == "ymd" && m[2] != "-" || order == "mdy" && m[2] == "." // no spreadsheet uses this separator with this order
 		if order != o.DateOrder && (o.DateOrder != "" || unusual) {
 			continue
 		}

@@ -53,7 +53,7 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name,
 	return Name{}, fmt.Errorf("%s exists in several mounts: use %s", name.Name, alternatives(found))
 }
 
-// split separates a name from its optional mount. Errors do not quote malformed text, which may be a misplaced secret.
+// split separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.
 func split(mounts []string, text string) (Name, error) {
 	at := strings.LastIndex(text, "/")
 	mount, name := strings.Trim(text[:max(at, 0)], "/"), text[at+1:]

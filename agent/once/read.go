@@ -33,7 +33,7 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, er
 		}
 		read = append(read, page)
 		rows += len(page.Statuses)
-		// Another page may follow a full one even if the total is reached, because deletions lower the total.
+		// After a full page, keep reading even if rows has reached the total. Deletions between requests can lower the total.
 		if len(page.Statuses) == 0 || engine.IsLast(page) && rows >= total(page) {
 			return read, nil
 		}

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// rotatePause is the interval at which an open rotation is polled.
+// rotatePause is the interval at which Rotate polls the status of an unfinished rotation.
 const rotatePause = 2 * time.Second
 
 // Outcome is how a rotation ended.
@@ -18,10 +18,10 @@ type Outcome string
 
 // The outcomes.
 const (
-	Rotated    Outcome = "rotated"    // a new password is served
-	NotRotated Outcome = "nothing"    // the old password is still served
+	Rotated    Outcome = "rotated"    // applications now get a new password
+	NotRotated Outcome = "nothing"    // applications still get the old password
 	Unresolved Outcome = "unresolved" // an operator must name the valid password
-	Running    Outcome = "goes_on"    // the time limit ended, and the engine continues the rotation
+	Running    Outcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
 )
 
 // Rotation is the result of Rotate.
@@ -75,13 +75,13 @@ func classifyError(ctx context.Context, e Engine, name Name, report func(Update)
 	now, err := e.Status(ctx, name.Mount, name.Name)
 	_, words, _ := strings.Cut(now.RotationError, ": ")
 	if err != nil || words == "" || !strings.Contains(rotateErr.Error(), words) {
-		return Rotation{}, rotateErr // the original error is more useful than that of the status read
+		return Rotation{}, rotateErr // rotateErr is more useful than an error from reading the status
 	}
 	report(Update{Phase: now.Phase, Warnings: []string{rotateErr.Error()}})
 	return Rotation{Status: now, Outcome: NotRotated}, nil
 }
 
-// outcome compares the current status with the one from before the rotation.
+// outcome derives a rotation's outcome by comparing the current status with the status before the rotation.
 func outcome(before, now estate.Status) Outcome {
 	switch now.Phase {
 	case account.PhaseUnresolved:
@@ -90,7 +90,7 @@ func outcome(before, now estate.Status) Outcome {
 		return Running
 	case account.PhaseIdle:
 	}
-	resumed := before.Phase != account.PhaseIdle && before.Phase != "" // an open rotation may have raised the version earlier
+	resumed := before.Phase != account.PhaseIdle && before.Phase != "" // a resumed rotation may already have increased Version
 	if now.Version > before.Version || promoted(before, now) || resumed && now.RotationError == "" {
 		return Rotated
 	}

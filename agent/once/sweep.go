@@ -11,9 +11,9 @@ import (
 )
 
 const (
-	// sweepWait is how long the engine may delay its response. It is the largest value that the engine accepts.
+	// sweepWait is how long the engine may wait for the sweep before it responds. The engine accepts no larger value.
 	sweepWait = 10 * time.Second
-	// sweepPause is the shortest interval between two requests.
+	// sweepPause is the shortest interval between two requests for a sweep's progress.
 	sweepPause = time.Second
 )
 
@@ -50,7 +50,7 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 			return swept
 		}
 		if swept.Started && !sameSweep(swept.Progress, progress) {
-			swept.Progress.Remaining = 0 // the sweep ended between two requests, and the response describes a new one
+			swept.Progress.Remaining = 0 // our sweep ended between two requests, and this response describes a new sweep
 			return swept
 		}
 		swept.Started, swept.Progress = true, progress
@@ -65,7 +65,6 @@ func sweep(ctx context.Context, e Engine, mount string, dryRun bool, report func
 	}
 }
 
-// whyUnfinished explains why the wait for a sweep ended early.
 func whyUnfinished(ctx context.Context, started bool, err error) string {
 	if started && ctx.Err() != nil {
 		return "the sweep was still running when " + WhyEnded(ctx) + ": it continues in Vault, and the command status shows its result"
@@ -73,7 +72,7 @@ func whyUnfinished(ctx context.Context, started bool, err error) string {
 	return err.Error()
 }
 
-// sameSweep reports whether two responses describe the same sweep. A sweep never drops a result.
+// sameSweep reports whether two responses describe the same sweep. Results only accumulate, so a missing result means a new sweep.
 func sameSweep(before, now estate.Progress) bool {
 	for _, result := range before.Results {
 		if !slices.ContainsFunc(now.Results, func(r estate.SweepResult) bool { return r.Name == result.Name }) {

@@ -14,7 +14,7 @@ import (
 type Fault struct {
 	Mount   string `json:"mount"`
 	Name    string `json:"name,omitempty"` // empty if the whole mount failed
-	Message string `json:"message"`        // the error and the next step
+	Message string `json:"message"`        // what went wrong, and what to do about it
 }
 
 // Estate holds the statuses and errors that a command prints.
@@ -46,7 +46,7 @@ func (e Estate) Write(w io.Writer, f Format, style Style) error {
 // ExitCode returns the exit code for the worst severity.
 func (e Estate) ExitCode() int { return codeOf(e.severity()) }
 
-// severity returns the worst severity. A failed request may hide a critical state, so it turns ok and warning into unknown.
+// severity returns the worst severity. If a request failed, ok and warning become unknown, since a missing status may be critical.
 func (e Estate) severity() account.Severity {
 	worst := estate.Worst(e.Statuses)
 	if len(e.Faults) > 0 && worst != account.SeverityCritical {
@@ -55,7 +55,7 @@ func (e Estate) severity() account.Severity {
 	return worst
 }
 
-// label returns an integration's name as commands accept it.
+// label returns an integration's name in the form that commands accept: NAME, or MOUNT/NAME if there are several mounts.
 func (e Estate) label(mount, name string) string {
 	if e.severalMounts() && mount != "" {
 		return plain(mount + "/" + name)

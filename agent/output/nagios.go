@@ -27,11 +27,11 @@ const (
 const (
 	outputBytes   = 8000
 	headlineBytes = 1000
-	perfDataBytes = 5000 // independent of the headline's length, so that graphs have no gaps
+	perfDataBytes = 5000 // a separate limit, so that a long headline cannot displace data and leave gaps in graphs
 	lineBytes     = 600  // for each line of the long text
 )
 
-// nagios writes the summary line, followed by the problems, the failed requests, the lines in more, and the notes.
+// nagios writes the summary line, followed by the problems, the failed requests, the caller's extra lines, and the notes.
 func (e Estate) nagios(w io.Writer, more []string) error {
 	var long []string
 	for _, p := range estate.GroupProblems(e.Statuses) {
@@ -51,7 +51,7 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 	return err
 }
 
-// longText joins as many lines as fit into room bytes, and reports the number of omitted lines at the end.
+// longText joins as many lines as fit in room, a size in bytes. If it omits lines, it ends with their number.
 func longText(lines []string, room int) string {
 	const rest = "and %d more: run oracle-financials-agent status to see all\n"
 	var text strings.Builder
@@ -100,7 +100,6 @@ func service(code int) string {
 // nagiosText is like plain, but also replaces "|", which would start the performance data.
 func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
 
-// headline returns the summary for the first line.
 func (e Estate) headline() string {
 	var parts []string
 	counts := e.tally()
@@ -161,7 +160,6 @@ func (e Estate) perfData() string {
 	return whole
 }
 
-// perfLabel quotes a label for the performance data.
 func perfLabel(label string) string {
 	return "'" + strings.NewReplacer("'", "''", "=", "_").Replace(nagiosText(label)) + "'"
 }

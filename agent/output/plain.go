@@ -51,7 +51,7 @@ func clip(text string, to int) string {
 	if columns(text) <= to {
 		return text
 	}
-	used := 1 // the ellipsis
+	used := 1 // reserve one column for the ellipsis
 	for i, r := range text {
 		used += runeColumns(r)
 		if used > to {
@@ -61,7 +61,7 @@ func clip(text string, to int) string {
 	return text
 }
 
-// wrap indents text and breaks it between words at bound columns. A bound of 0 disables wrapping.
+// wrap indents text and breaks it between words. The bound argument is the line width in columns, or 0 for no wrapping.
 func wrap(text, indent string, bound int) string {
 	if bound == 0 {
 		return indent + text

@@ -33,7 +33,6 @@ func Policy(mounts []string) string {
 	return text
 }
 
-// escapeHCL escapes text for use in a quoted HCL string.
 func escapeHCL(text string) string {
 	return strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(text)
 }

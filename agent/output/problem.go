@@ -28,7 +28,7 @@ func (e Estate) names(statuses []estate.Status) string {
 	return shortList(labels, maxListed)
 }
 
-// subject returns the label of the only affected integration, or else their number and pod.
+// subject returns the integration's label if p affects only one, and otherwise a phrase such as "3 integrations on HOST".
 func (e Estate) subject(p estate.Problem) string {
 	if len(p) == 1 {
 		return e.names(p)

@@ -18,7 +18,7 @@ type Progress struct {
 	total int
 }
 
-// NewProgress draws an empty bar on a terminal that is width columns wide.
+// NewProgress draws an empty bar on w. The width argument is the terminal's width in columns.
 func NewProgress(w io.Writer, width, total int) *Progress {
 	p := &Progress{w: w, width: width, total: total}
 	p.Set(0, total, "")

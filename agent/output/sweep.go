@@ -55,7 +55,6 @@ func (s Sweep) text(w io.Writer, style Style) error {
 	return s.Estate.writeProblems(w, style)
 }
 
-// sentence summarizes the sweep of one mount.
 func (s Sweep) sentence(p estate.Progress) string {
 	parts := []string{fmt.Sprintf("%d due", p.Due)}
 	if s.DryRun {

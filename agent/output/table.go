@@ -7,7 +7,6 @@ import (
 	"strings"
 )
 
-// gap separates two columns.
 const gap = "  "
 
 type table struct {
@@ -72,8 +71,8 @@ func (t table) widths() []int {
 	return widths
 }
 
-// visibleColumns returns the indexes of the columns to print. It drops optional columns that are empty, and then further optional
-// columns from the right until the table is at most bound wide.
+// visibleColumns returns the indexes of the columns to print. It always drops empty optional columns. While the table is wider than
+// bound, it drops more optional columns, starting from the right. A bound of 0 means no limit.
 func (t table) visibleColumns(bound int) []int {
 	widths := t.widths()
 	var kept []int

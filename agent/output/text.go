@@ -63,7 +63,7 @@ func rotationCell(s estate.Status, now time.Time) string {
 	return ahead(s.NextRotation, now)
 }
 
-// textCell shortens a user's text, so that one long value does not widen every row.
+// textCell shortens free text such as a description, so that one long value does not widen every row.
 func textCell(text string) string { return cmp.Or(clip(plain(text), 40), unknownCell) }
 
 // details returns the full owner and description, which the table may shorten or omit.

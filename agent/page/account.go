@@ -21,7 +21,7 @@ type accountCard struct {
 	Checklist  []checkItem
 	Modules    []moduleLine
 	Excess     []string
-	ExcessRead bool // a check has probed the modules that are not selected
+	ExcessRead bool // whether Excess is known, that is, a check has probed the unselected modules
 	View       []fact
 	Facts      []fact // set only for a standby account
 }

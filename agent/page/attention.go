@@ -11,21 +11,21 @@ import (
 // maxItems limits the integration problems shown above the list. A link leads to the rest.
 const maxItems = 12
 
-// item is the view of an estate.Problem. The embedded line is the most urgent of its integrations.
+// item is the view of an estate.Problem. The embedded line describes the most urgent integration with that problem.
 type item struct {
 	line
 	Message    string
 	Hint       string
-	Example    bool // the other integrations have different messages
+	Example    bool // Message is only an example, because the integrations' messages differ
 	Since      moment
 	Owners     []string
 	MoreOwners int
 	Others     []line // up to maxNamed further integrations
-	OthersMore int    // the number of integrations that are not named
+	OthersMore int    // the number of further integrations that did not fit in Others
 	OthersLink string // a link to the list of all affected integrations
 }
 
-// maxNamed limits the further integrations and the owners that an item names.
+// maxNamed limits the lengths of item.Others and item.Owners.
 const maxNamed = 8
 
 // attention returns the problems to show and the number of integrations that need attention. It omits problems that are caused
@@ -93,8 +93,8 @@ func (t trouble) tone() tone {
 	return t.Item.Mark.Tone
 }
 
-// troublesOf merges the problems and sorts them by severity. Within a severity, signers and directories come first, because each
-// serves many integrations.
+// troublesOf merges the problems and sorts them by severity. Within a severity, signers and directories come first, because many
+// integrations depend on them.
 func troublesOf(signers []signerLine, directories []directoryLine, items []item) []trouble {
 	var all []trouble
 	for i := range signers {

@@ -155,7 +155,7 @@ func toneHeight(t tone) int {
 	return 4
 }
 
-// states returns a segment for each event, which lasts until the next event or until now.
+// states returns a segment for each event. A segment ends at the next event, or at the current time if there is none.
 func (a axis) states(events []estate.Event, now time.Time) []segment {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(x, z estate.Event) int { return cmp.Or(x.Time.Compare(z.Time), cmp.Compare(x.Seq, z.Seq)) })
@@ -175,7 +175,7 @@ func (a axis) states(events []estate.Event, now time.Time) []segment {
 	return widenLast(parts)
 }
 
-// minLastWidth is the minimum width of the current state in percent, so that a recent change is visible.
+// minLastWidth is the minimum width of the current state's segment, in percent. It keeps a recent change visible.
 const minLastWidth = 0.9
 
 // widenLast extends the last segment to minLastWidth, and shortens earlier segments to make room.

@@ -105,7 +105,7 @@ func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 	return c.layout()
 }
 
-// distinct returns at, or nil if at is less than gap away from other. This avoids two pins for one rotation or check.
+// distinct returns its first argument, or nil if the two times are less than gap apart. This avoids two pins for one event.
 func distinct(at, other *time.Time, gap time.Duration) *time.Time {
 	if at == nil || other == nil || at.Sub(*other).Abs() >= gap {
 		return at
@@ -113,7 +113,6 @@ func distinct(at, other *time.Time, gap time.Duration) *time.Time {
 	return nil
 }
 
-// lifeWords describes the password's remaining lifetime.
 func lifeWords(r row, s details, now time.Time) string {
 	switch {
 	case r.Expiry == nil:

@@ -13,7 +13,7 @@ type frame struct {
 	Root        string
 	Style, Icon string // the names of the assets, with their hashes
 	Refresh     bool   // the page reloads every RefreshSeconds
-	// RefreshLink toggles Refresh.
+	// RefreshLink is the URL that turns automatic reloading on or off.
 	RefreshLink    string
 	RefreshSeconds int
 }

@@ -9,21 +9,21 @@ import (
 // guard is the view of an account's lockout guard.
 type guard struct {
 	Word   string
-	Until  moment // the end of the hold; zero if an operator must release it
+	Until  moment // when logins resume; zero if an operator must release the hold
 	Detail string // the counts of failed logins; may be empty
 	Tone   tone
 }
 
 // The ranks of a guard, the most urgent first.
 const (
-	guardWaits = iota // logins are held until an operator releases them
-	guardHolds        // logins are held until a set time
+	guardWaits = iota // logins are suspended until an operator releases the hold
+	guardHolds        // logins are suspended until HeldUntil
 	guardCounts
 	guardFree
 )
 
-// guardRank returns the urgency of the guard's state. It compares the end of a hold with now, because the engine does not report
-// changes that are caused only by the passage of time.
+// guardRank returns the urgency of the lockout guard's state. The engine does not send a new status when a hold on logins simply
+// runs out, so guardRank compares HeldUntil with the current time.
 func guardRank(r row, now time.Time) int {
 	switch {
 	case r.Held && r.HeldUntil == nil:
@@ -52,7 +52,6 @@ func guardOf(r row, now time.Time) guard {
 	return g
 }
 
-// failureCounts describes the failed logins and the remaining attempts.
 func failureCounts(r row) []string {
 	var parts []string
 	if r.Refused > 0 {

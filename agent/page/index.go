@@ -17,7 +17,7 @@ type indexView struct {
 	Notes       []note
 	Unread      []mountLine // mounts that cannot be read
 	Troubles    []trouble
-	More        int // the number of integrations whose problems did not fit
+	More        int // the number of integrations whose problems are omitted because of maxItems
 	MoreLink    string
 	Expiries    *expiries
 	Move        *move // nil if no engine supports tokens
@@ -39,7 +39,7 @@ type mountLine struct {
 	Stale    string // the age of the data, if the mount cannot be read
 	Count    int
 	Version  string
-	Finished moment // the engine's last sweep
+	Finished moment // when the engine's last sweep finished
 	Due      int
 	Lag      string // the age of the oldest overdue task, or empty
 	Late     bool   // the lag is at least lateLag

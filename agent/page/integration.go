@@ -83,7 +83,7 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	return v
 }
 
-// Events after the first recentEvents are collapsed, unless there are at most fewMore of them.
+// The history shows the newest recentEvents events and collapses the rest, unless that would hide fewMore events or fewer.
 const (
 	recentEvents = 20
 	fewMore      = 5
@@ -152,7 +152,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 	return shown
 }
 
-// usualSeverity returns the typical severity of a state, because events do not record one.
+// usualSeverity returns the typical severity of a state, because events do not record a severity.
 func usualSeverity(s account.State) account.Severity {
 	switch stateTone(s) {
 	case toneCritical:

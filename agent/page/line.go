@@ -26,7 +26,7 @@ type line struct {
 	Step               advice // set only if the list shows migration steps
 }
 
-// chip is the badge of a selected module.
+// chip is the badge of a finance module that the integration uses.
 type chip struct {
 	Code string
 	Word string // the module's problem, or empty
@@ -90,7 +90,7 @@ func rotationOf(r row, now time.Time) rotationView {
 	return t
 }
 
-// clip shortens a user's text for the index. The integration's page shows the full text.
+// clip shortens free text, such as a description, for the index page. The integration's page shows the full text.
 func clip(text string) string {
 	if short := firstRunes(text, 60); short != text {
 		return short + "…"

@@ -23,7 +23,7 @@ type list struct {
 	Sort       string
 	Refresh    bool
 	Filtered   bool
-	Everything string // the link without filters
+	Everything string // a link to the unfiltered list
 	Urgent     string // a link that sorts by urgency; empty if the list is already sorted that way
 	From, To   string
 	Total, All string

@@ -21,7 +21,7 @@ func splitTimes(sentence string) []phrase {
 	for _, place := range machineTime.FindAllStringIndex(sentence, -1) {
 		at, err := time.Parse(time.RFC3339, sentence[place[0]:place[1]])
 		if err != nil {
-			continue // not a valid date
+			continue
 		}
 		phrases = append(phrases, phrase{Text: sentence[from:place[0]]}, phrase{At: momentAt(at, at)})
 		from = place[1]

@@ -58,9 +58,9 @@ type readerLine struct {
 type readerID struct{ name, entity string }
 
 const (
-	// soonEnd is how long before the deadline the page shows a warning. The Prometheus alerts use the same period.
+	// soonEnd is how long before password logins end the page starts to warn. The Prometheus alerts use the same period.
 	soonEnd = 60 * account.Day
-	// The index lists up to maxReaders readers, and collapses all but the first openReaders.
+	// The index lists at most maxReaders password readers. Only openReaders of them are visible until the list is expanded.
 	openReaders, maxReaders = 8, 200
 )
 
@@ -106,7 +106,7 @@ func moveOf(mounts []mountLine, all []row, q query, now time.Time) *move {
 	return &m
 }
 
-// partsOf divides the bar into integrations that are done, those with a password and a working token, and the rest.
+// partsOf divides the progress bar into three groups of integrations: fully migrated, with both password and token, and the rest.
 func partsOf(all, done, both int) []part {
 	var parts []part
 	x := 0.0
@@ -123,7 +123,6 @@ func partsOf(all, done, both int) []part {
 	return parts
 }
 
-// stepLines returns a line for each step that has at least one integration.
 func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	words := map[estate.Step]string{
 		estate.StepEnable:  "These integrations are disabled in Vault.",
@@ -170,7 +169,7 @@ func readerLines(counts map[readerID]int, q query) []readerLine {
 	return lines
 }
 
-// setDeadline sets End, EndTone and NoEnd from the earliest deadline of the mounts.
+// setDeadline sets End, EndTone and NoEnd from the earliest deadline for password logins on any mount.
 func (m *move) setDeadline(mounts []mountLine, read, done bool, now time.Time) {
 	var end time.Time
 	for _, each := range mounts {

@@ -26,7 +26,6 @@ type History interface {
 // historyTimeout limits the wait for the engine, after which the page is served without the history.
 const historyTimeout = 5 * time.Second
 
-// pages answers requests for the status page.
 type pages struct {
 	source    Source
 	history   History
@@ -41,7 +40,7 @@ func New(source Source, history History, log hclog.Logger) http.Handler {
 	return NewAt(source, history, log, time.Now)
 }
 
-// NewAt is like New, but takes the time from now. Tests and screenshots use a fixed time.
+// NewAt is like New, but calls now to get the current time. Tests and screenshots use a fixed time.
 func NewAt(source Source, history History, log hclog.Logger, now func() time.Time) http.Handler {
 	p := &pages{source: source, history: history, log: log, now: now, templates: parseTemplates(), assets: loadAssets()}
 	mux := http.NewServeMux()

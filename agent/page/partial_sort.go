@@ -2,11 +2,11 @@ package page
 
 import "slices"
 
-// fewRows is the length up to which sortBetween sorts a slice instead of partitioning it.
+// fewRows is the maximum length of a slice that sortBetween sorts directly, without partitioning.
 const fewRows = 64
 
-// sortBetween reorders all so that all[from:to] is the same as after a full sort. This is faster when a page shows 50 of 10,000
-// rows. Elements must be distinct. After several unbalanced partitions it falls back to a full sort.
+// sortBetween sorts the slice just enough that all[from:to] is the same as after a full sort. This saves time when a page shows 50
+// of 10,000 rows. Elements must be distinct. After several unbalanced partitions, sortBetween falls back to a full sort.
 func sortBetween[T any](all []T, from, to int, order func(a, z T) int) {
 	for bad := 0; len(all) > fewRows && bad < 8; {
 		at := partition(all, order)

@@ -49,7 +49,7 @@ func columns() []column {
 // severityAttention is the filter value that selects all integrations that need attention.
 const severityAttention = "hand"
 
-// stepOpen is the filter value that selects all integrations whose migration is not finished.
+// stepOpen is the filter value that selects all integrations whose migration to tokens is not finished.
 const stepOpen = "open"
 
 const (
@@ -137,7 +137,6 @@ func (q query) link() string {
 	return "?" + values.Encode() + "#integrations"
 }
 
-// sortText returns the value of the sort parameter.
 func (q query) sortText() string {
 	if q.Down && q.Sort != byUrgency {
 		return descendingTag + string(q.Sort)
@@ -157,7 +156,6 @@ func (q query) at(page int) query {
 	return q
 }
 
-// filtered reports whether any filter is set.
 func (q query) filtered() bool {
 	return q.Text != "" || q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
 }

@@ -50,7 +50,7 @@ func find(s estate.Snapshot, path string) (row, bool) {
 type selection struct {
 	rows  []row
 	total int // the number of matches on all pages
-	page  int // the requested page, limited to the last one
+	page  int // the requested page number, clamped to the last page
 	pages int // at least 1
 }
 
@@ -91,7 +91,7 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
 	}
-	if q.Step != "" { // only this view shows readers
+	if q.Step != "" { // password readers are shown, and so searched, only in the migration view
 		for _, reader := range r.Usage.RecentReaders(now) {
 			fields = append(fields, reader.Name, reader.Entity)
 		}

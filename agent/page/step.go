@@ -80,7 +80,7 @@ func adviceOf(r row, now time.Time, readers int) advice {
 	return n
 }
 
-// signerStep returns the advice to assign a signer that allows the user, or else to create one.
+// signerStep returns advice for an integration without a signer: assign a signer that allows its user, or create such a signer.
 func signerStep(r row) (text, command string) {
 	here := shellQuote(r.mount.Path)
 	for _, signer := range r.mount.Signers {
@@ -91,7 +91,7 @@ func signerStep(r row) (text, command string) {
 			return "The signer " + signer.Name + " can get tokens for its user, but the identity domain does not trust it yet. Import its certificate:",
 				fmt.Sprintf("vault read %s/signers/%s/certificate", here, shellQuote(signer.Name))
 		}
-		if signer.Name == "null" { // vault patch reads this name as no signer
+		if signer.Name == "null" { // "vault patch signer=null" would clear the field
 			return "It has no token yet. The signer null can get tokens for its user. Assign it with vault write.", ""
 		}
 		return "It has no token yet. The signer " + signer.Name + " can get tokens for its user. Assign it:",
@@ -109,8 +109,8 @@ func signerStep(r row) (text, command string) {
 			here, shellQuote(r.Username), shellQuote(hostName(r.ServerURL)))
 }
 
-// literal reports whether vault and a list of patterns both read value as one exact name. To vault, @ starts a file name, a
-// backslash escapes it, and - is standard input.
+// literal reports whether value can be passed to the vault command as one exact allowlist entry. The command treats "@" as a file
+// prefix, a backslash as an escape and "-" as standard input. An allowlist treats "," as a separator and "*" as a wildcard.
 func literal(value string) bool {
 	return value != "-" && !strings.HasPrefix(value, "@") && !strings.ContainsAny(value, `,*\`) && value == strings.TrimSpace(value)
 }

@@ -53,7 +53,7 @@ func talliesOf(all []row, q query) []tally {
 // note counts the integrations with a property that does not affect their severity.
 type note struct{ Count, Text, Link string }
 
-// notesOf counts the integrations that do not rotate yet and those whose roles changed.
+// notesOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.
 func notesOf(all []row, q query) []note {
 	var notes []note
 	for _, kind := range []struct{ keyword, text string }{{keywordRotationOff, "not rotating yet"}, {keywordRoles, "with changed roles"}} {

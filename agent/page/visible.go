@@ -19,7 +19,7 @@ func replaceHidden(page []byte) []byte {
 	}, page)
 }
 
-// containsHidden reports whether page contains a hidden rune. It has a fast path for printable ASCII.
+// containsHidden reports whether page contains a rune that replaceHidden must replace. It has a fast path for printable ASCII.
 func containsHidden(page []byte) bool {
 	for i := 0; i < len(page); {
 		if plain := page[i]; plain >= ' ' && plain < 0x7f || plain == '\n' {
@@ -42,7 +42,7 @@ func hidden(r rune) bool {
 		return false
 	case r < ' ', r >= 0x7f && r < 0xa0: // C0, delete, C1
 		return true
-	case r == 0x061c, r == 0x200e, r == 0x200f: // marks of direction
+	case r == 0x061c, r == 0x200e, r == 0x200f: // directional marks
 		return true
 	case r >= 0x202a && r <= 0x202e, r >= 0x2066 && r <= 0x2069: // embeddings, overrides, isolates
 		return true

@@ -58,7 +58,7 @@ func relative(at, now time.Time) string {
 	return "in " + words
 }
 
-// span formats d in a single unit, rounded down. Small counts use the next smaller unit, so 36 hours do not become "1 day".
+// span formats d in a single unit, rounded down. It avoids a unit that is too coarse: 36 hours is not shown as "1 day".
 func span(d time.Duration) string {
 	units := []struct {
 		length    time.Duration
@@ -87,7 +87,8 @@ type expiry struct {
 	Tone tone
 }
 
-// expiryOf computes the remaining time from now, because the engine does not report a status again as days pass.
+// expiryOf returns the view of the password's expiry. It recomputes the days left, because the engine does not send a new status
+// just because a day has passed.
 func expiryOf(r row, now time.Time) expiry {
 	if r.Access == account.AccessToken {
 		return expiry{Word: "no password", Tone: toneQuiet}

@@ -114,7 +114,7 @@ func verdictWords(r row) string {
 	return "The engine reports the state " + string(r.State) + ", which this version of the agent does not know."
 }
 
-// reasonWords returns a sentence for a reason that its state describes poorly, and otherwise "".
+// reasonWords returns a sentence specific to the reason, or "" if the general sentence for the state is good enough.
 func reasonWords(reason account.Reason) string {
 	switch reason { //nolint:exhaustive // the state describes the others
 	case account.ReasonDisabled:
@@ -233,7 +233,7 @@ func kindWords(k account.EventKind) string {
 	return humanize(string(k))
 }
 
-// stateTone returns the tone of a state whose severity is unknown, as in the history.
+// stateTone returns the tone of a state when no severity is available, as for history events.
 func stateTone(s account.State) tone {
 	switch s {
 	case account.StateUnresolved, account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected,

@@ -30,7 +30,7 @@ Exit code:
   2  no entry succeeded
   3  the command did not start, and changed nothing`
 
-// operatorHelp ends the help of each command that changes a selection.
+// operatorHelp is the last part of the help text of each command that changes the selected integrations.
 const operatorHelp = "\n\nThe command needs an operator's token (deploy/policies/operator.hcl).\n\n" + selectionHelp + "\n\n" + bulkHelp
 
 // selectionFlags adds the selection flags to cmd. The caller sets Names from the arguments.
@@ -45,7 +45,6 @@ func selectionFlags(cmd *cobra.Command, selection *fleet.Selection) {
 	cmd.ValidArgsFunction = cobra.NoFileCompletions
 }
 
-// dryRunFlag adds --dry-run to cmd.
 func (s *settings) dryRunFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "show what would happen, without a change or a login to Oracle")
 }
@@ -73,7 +72,7 @@ func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connecti
 	}, report.ExitCode())
 }
 
-// runTasks runs tasks within the limits of the mounts, and shows progress on a terminal.
+// runTasks runs tasks within the mounts' concurrency limits, and shows progress on a terminal.
 func (c *connection) runTasks(ctx context.Context, tasks []fleet.Task) []fleet.Result {
 	bar := c.progress(len(tasks))
 	defer bar.End()
@@ -109,7 +108,7 @@ type targets struct {
 	selected []estate.Status
 }
 
-// vaultTime returns the time of the selection on Vault's clock.
+// vaultTime returns the time at which the statuses were read, by Vault's clock.
 func (t targets) vaultTime() time.Time { return t.all.Mounts[len(t.all.Mounts)-1].Generated }
 
 func (t targets) String() string {
@@ -120,7 +119,7 @@ func (t targets) String() string {
 	return fleet.Abbreviate(names)
 }
 
-// selectionWork is the part of a bulk command that follows the selection. An error means that it changed nothing.
+// selectionWork does a bulk command's work on the selected integrations. It returns an error only if it changed nothing.
 type selectionWork func(context.Context, *connection, targets) ([]fleet.Result, error)
 
 // onSelection returns the RunE function of a bulk command that acts on a selection.

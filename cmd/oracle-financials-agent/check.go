@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// checkTime is the default time limit of check.
+// checkTime is the default time limit of the check command.
 const checkTime = 15 * time.Minute
 
 func checkCommand(s *settings) *cobra.Command {
@@ -55,7 +55,7 @@ The time limit is 15 minutes, or the value of --timeout.`,
 	return cmd
 }
 
-// checkTargets returns the integrations to check. Exact names do not need the permission to read the report.
+// checkTargets returns the integrations to check. For exact names it skips the report, so the token needs no access to that path.
 func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection) (output.Estate, error) {
 	if !selection.OnlyNames() {
 		return c.readSelected(ctx, selection)

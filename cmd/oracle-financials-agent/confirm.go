@@ -17,13 +17,12 @@ import (
 
 var errDeclined = errors.New("you did not enter yes")
 
-// confirmFlags adds --yes and --dry-run to cmd.
 func (s *settings) confirmFlags(cmd *cobra.Command) {
 	s.dryRunFlag(cmd)
 	cmd.Flags().BoolVarP(&s.yes, "yes", "y", false, "do not ask for confirmation")
 }
 
-// confirm asks a question on the terminal, unless --yes or --dry-run is set. The verb completes "nothing was" in its errors.
+// confirm asks a question on the terminal, unless --yes or --dry-run is set. Errors use verb as in "nothing was rotated".
 func (s *settings) confirm(ctx context.Context, question, verb string) error {
 	if s.yes || s.dryRun {
 		return nil
@@ -33,7 +32,7 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 	}
 	fmt.Fprintf(s.proc.err, "%s Enter yes to confirm: ", output.Line(question))
 	confirmed := make(chan bool, 1)
-	go func() { // Ctrl-C ends ctx, but not the read
+	go func() { // read in a goroutine, because Ctrl-C cancels ctx but does not interrupt the read
 		line, err := bufio.NewReader(s.proc.in).ReadString('\n')
 		confirmed <- err == nil && strings.EqualFold(strings.TrimSpace(line), "yes")
 	}()
@@ -54,7 +53,7 @@ func (c *connection) confirmRotations(ctx context.Context, t targets, before, qu
 		err = c.confirm(ctx, question+" "+t.String()+"?", "rotated")
 	}
 	if err == nil && !c.dryRun {
-		if before == "now" { // printed first, so that it is known even if the process is killed
+		if before == "now" { // print the cutoff before rotating, so that the user has it even if the process is killed
 			c.warn("To continue this run later without rotating anything twice, use --before %s", cutoff.UTC().Format(time.RFC3339))
 		}
 		fleet.WaitPast(ctx, cutoff, t.vaultTime())

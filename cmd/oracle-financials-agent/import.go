@@ -100,7 +100,7 @@ func importPairs(flag string, args []string) (map[string]string, error) {
 	return pairs, nil
 }
 
-// importDefaults parses the arguments of --set. Only ca_cert can name a file, because an owner may well start with @.
+// importDefaults parses the arguments of --set. Only ca_cert supports @FILE, because values such as owner may start with "@".
 func importDefaults(args []string) (map[string]string, error) {
 	values, err := importPairs("--set", args)
 	path, isFile := strings.CutPrefix(values["ca_cert"], "@")
@@ -116,7 +116,7 @@ func importDefaults(args []string) (map[string]string, error) {
 	return values, err
 }
 
-// openError omits the path, which could be a secret in the wrong argument.
+// openError describes a failure to open a file. It omits the path, which could be a secret passed as the wrong argument.
 func openError(what string, err error) error {
 	if pathErr, ok := errors.AsType[*fs.PathError](err); ok {
 		err = pathErr.Err
@@ -133,7 +133,7 @@ func (s *settings) readCSV(ctx context.Context, path string, options importer.Op
 		}
 		defer func() { _ = file.Close() }()
 	}
-	// A read of standard input cannot be cancelled, so the pipe lets an interrupt end the wait.
+	// A read of standard input cannot be cancelled. Read through a pipe instead, which is closed when ctx ends.
 	r, w := io.Pipe()
 	defer func() { _ = r.Close() }()
 	defer context.AfterFunc(ctx, func() { w.CloseWithError(context.Cause(ctx)) })()

@@ -24,7 +24,7 @@ type notifyingAgent struct {
 	log      hclog.Logger
 
 	mu      sync.Mutex
-	targets []notify.To // reused while their settings are unchanged, because a receiver may keep state
+	targets []notify.To // kept across reloads if their settings are unchanged, because a receiver may have state
 }
 
 func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, error) {
@@ -51,7 +51,7 @@ func diskOf(dir string) notify.Disk {
 // reconfigure switches the notifier to the receivers of a new configuration.
 func (a *notifyingAgent) reconfigure(c config.Config) {
 	to, err := a.receivers(c)
-	if err != nil { // only for an unknown type, which validation rejects
+	if err != nil { // happens only for an unknown receiver type, which validation rejects
 		a.log.Error("the receivers were not changed", "error", err)
 		return
 	}
@@ -86,7 +86,7 @@ func (a *notifyingAgent) known(settings config.Receiver) (notify.To, bool) {
 	return notify.To{}, false
 }
 
-// link returns the URL of an integration's page, or of the overview for any other subject. It returns "" without external_url.
+// link returns the URL of an integration's page, or of the index if name is not an integration. It returns "" without external_url.
 func (a *notifyingAgent) link(mount, name string) string {
 	base := a.Config().ExternalURL
 	switch {

@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/receiver"
 )
 
-// testTime is the default time limit of notify test, which tries all receivers concurrently.
+// testTime is the default time limit of the "notify test" command, which tries all receivers concurrently.
 const testTime = 40 * time.Second
 
 func notifyCommand(s *settings) *cobra.Command {

@@ -16,7 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/proxy"
 )
 
-// firstReadTime limits the first read of the credential, which reveals a wrong configuration at startup.
+// firstReadTime is the timeout for a proxy's first read of its credential. That read detects a wrong configuration at startup.
 const firstReadTime = time.Minute
 
 func proxyCommand(s *settings) *cobra.Command {
@@ -165,7 +165,7 @@ func openProxies(
 	return parts, nil
 }
 
-// untilReady retries the first read for firstReadTime, because the daemon may not have logged in to Vault yet.
+// untilReady retries server.Ready for up to firstReadTime, because the daemon may not have logged in to Vault yet.
 func untilReady(ctx context.Context, server *proxy.Server) error {
 	first, cancel := context.WithTimeout(ctx, firstReadTime)
 	defer cancel()

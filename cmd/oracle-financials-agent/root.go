@@ -139,7 +139,6 @@ func flagError(cmd *cobra.Command, err error) error {
 	return fmt.Errorf("%s: see %s --help", sentence, cmd.CommandPath())
 }
 
-// expectedValue describes the values that a flag accepts.
 func expectedValue(flag *pflag.Flag) string {
 	if flag.Value.Type() == "duration" {
 		return "duration, such as 90s or 15m"

@@ -18,8 +18,8 @@ import (
 const (
 	// rotateTime is the default time limit for the rotation of one named integration.
 	rotateTime = 5 * time.Minute
-	// recentRotation is the default age of the cutoff for a selection. Without a cutoff, repeating an interrupted command would
-	// rotate pairs twice, which ends the password that applications still use.
+	// recentRotation sets the default for --before: a bulk rotation skips integrations rotated within this period. Otherwise,
+	// repeating an interrupted command would rotate a pair twice and invalidate the password that applications still use.
 	recentRotation = 12 * time.Hour
 )
 
@@ -105,7 +105,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 	return c.showWithCode(shown, rotateCode(result))
 }
 
-// explainLostResponse adds to a network error that the rotation may have started.
+// explainLostResponse wraps a network error with a warning that the rotation may have started anyway.
 func explainLostResponse(name once.Name, err error) error {
 	if engine.IsKind(err, engine.Unreachable) {
 		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again", err, program, name.Mount, name.Name)

@@ -22,13 +22,14 @@ func (l *sessionReader) ReadWithContext(ctx context.Context, path string) (*api.
 	return l.ReadWithDataWithContext(ctx, path, nil)
 }
 
-// ReadWithDataWithContext reads with query parameters, which package client uses to request a minimum token lifetime.
+// ReadWithDataWithContext reads with query parameters, which the client package uses to request a minimum token lifetime.
 func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error) {
 	session := l.session.Load()
 	vault, err := session.Client()
 	var failure *login.Failure
 	if errors.As(err, &failure) && (failure.Reason == login.Refused || failure.Reason == login.Unready) {
-		// A refused login means that access was withdrawn. Report a 403, because the proxy keeps working during an outage.
+		// A refused Vault login means that access was withdrawn. Report it as a 403 so that the proxy stops using its cached
+		// credential. The proxy would take a plain error for an outage and keep working.
 		return nil, vaultError{failure.Text, &api.ResponseError{StatusCode: http.StatusForbidden}}
 	}
 	if err != nil {
@@ -45,7 +46,7 @@ func (l *sessionReader) ReadWithDataWithContext(ctx context.Context, path string
 	return answer, nil
 }
 
-// vaultError is a one-sentence error. It wraps Vault's response, whose status code package client inspects.
+// vaultError is an error with a one-sentence message. It wraps Vault's error so that the client package can read the status code.
 type vaultError struct {
 	text  string
 	cause error

@@ -102,7 +102,6 @@ func (s *settings) load() (config.Config, error) {
 
 func (s *settings) format() (output.Format, error) { return output.ParseFormat(s.output) }
 
-// logger returns a logger that writes to standard error.
 func (s *settings) logger(c config.Config) hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{
 		Name: program, Level: hclog.LevelFromString(c.LogLevel), Output: s.proc.err, JSONFormat: c.LogFormat == "json",
@@ -166,7 +165,6 @@ func (c *connection) names(ctx context.Context, texts []string) ([]once.Name, er
 	return once.Resolve(ctx, c.engine, c.config.Mounts, texts)
 }
 
-// warn prints one line to standard error.
 func (s *settings) warn(format string, args ...any) {
 	fmt.Fprintln(s.proc.err, output.Line(fmt.Sprintf(format, args...)))
 }

@@ -58,7 +58,6 @@ func (c *connection) showWithCode(shown output.Estate, code int) error {
 	return finish(c.proc.out, func(w io.Writer) error { return shown.Write(w, c.format, style(w, c.proc.environ)) }, code)
 }
 
-// printFaults prints the failed requests to standard error.
 func (c *connection) printFaults(faults []output.Fault) {
 	for _, fault := range faults {
 		where := fault.Mount

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// statusTime is the default time limit of status.
+// statusTime is the default time limit of the status command.
 const statusTime = time.Minute
 
 func statusCommand(s *settings) *cobra.Command {

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// sweepTime is the default time limit of sweep.
+	// sweepTime is the default time limit of the sweep command.
 	sweepTime = 15 * time.Minute
 	// reportTime is the additional time for reading the statuses after a sweep.
 	reportTime = time.Minute

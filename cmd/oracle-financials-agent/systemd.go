@@ -46,7 +46,6 @@ func (s systemd) watch(ctx context.Context, healthy func() bool) {
 	}
 }
 
-// reloadOn reloads the configuration at each signal.
 func (s systemd) reloadOn(ctx context.Context, signals <-chan os.Signal, reload func() error) {
 	for {
 		select {

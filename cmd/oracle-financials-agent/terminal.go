@@ -34,7 +34,7 @@ func terminalWidth(w io.Writer) (width int, terminal bool) {
 	return width, true
 }
 
-// progress returns a progress bar, or nil unless standard error is a terminal and the format is text.
+// progress returns a progress bar if standard error is a terminal and the format is text. Otherwise it returns nil.
 func (c *connection) progress(total int) *output.Progress {
 	width, terminal := terminalWidth(c.proc.err)
 	if !terminal || c.format != output.Text || c.proc.environ("TERM") == "dumb" {

@@ -44,11 +44,11 @@ does not connect to Vault. Exit code: 0, or 3 if there is an error.`,
 	}
 }
 
-// fileHasNoEffect reports whether the configuration is the same without its file, as it is when a template rendered nothing.
+// fileHasNoEffect reports whether the configuration file changes no setting. That happens if a template produced an empty file.
 func (s *settings) fileHasNoEffect() bool {
 	encode := func(path string) string {
-		loaded, _ := config.Load(path, func(string) string { return "" }) // validate has reported any error
-		text, _ := json.Marshal(loaded)                                   // leaves out the origin of each value
+		loaded, _ := config.Load(path, func(string) string { return "" }) // the caller has already checked that the file loads
+		text, _ := json.Marshal(loaded)                                   // compare as JSON, which omits where each value came from
 		return string(text)
 	}
 	return encode(s.config) == encode("")

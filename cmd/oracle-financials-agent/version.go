@@ -22,7 +22,7 @@ func buildVersion() output.Version {
 	v := output.Version{Name: program, Version: version, Commit: commit, BuildTime: buildTime, Go: runtime.Version()}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-			v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1) // as in package plugin
+			v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1) // rewrite Go's pseudo-version as the plugin does
 		}
 		for _, setting := range info.Settings {
 			switch {
