@@ -12,7 +12,7 @@ import (
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
 var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: ask an administrator to add it")
 
-// allowsIntegration compares names with regard to case, as Vault's policies do. An empty list allows every name.
+// allowsIntegration matches the name case-sensitively, as Vault's policies do. An empty list allows every name.
 func allowsIntegration(patterns []string, name string) error {
 	if len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return glob.Glob(pattern, name) }) {
 		return nil
@@ -20,12 +20,12 @@ func allowsIntegration(patterns []string, name string) error {
 	return ErrIntegrationNotAllowed
 }
 
-// servesHost reports whether hosts has the exact address, or a pattern for its host on any port.
+// servesHost reports whether hosts lists the URL's exact host and port, or has a pattern that matches its host on any port.
 func servesHost(hosts []string, serverURL string) bool {
 	return listsAddress(hosts, serverURL) || oracle.HostAllowed(hosts, serverURL)
 }
 
-// listsAddress reports whether hosts has the exact address, with its port unless that is 443.
+// listsAddress reports whether hosts lists the URL's exact host and port. Port 443 is left out.
 func listsAddress(hosts []string, serverURL string) bool {
 	address := oracle.Host(serverURL)
 	return slices.ContainsFunc(hosts, func(host string) bool { return host == address || "["+host+"]" == address })

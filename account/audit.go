@@ -46,32 +46,32 @@ type AuditEvent struct {
 	Account           string        `json:"account,omitempty"`
 	ServerURL         string        `json:"server_url,omitempty"`
 	CredentialVersion int           `json:"credential_version,omitempty"`
-	Alias             string        `json:"alias,omitempty"`  // of a signer's certificate
+	Alias             string        `json:"alias,omitempty"`  // the alias of a signer's certificate
 	Fields            []string      `json:"fields,omitempty"` // the names of the changed fields
 	RolesAdded        []string      `json:"roles_added,omitempty"`
 	RolesRemoved      []string      `json:"roles_removed,omitempty"`
 	Before            PasswordFacts `json:"before,omitzero"`
 }
 
-// PasswordFacts describe an integration's password and its limits just before an event. They show whether a password that is
-// gone complied with its policy. The event of a policy has only the name and the limits.
+// PasswordFacts describe an integration's password and its policy's limits just before an event, so that compliance can still be
+// judged after the password is replaced. An event about a policy sets only the policy's name and limits.
 type PasswordFacts struct {
 	RotationSchedule
 	Policy         string    `json:"policy"`
 	MaxAgeSeconds  int64     `json:"password_max_age"`
-	DirectoryLimit bool      `json:"directory_limit,omitempty"`  // MaxAgeSeconds is the directory's, not the policy's
-	SetTime        time.Time `json:"password_set_time,omitzero"` // the older password of a pair; zero without a password
+	DirectoryLimit bool      `json:"directory_limit,omitempty"`  // MaxAgeSeconds comes from the directory, not the policy
+	SetTime        time.Time `json:"password_set_time,omitzero"` // for a pair, the earlier of the two times; zero without a password
 	SetSource      string    `json:"password_set_source,omitempty"`
 }
 
-// A RotationSchedule is the part of a policy that demands rotations, in the units of the API.
+// A RotationSchedule holds the fields of a policy that schedule rotations, in the units of the API.
 type RotationSchedule struct {
 	Period int64  `json:"rotation_period,omitempty"` // in seconds
 	Cron   string `json:"rotation_schedule,omitempty"`
 	Window int64  `json:"rotation_window,omitempty"` // in seconds
 }
 
-// Limits returns the facts that come from a policy.
+// Limits returns PasswordFacts with only the policy's name, maximum password age and rotation schedule set.
 func (p Policy) Limits(name string) PasswordFacts {
 	return PasswordFacts{
 		Policy: name, MaxAgeSeconds: int64(p.PasswordMaxAge / time.Second),
@@ -79,8 +79,8 @@ func (p Policy) Limits(name string) PasswordFacts {
 	}
 }
 
-// RotationResult returns the result and the user of a reported step from before to after. side is the account that the step
-// verified. The result is empty if an operator only named a password outside a rotation.
+// RotationResult returns the result and user name to audit when a credential changes from before to after. The side argument is
+// the account whose login was tested. The result is empty if an operator only chose a password while no rotation was running.
 func RotationResult(before, after Credential, side Side, failed bool) (result AuditResult, username string) {
 	from, to := before.Progress.InPhase(), after.Progress.InPhase()
 	username = before.Rotating().Username
@@ -94,7 +94,7 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 	case ended:
 		return ResultRotated, username
 	}
-	// Oracle may set a password after its rotation has ended.
+	// Oracle may apply a password change late, after the rotation has ended. That also counts as a rotation.
 	old, next := before.Side(side), after.Side(side)
 	if next.Own && next.SetByUs && !next.Stored.Equal(old.Stored) {
 		return ResultRotated, next.Username
@@ -112,11 +112,11 @@ type RolesChange struct {
 
 // Roles holds the last known roles of an integration's users, and their last change.
 type Roles struct {
-	ByUser     map[ID][]string `json:"by_user,omitempty"` // the IDs have no address, so that they survive a pod's move
+	ByUser     map[ID][]string `json:"by_user,omitempty"` // the IDs omit the host, so they stay valid if the pod's URL changes
 	LastChange *RolesChange    `json:"last_change,omitempty"`
 }
 
-// Observed returns r updated from the directory's last reports in s, and the changes. A user's first report is no change.
+// Observed updates r with the roles that the directory last reported, and lists the changes. A user's initial roles are not listed.
 func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
 	next.LastChange = r.LastChange
 	for user := &s; user != nil; user = user.Standby {
@@ -139,7 +139,6 @@ func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesC
 	return next, changes
 }
 
-// difference returns the elements of a that b lacks.
 func difference(a, b []string) []string {
 	return slices.DeleteFunc(slices.Clone(a), func(s string) bool { return slices.Contains(b, s) })
 }

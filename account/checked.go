@@ -29,7 +29,7 @@ func (v Verification) LoggedIn() time.Time {
 	return v.Began
 }
 
-// Barred reports whether the stored password may be outdated, in which case only the account's rotation may log in.
+// Barred reports whether an unfinished rotation may have replaced this account's password. If so, only that rotation may log in.
 func (s Snapshot) Barred() bool {
 	r := s.Integration.Rotation
 	return r.Open() && r.Pair == r.Standby
@@ -48,8 +48,8 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 	return r
 }
 
-// AcceptedElsewhere returns the record after a discarded write showed that the stored password works. It does not update the
-// verdict. A check of the modules becomes due at once.
+// AcceptedElsewhere returns the record after the stored password logged in while verifying a write that was then discarded. It
+// makes a check of the modules due at once. It does not update the verdict.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	r.Login, r.LastSuccess, r.Failures, r.Cause, r.CauseDetail = LoginAccepted, now, 0, "", ""
@@ -158,5 +158,5 @@ type Verification struct {
 	Asked             bool            // the directory was asked before the login
 	DirectoryAnswered bool            // the directory answered
 	Began             time.Time       // just before the login was sent
-	Foreign           int             // refused logins by other clients, as the directory counted them before this login
+	Foreign           int             // the directory's count of failed logins by other clients, before this login
 }

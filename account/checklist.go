@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Mark is one item's result.
+// Mark is the result of one checklist item.
 type Mark string
 
 // The marks.
@@ -22,13 +22,13 @@ type Checklist struct {
 	AccountActive, RoleAssigned, RESTPrivilege, APITested, ModulesAccessible, BaseURLConfirmed Mark
 }
 
-// ChecklistOf returns the checklist. Items without evidence stay unknown.
+// ChecklistOf returns an integration's checklist. An item is Unknown unless a login or a directory lookup has decided it.
 func ChecklistOf(s Snapshot) Checklist {
 	r := s.Current()
 	list := Checklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
 	switch r.Login {
 	case LoginRefused:
-		list.APITested = Fail // any server can answer 401, so the address is not confirmed
+		list.APITested = Fail // any server can answer 401, so BaseURLConfirmed stays Unknown
 	case LoginAccepted:
 		list.AccountActive, list.BaseURLConfirmed = Pass, Pass
 		list.fromModules(r)
@@ -41,11 +41,11 @@ func ChecklistOf(s Snapshot) Checklist {
 	return list
 }
 
-// integrationRole is Oracle's Financial Integration Specialist job role (security reference for Financials). Other roles can grant
-// the same privileges, so a user without this one is judged by the modules' responses.
+// integrationRole is Oracle's Financial Integration Specialist job role (security reference for Financials). Other roles can
+// grant the same privileges, so if a user lacks this role, the modules' responses decide the RoleAssigned item.
 const integrationRole = "financial integration specialist"
 
-// fromDirectory updates the items for which a directory has better evidence than a login.
+// fromDirectory updates the items that a directory lookup answers more reliably than a login.
 func (list *Checklist) fromDirectory(s Snapshot) {
 	status, fresh := s.Ledger.Evidence()
 	if !fresh {
@@ -66,7 +66,7 @@ func (list *Checklist) fromDirectory(s Snapshot) {
 	}
 }
 
-// isIntegrationRole reports whether role is that role's name or code (ORA_…_FINANCIAL_INTEGRATION_SPECIALIST_JOB).
+// isIntegrationRole matches integrationRole by its display name or its code (ORA_…_FINANCIAL_INTEGRATION_SPECIALIST_JOB).
 func isIntegrationRole(role string) bool {
 	return strings.Contains(strings.ToLower(strings.ReplaceAll(role, "_", " ")), integrationRole)
 }

@@ -23,7 +23,7 @@ type Owner struct {
 	Name string
 }
 
-// Method is how an owner's password is set.
+// Method is how a rotation sets the new password in Oracle.
 type Method string
 
 // The methods.
@@ -36,29 +36,29 @@ const (
 // Side names an account of a pair.
 type Side string
 
-// The sides. Without a pair there is only the current one.
+// The sides of a pair. An integration with a single account has only SideCurrent.
 const (
 	SideCurrent Side = "current"
 	SideStandby Side = "standby"
 )
 
-// Rotations is an owner's stored rotation state, apart from its passwords and the rotation in progress.
+// Rotations is the state that an integration or directory stores between rotations. It holds no passwords.
 type Rotations struct {
 	// Revision counts changes of passwords and phase, to detect concurrent writes.
 	Revision int64 `json:"step,omitempty"`
-	// VerifiedBy is the SetBy value of a rotation that a login verified, or empty if there was none.
+	// VerifiedBy is the Credential.SetBy of the last rotation whose new password logged in, or empty if there was none.
 	VerifiedBy string `json:"proven_by,omitempty"`
 	Retry      Retry  `json:"retry,omitzero"`
-	KeptWait   Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with kept passwords
-	// LastRotation is the time of the last promotion. LastError is why the last attempt failed; a promotion clears it.
+	KeptWait   Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
+	// LastRotation is when a rotation last replaced the password. LastError is why the last attempt failed; a success clears it.
 	LastRotation    time.Time `json:"last,omitzero"`
 	LastError       Failure   `json:"error,omitempty"`
 	LastErrorDetail string    `json:"error_detail,omitempty"`
-	// LastLoginRevision is the highest revision given so far.
+	// LastLoginRevision is the highest LoginRevision assigned to either account so far.
 	LastLoginRevision int64 `json:"basis_made,omitempty"`
 }
 
-// A Credential holds an owner's stored passwords and the context needed to rotate them.
+// A Credential holds the stored passwords of an integration or directory, and the context needed to rotate them.
 type Credential struct {
 	Owner    Owner
 	ID       string
@@ -69,10 +69,10 @@ type Credential struct {
 
 	// The fields below are filled in on each load and never stored.
 	Method          Method
-	SetBy           string // identifies the directory and address that set the password
-	Shared          bool   // another owner in this mount logs in as the same user
+	SetBy           string // identifies the directory and URL through which the password is set
+	Shared          bool   // another integration or directory in this mount logs in as the same user
 	Policy          Policy
-	Ledger          Ledger      // the rotating account's ledger before this operation, on which the last status was based
+	Ledger          Ledger      // the ledger of the account being rotated, as it was when the last status was computed
 	Integration     Integration // describes the account being rotated; zero if the owner is a directory
 	Directory       Directory   // zero if the owner is an integration
 	DirectoryLogin  oracle.Directory
@@ -100,7 +100,7 @@ func (c *Credential) Side(side Side) *Passwords {
 	return &c.Current
 }
 
-// Served returns the stored password of one of the owner's users.
+// Served returns the stored password of the standby account if it has this user name, and of the current account otherwise.
 func (c Credential) Served(username string) secret.Value {
 	if c.Standby != nil && c.Standby.Username == username {
 		return c.Standby.Stored
@@ -111,7 +111,7 @@ func (c Credential) Served(username string) secret.Value {
 // Account returns the ID of the account that the passwords belong to.
 func (c Credential) Account(p Passwords) ID { return IDOf(p.Username, c.ServerURL) }
 
-// Subject returns the subject that a login with the stored password verifies.
+// Subject returns the ID and revision under which logins with p's stored password are recorded.
 func (c Credential) Subject(p Passwords) Subject {
 	return Subject{IntegrationID: c.ID, LoginRevision: p.LoginRevision}
 }
@@ -172,8 +172,8 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 // verifiedOnce reports whether a login has ever verified a password set by the current method.
 func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.VerifiedBy == c.SetBy }
 
-// Awaited reports whether a client lacks a working password until the new one is verified. Applications do if no rotation was ever
-// verified, because they still read the old password. A directory cannot be used at all in the meantime.
+// Awaited reports whether anyone is left without a working password until the new password is verified. A directory is unusable
+// during that time. Applications of a single account still read the old password, unless an earlier rotation was verified.
 func (c Credential) Awaited() bool {
 	return c.Owner.Kind == OwnerDirectory || c.Standby == nil && !c.verifiedOnce()
 }
@@ -193,15 +193,14 @@ func (c Credential) Rebased(now time.Time) Credential {
 	return c
 }
 
-// swap makes the standby of a pair the current account.
 func (c *Credential) swap() {
 	if c.Standby != nil {
 		c.Current, *c.Standby = *c.Standby, c.Current
 	}
 }
 
-// Unverified returns the credential after Oracle acknowledged a password that no login has verified. The password is served only if
-// an earlier rotation was verified, because the pod might not use this directory. A pair never needs to serve it.
+// Unverified returns the credential after Oracle confirmed a new password that has not logged in yet. Applications get the new
+// password only if an earlier rotation proved that the pod uses this directory. With a pair, they keep using the other account.
 func (c Credential) Unverified(refused bool, now time.Time) Credential {
 	c = c.Cloned()
 	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
@@ -242,7 +241,7 @@ func (c Credential) Failed(why Failure, detail string, jitter float64, now time.
 	return c
 }
 
-// Waits postpones a rotation in progress that could not be settled now.
+// Waits schedules another attempt, with backoff, to find out which password is valid after an unfinished rotation.
 func (c Credential) Waits(jitter float64, now time.Time) Credential {
 	c.Progress.Wait = c.Progress.Wait.Failed(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() { // no later than the next scheduled check
@@ -251,7 +250,7 @@ func (c Credential) Waits(jitter float64, now time.Time) Credential {
 	return c
 }
 
-// CandidatesPostponed postpones the next login with a kept password.
+// CandidatesPostponed delays the next login with a candidate password, at most until the next scheduled check.
 func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credential {
 	c.KeptWait = c.KeptWait.Failed(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
@@ -260,7 +259,7 @@ func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credentia
 	return c
 }
 
-// Stated stores a password that an operator named and a login verified. The previous password may still be needed.
+// Stated stores a candidate or an operator's chosen password after it has logged in. The old password is retained as a fallback.
 func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	c = c.Cloned()
 	if c.Rotating() == c.Side(side) {
@@ -286,7 +285,7 @@ func (c Credential) Watcher() string {
 	return c.Integration.DirectoryID
 }
 
-// OwnDirectoryLogin returns the pod's own directory with the login of the user being rotated.
+// OwnDirectoryLogin returns the settings for calling the pod's built-in directory as the user whose password is being rotated.
 func (c Credential) OwnDirectoryLogin() oracle.Directory {
 	passwords := *c.Rotating()
 	return oracle.Directory{

@@ -20,20 +20,20 @@ type Directory struct {
 	LoginRevision int64
 	Kind          oracle.DirectoryKind
 	URL           string
-	User          string      // its own user, or its OAuth client's ID
-	Fingerprint   Fingerprint // of the password or client secret; empty if that was not loaded
+	User          string      // the user name or OAuth client ID with which the engine logs in
+	Fingerprint   Fingerprint // hash of the password or client secret; empty if the secret was not loaded
 	Written       bool        // the secret comes from the current write and is not stored yet
-	// WatchedBy is the ID of the directory named by an integration with the same user, if any. That directory's observations also
-	// restrict this directory's logins.
+	// WatchedBy is set if an integration also logs in as User. It is the ID of that integration's directory, whose reports about
+	// User (a lock, for example) can block this directory's logins too.
 	WatchedBy             string
-	Phase                 Phase // of the rotation of its own password
+	Phase                 Phase // the rotation phase of User's password
 	Rotating              bool  // a rotation has not yet determined which password is valid
 	RotatingSince         time.Time
-	Password              PasswordAge // of a fusion directory
-	PasswordsMayHaveEnded bool        // password_end_date has passed, or an integration of its pod reports the end
+	Password              PasswordAge // when User's password expires; only for a fusion directory
+	PasswordsMayHaveEnded bool        // password_end_date has passed, or an integration on this pod found that password logins ended
 	ProbeUser             string      // the user to look up when verifying the directory
 	AllowedUsernames      []string    // globs
-	AllowedServerHosts    []string    // host patterns, or exact addresses with a port
+	AllowedServerHosts    []string    // host patterns, or exact host:port values
 	AllowedIntegrations   []string    // patterns; an empty list allows all
 }
 
@@ -74,7 +74,7 @@ func (d Directory) Serves(integration, username, serverURL string) error {
 	return cmp.Or(allowsIntegration(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
 }
 
-// matchesAny compares without regard to case, as Oracle does.
+// matchesAny matches the user name case-insensitively, as Oracle does.
 func matchesAny(globs []string, username string) bool {
 	for _, pattern := range globs {
 		if glob.Glob(folded(pattern), folded(username)) {
@@ -103,11 +103,11 @@ type Health struct {
 	State         DirectoryState `json:"state"`
 	Since         time.Time      `json:"since,omitzero"`
 	LastSuccess   time.Time      `json:"last_success,omitzero"`
-	Checked       time.Time      `json:"-"` // the last request of this process
+	Checked       time.Time      `json:"-"` // when this process last queried the directory
 	Detail        string         `json:"detail,omitempty"`
 }
 
-// directoryHealthInterval is how often the time of the last success is stored. The time is informational and not worth a write per lookup.
+// directoryHealthInterval is how often Health.LastSuccess is stored. The field is informational and not worth a write per lookup.
 const directoryHealthInterval = 5 * time.Minute
 
 // After returns the health after a lookup, and reports whether the change is worth storing.
@@ -147,7 +147,7 @@ type DirectoryStatus struct {
 	LastSuccess time.Time
 	HeldSince   time.Time
 	Message     string
-	more        string // extra text for the message about a hold
+	more        string // appended to Message while the lockout guard blocks logins
 }
 
 // DirectoryStatusOf returns the status of a directory.

@@ -10,7 +10,7 @@
 //	directory        a service that looks up a pod's users and sets their passwords       Directory
 //	observation      a directory's report about a user at one time                        Observation
 //	ledger           an account's logins that Oracle may count towards a lock             Ledger
-//	charge           one of those logins                                                  Charge
+//	charge           one login in the ledger                                              Charge
 //	guard            the rules that decide whether a login may be sent                    Allow
 //	hold             the time after a refusal in which the engine does not log in         HoldOf
 //	ping             a request without a password, to see whether a pod answers           Decision.Ping
@@ -29,7 +29,7 @@
 //	settle           to find out which password is valid after an unfinished rotation     Snapshot.ResumeAt
 //	revision         a counter that detects concurrent changes and outdated results       Rotations.Revision, Subject
 //	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
-//	move             an administrator's approval of a pod's new address or CA             store.Move
+//	move             an administrator's approval of a pod's new URL or CA                 store.Move
 //	retirement       the removal of the password of an integration whose tokens work      Integration.NoPassword
 //
 // # Phases of a rotation
@@ -41,7 +41,7 @@
 //	prepared   -> idle         the rotation failed before anything was sent
 //	sent       -> idle         Oracle refused the change, or a login showed which password is valid; without an answer, the
 //	                           logins wait for the request's deadline
-//	sent       -> unverified   Oracle confirmed the change, but no login has; see Credential.Unverified for what is served
+//	sent       -> unverified   Oracle confirmed the change, but the new password has not logged in; see Credential.Unverified
 //	sent       -> unresolved   no login can tell which password is valid, so an operator has to name it
 //	unverified -> idle         a later login verified the new password, or Oracle refused it again
 //

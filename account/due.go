@@ -10,7 +10,7 @@ import (
 func (s Snapshot) Due(now time.Time) (Action, time.Time) {
 	if s.Integration.Rotation.Phase != PhaseIdle && s.Integration.Rotation.Phase != "" {
 		resume, check := s.ResumeAt(now), s.TokenDueAt(now)
-		if s.Standby != nil { // applications read the other account
+		if s.Standby != nil { // only the standby is being rotated, so checks of the current account continue
 			check = s.DueAt(now)
 		}
 		if !check.IsZero() && (resume.IsZero() || check.Before(resume)) {
@@ -42,7 +42,7 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	return s.beginsAt(now)
 }
 
-// keptAt returns when to try a kept password of either account, or zero if no attempt is due.
+// keptAt returns when to try logging in with a candidate password of either account, or zero if no attempt is due.
 func (s Snapshot) keptAt(now time.Time) time.Time {
 	if !s.keptDue(now) && (s.Standby == nil || !s.Standby.keptDue(now)) {
 		return time.Time{}
@@ -53,8 +53,8 @@ func (s Snapshot) keptAt(now time.Time) time.Time {
 	return now
 }
 
-// beginsAt returns when the sweep starts a scheduled rotation. If the account has a charge or the directory shows that logins would
-// fail, the rotation waits until a check clears that.
+// beginsAt returns when the sweep starts a scheduled rotation. It returns zero while the account has failed logins on record or
+// the directory shows that logging in is unsafe. The rotation then waits until a check finds the account healthy.
 func (s Snapshot) beginsAt(now time.Time) time.Time {
 	next, ledger := s.NextRotation(now), s.rotating().Ledger
 	if next.IsZero() || len(ledger.Charges) > 0 && !s.ReplacesExpired(now) || ledger.observedDenial() != Allowed {
@@ -71,14 +71,14 @@ func (s Snapshot) rotating() Snapshot {
 	return s
 }
 
-// StoredRefused reports whether Oracle refused the stored password, and has accepted none since.
+// StoredRefused reports whether Oracle refused the stored password and has not accepted a login since.
 func (s Snapshot) StoredRefused() bool {
 	_, refused := s.Ledger.refusalOf(s.Integration.Subject())
 	return refused
 }
 
-// keptDue reports whether to try, despite the hold, a password that Oracle may have set late. That happens only after the first
-// refusal of the stored password: a second refusal means that one of the two was already tried.
+// keptDue reports whether to try a candidate password that Oracle may have set late, even though logins are on hold. It is true only
+// after the stored password's first refusal. A second refusal means that the candidate was tried or the stored password retried.
 func (s Snapshot) keptDue(now time.Time) bool {
 	charges, r := s.Ledger.Charges, s.Integration.Rotation
 	if r.Kept == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
@@ -88,7 +88,6 @@ func (s Snapshot) keptDue(now time.Time) bool {
 	return last.State == ChargeRefused && last.For == s.Integration.Subject() && Allow(s.Ledger, s.Policy, BySettling, now).Denial == Allowed
 }
 
-// rotates reports whether the schedule rotates this password at all.
 func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
 }
@@ -134,7 +133,7 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	}
 	at := r.Begun
 	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // a later time was written by a wrong clock
-		at = clock.Later(at, wait) // Stopped is ignored, because settling is never abandoned
+		at = clock.Later(at, wait) // ignore Wait.Stopped: the engine never gives up on an unfinished rotation
 	}
 	switch r.Phase {
 	case PhaseIdle:
@@ -158,14 +157,14 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	case decision.Denial == DenyInFlight || decision.Denial == DenyUnlocked:
 		return clock.Later(at, decision.Until)
 	case r.Phase == PhaseSent:
-		return at // to run the steps that need no login and report the rotation as unresolved
+		return at // resume anyway, to run the steps that need no login and mark the rotation unresolved
 	case s.Integration.Directory != "":
 		return clock.Later(at, s.NextSlot(now)) // the directory may show that logins are safe again
 	}
 	return time.Time{}
 }
 
-// unresolvedTry returns at, or zero if Oracle refused both passwords and no directory can provide new evidence.
+// unresolvedTry returns the given retry time, or zero if Oracle refused the old and new passwords and there is no directory to ask.
 func (s Snapshot) unresolvedTry(at time.Time) time.Time {
 	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.refusals() > 0 {
 		return time.Time{}

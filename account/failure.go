@@ -50,8 +50,9 @@ func (f Failure) ChangedNothing() bool {
 	return false
 }
 
-// MayBegin returns the failure, if any, that prevents a rotation from starting. An operator may rotate through a directory to repair
-// a refused account if no login is in flight. For a self-managed user, the initial login clears refusals of other passwords.
+// MayBegin returns the failure, if any, that prevents a rotation from starting. Failed logins normally do, but an operator may
+// still rotate through a directory to repair the account. An operator may also rotate a self-managed user if only passwords other
+// than the stored one failed, because the rotation's first login resets Oracle's failure count.
 func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 	passwords := *c.Rotating()
 	switch {

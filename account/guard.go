@@ -4,28 +4,28 @@ import "time"
 
 // The lockout guard follows these rules:
 //
-//  1. A charge with a deadline is stored before a login is sent. While the login is unanswered, and until a margin after
+//  1. Each login is stored as a Charge, with a deadline, before it is sent. Until it is answered, or until loginMargin after
 //     its deadline, no other login of that user starts and a directory's failure count is ignored.
-//  2. The charge is refunded if nothing was sent or Oracle answered anything but 401. It is kept after a 401 or no answer.
+//  2. The charge is removed if nothing was sent or Oracle answered anything but 401. It stays after a 401 or no answer.
 //     An accepted login clears all charges. Charges never expire.
 //  3. The engine causes at most LoginFailureBudget refused or unanswered logins in a row. A 401 for the stored password
-//     starts a hold, during which the engine does not log in. A 401 for another password starts no hold: the next check
+//     starts a hold, during which the engine does not log in. A 401 for another password does not. Instead, the next check
 //     logs in with the stored password, which resets Oracle's count. That check runs at once after a second such 401, or
 //     if a rotation is waiting for it.
 //  4. After an unanswered login, the next attempt starts with a ping, a request without the password.
-//  5. A directory that counts failed logins may lower the charges; see observation.go.
+//  5. Charges may be dropped if a directory reports a lower count of failed logins; see observation.go.
 //  6. Operators may add OperatorLoginBudget refused or unanswered logins per OperatorLoginWindow. No login is allowed while
 //     the directory shows that one more refusal would lock the account.
-//  7. A refused password is remembered for a while, and one that a rotation replaced indefinitely; see replaced.go.
+//  7. A refused password is remembered for a while. A password replaced by a rotation is remembered indefinitely; see replaced.go.
 //  8. A lock ends after the domain's lockoutDuration, even if the directory still shows it. One login is allowed
 //     UnlockDelay later.
-//  9. A refusal within UnlockDelay of an unlock or release is no evidence against the password. The engine logs in once
+//  9. Oracle may refuse the right password within UnlockDelay of an unlock or of the release of a hold. The engine logs in once
 //     after that delay, without waiting for the hold.
 //  10. If a directory counted the refusal and shows more than three attempts left, the engine retries after an hour instead
 //     of HoldPeriod, because a pod may refuse the right password for a while.
 //  11. A mount has one ledger per user and pod, whichever entry uses that account.
 //  12. No login is allowed after maxInARow consecutive refused or unanswered logins by any initiator, unless a directory
-//     counted them and shows how many attempts are left. This ends with an accepted login, a directory's evidence, or an
+//     counted them and shows how many attempts are left. The block ends with an accepted login, a directory's report, or an
 //     operator's statement that Oracle's count is 0 again.
 
 // maxInFlight exceeds the timeout of any login. A deadline further in the future was written by a wrong clock.
@@ -35,8 +35,7 @@ const maxInFlight = 2 * time.Minute
 // budgets alone are not enough, since the operator budget resets with each window.
 const maxInARow = 4
 
-// loginMargin is added to a charge's deadline before another login may start. It lets a request sent at the last moment reach
-// Oracle.
+// loginMargin is the extra wait after an unanswered login's deadline, so that a request sent at the last moment can reach Oracle.
 const loginMargin = 5 * time.Second
 
 // Denial is the reason why the guard allows no login now.
@@ -127,15 +126,14 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 	return Decision{By: ByEngine, Ping: ping}
 }
 
-// inARowSpent reports whether one more refusal could lock the account, going by the charges since the last lock ended. A directory's
-// count takes precedence if it includes those logins.
+// inARowSpent reports whether maxInARow logins have failed since the last lock ended, so that one more could lock the account. It
+// returns false if a directory counts these failures and knows the lock threshold, because the directory's count then decides.
 func (l Ledger) inARowSpent(unlocked time.Time) bool {
 	status, fresh := l.Evidence()
 	counted := fresh && l.DirectoryCountedRefusal && status.LoginAttempts != nil && status.Rules.LockAfter != nil
 	return l.chargesSince(unlocked) >= maxInARow && !counted
 }
 
-// chargesSince counts the logins that were charged at that time or later.
 func (l Ledger) chargesSince(at time.Time) int {
 	n := 0
 	for _, c := range l.Charges {
@@ -150,7 +148,7 @@ func (l Ledger) budgetSpent(p Policy) bool {
 	return l.countBy(ByEngine, time.Time{}) >= p.LoginFailureBudget
 }
 
-// spentUnanswered reports whether the engine's budget ran out without a second 401. Logins in flight do not count.
+// spentUnanswered reports whether the engine's login budget was used up at least partly by unanswered logins, with none in flight.
 func (l Ledger) spentUnanswered(p Policy, now time.Time) bool {
 	return l.budgetSpent(p) && l.refusals() < p.LoginFailureBudget && !now.Before(l.InFlightUntil(now))
 }
@@ -160,8 +158,8 @@ func (l Ledger) waitsAfterUnlock(p Policy, now time.Time) bool {
 	return !l.Lifted.IsZero() && now.Before(l.Lifted.Add(p.UnlockDelay))
 }
 
-// hold reports whether the hold after the stored password's last refusal is active, and returns its end, or zero if it has none. The
-// hold is skipped if the account was unlocked or reactivated after the refusal, or too shortly before for the API to know.
+// hold reports whether the engine must still wait after Oracle refused the stored password, and until when (zero means indefinitely).
+// It ignores refusals up to UnlockDelay after the account was unlocked or reactivated, because Oracle's API may not have caught up.
 func (l Ledger) hold(p Policy, now time.Time) (end time.Time, held bool) {
 	last := l.storedRefusal()
 	switch {
@@ -226,7 +224,7 @@ func (s Snapshot) Hold(now time.Time) Hold {
 	return hold
 }
 
-// NeedsRelease reports whether a person's release would test something that the engine does not test now.
+// NeedsRelease reports whether the engine is holding back a password or token test that reconcile with action=release would run.
 func (s Snapshot) NeedsRelease(now time.Time) bool {
 	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
 }

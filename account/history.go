@@ -49,7 +49,7 @@ type Event struct {
 	Reason            Reason       `json:"reason"`
 	CredentialVersion int          `json:"credential_version"`
 	Actor             string       `json:"actor"`
-	Result            AuditResult  `json:"result,omitempty"`  // of a rotation
+	Result            AuditResult  `json:"result,omitempty"`  // set only for a rotation
 	Account           string       `json:"account,omitempty"` // the user whose password or roles changed
 	Roles             *RolesChange `json:"roles,omitempty"`
 }
@@ -60,7 +60,7 @@ type History struct {
 	Events        []Event `json:"events"`
 }
 
-// With adds events. An event replaces an existing one with the same number, because the older event's record was never stored.
+// With appends events. It replaces existing events with the same or a higher Seq, which are left over from an incomplete write.
 func (h History) With(integrationID string, events ...Event) History {
 	if h.IntegrationID != integrationID {
 		h = History{IntegrationID: integrationID}
@@ -87,8 +87,9 @@ func (h History) Of(integrationID string) []Event {
 	return h.Events
 }
 
-// Recently adds events to the record and returns those that must be written to the history first. When the record is full, only the
-// older events move, so the history never holds an uncommitted event. The events of one change always stay together.
+// Recently adds events to h, the short list stored with the record. If the list outgrows MaxRecent, the older events are returned
+// in leaving, and the caller must write them to the full history first. The added events all stay in the list, so that the full
+// history never holds an uncommitted event.
 func (h History) Recently(integrationID string, added ...Event) (recent History, leaving []Event) {
 	all := h.With(integrationID, added...)
 	all.order(len(added))
@@ -109,8 +110,8 @@ func (h History) order(n int) {
 	}
 }
 
-// EventsOf returns the events between the stored status and the new one: first those caused by time, then those caused by settings
-// or not yet reported by a check, then those of the change itself.
+// EventsOf returns the events that lead from the stored status to the new status. Events caused by the passage of time come first.
+// Next is any change of state that was not recorded yet, such as after a policy edit. The event for the given change is last.
 func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
 	var events []Event
 	var last time.Time

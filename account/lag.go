@@ -27,11 +27,11 @@ func (l Ledger) lockEnds() time.Time {
 	if lasts == 0 { // unknown, since real locks last at least five minutes
 		return time.Time{}
 	}
-	return status.LockedSince.Add(lasts + clock.MaxStep) // by the domain's clock, which may be behind this one
+	return status.LockedSince.Add(lasts + clock.MaxStep) // allow for the domain's clock being behind Vault's
 }
 
-// at returns the ledger with an expired lock treated as lifted, because a directory may show the lock until the next login. The
-// failure count that caused the lock ends with it. The budgets are unchanged.
+// at returns the ledger as of now: if the account's lock has expired, it clears the lock and the directory's failure count. This
+// is needed because a directory may show an expired lock until the next login. The login budgets are unchanged.
 func (l Ledger) at(p Policy, now time.Time) Ledger {
 	end := l.lockEnds()
 	if end.IsZero() || now.Before(end) || l.refusedFrom(end.Add(p.UnlockDelay)) {
@@ -43,22 +43,21 @@ func (l Ledger) at(p Policy, now time.Time) Ledger {
 	return l
 }
 
-// refusedFrom reports whether a login was refused at that time or later.
 func (l Ledger) refusedFrom(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
 }
 
-// triedAfterLock reports whether a login was refused after the last lock expired. That login lifted the lock, so no other is needed.
+// triedAfterLock reports whether a login was refused after the last lock expired, which used up the one retry that follows a lock.
 func (l Ledger) triedAfterLock(p Policy) bool {
 	end := l.lockEnds()
 	return !end.IsZero() && l.refusedFrom(end.Add(p.UnlockDelay))
 }
 
-// Lagging returns the ledger after a refusal that may stem from a lock which a directory or operator reported as lifted. The engine
-// then retries once after the unlock delay instead of waiting for the hold.
+// Lagging updates the ledger after a refused login. Just after an unlock or an operator's release of the hold, Oracle's API may
+// still treat the account as locked. In that case the engine retries once after UnlockDelay instead of waiting for HoldPeriod.
 func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) Ledger {
 	switch before = before.at(p, now); {
-	case released && p.UnlockDelay > 0: // each release restarts the delay
+	case released && p.UnlockDelay > 0: // UnlockDelay restarts each time an operator releases the hold
 		l.Lifted = now
 	case before.waitsAfterUnlock(p, now):
 		l.Lifted = before.Lifted
@@ -75,14 +74,14 @@ func (l Ledger) LagsUntil(p Policy, now time.Time) (until time.Time, lags bool) 
 }
 
 const (
-	// faultTime exceeds the reported duration of outages in which a pod refused all logins.
+	// faultTime is the wait before an early retry. It is longer than the reported outages in which a pod refused all logins.
 	faultTime = time.Hour
-	// sparedAttempts is the number of attempts that must remain for other clients if the engine's retry is refused too.
+	// sparedAttempts is how many failed logins before a lock the engine leaves to other clients, even if its own retry fails.
 	sparedAttempts = 2
 )
 
-// faultEnds returns when to retry in case the environment was refusing all logins. It returns zero if a retry is too risky: no
-// directory counted the refusal and shows enough attempts left, or the API may still lag behind an unlock.
+// faultEnds returns when to retry a refused login early, in case an outage caused the refusal. It returns zero unless a directory
+// counted the refusal and shows enough attempts left. It also returns zero if Oracle's API may still lag behind an unlock.
 func (l Ledger) faultEnds() time.Time {
 	status, fresh := l.Evidence()
 	if !fresh || !l.DirectoryCountedRefusal || l.LagsOn || status.Rules.LockAfter == nil {

@@ -16,14 +16,14 @@ func (s Snapshot) expired(at time.Time) bool {
 	return fresh && status.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry)
 }
 
-// PasswordUnusable reports whether a login with the stored password is expected to fail, at any address.
+// PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
 func (s Snapshot) PasswordUnusable(now time.Time) bool {
 	status, fresh := s.Ledger.Evidence()
 	return s.StoredRefused() || fresh && hasProblem(status) || s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
 }
 
-// ReplacesExpired reports whether a scheduled rotation may begin despite refused logins: the password has expired, a directory
-// can replace it, and a login is left to verify the new one.
+// ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the password has expired, a
+// directory can replace it, and the lockout guard still allows a login to verify the new password.
 func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	target := s.rotating()
 	status, _ := target.Ledger.Evidence()
@@ -31,8 +31,8 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 		Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
 }
 
-// ReservingLogin returns the snapshot with an indefinite hold if the schedule will replace an expired password that Oracle refused.
-// Retrying that password would use up the login needed to verify the new one.
+// ReservingLogin turns off automatic retries of a refused, expired password if a scheduled rotation will replace it. A retry
+// would use up the login budget that the rotation needs to verify the new password.
 func (s Snapshot) ReservingLogin() Snapshot {
 	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
 	if refused && s.rotates() && s.Integration.Rotation.Method == MethodDirectory && s.expired(at) {
@@ -83,10 +83,10 @@ func (p Policy) longestGap(now time.Time) time.Duration {
 	return longest
 }
 
-// A PasswordAge says when a password expires, and from when that is a warning. Both are zero if it never does.
+// A PasswordAge holds when a password expires and when to start warning about it. Both are zero if the password never expires.
 type PasswordAge struct{ Expiry, WarnFrom time.Time }
 
-// Age returns the age limits of a password that was set at a time.
+// Age returns the expiry and warning times of a password that was set at the given time.
 func (p Policy) Age(set time.Time) PasswordAge {
 	if p.PasswordMaxAge == 0 || set.IsZero() {
 		return PasswordAge{}
@@ -94,7 +94,7 @@ func (p Policy) Age(set time.Time) PasswordAge {
 	return PasswordAge{set.Add(p.PasswordMaxAge), set.Add(p.PasswordMaxAge - p.ExpiryWarning)}
 }
 
-// DirectoryWarning returns a sentence if this password of a directory expires soon, or "".
+// DirectoryWarning returns a warning if the named directory's own password expires soon, or "" otherwise.
 func (a PasswordAge) DirectoryWarning(directory string, now time.Time) string {
 	if a.WarnFrom.IsZero() || now.Before(a.WarnFrom) {
 		return ""
@@ -115,8 +115,8 @@ func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
 	return warnings
 }
 
-// ClientCheckAt returns when an identity domain's client is tested next: a day after its last use or failure. A client is not
-// a user, so a daily failure locks nothing. The time is zero if the policy leaves holds to people.
+// ClientCheckAt returns when to test an identity domain's OAuth client next: a day after its last use or failure. Unlike a user, a
+// client cannot be locked, so daily failures are harmless. It returns zero after a failure if the policy disables automatic retries.
 func ClientCheckAt(h Health, l Ledger, p Policy, modified time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}

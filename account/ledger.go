@@ -15,8 +15,7 @@ type Initiator string
 const (
 	ByEngine Initiator = "engine"
 	ByPerson Initiator = "person"
-	// BySettling marks a login by the engine that settles a rotation or tries a candidate. It uses the engine's budget but ignores
-	// the hold.
+	// BySettling marks a login to find the valid password after a rotation. It uses the engine's budget but is allowed during a hold.
 	BySettling Initiator = "settling"
 )
 
@@ -34,19 +33,18 @@ const (
 type Charge struct {
 	ID  string  `json:"id"`
 	For Subject `json:"for,omitzero"` // the credential that was tried; zero for a password that is not stored
-	// Other marks a login with a password other than the stored one, whose refusal starts no hold. Older versions did not set it.
+	// Other marks a login that did not use the stored password. Its refusal does not start a hold. Older versions omit the field.
 	Other    bool        `json:"other,omitempty"`
 	By       Initiator   `json:"by"`
 	State    ChargeState `json:"state"`
 	Time     time.Time   `json:"time"`
-	Deadline time.Time   `json:"deadline"` // no request of this login is sent later
-	// Token marks a refused request with a fresh access token. Oracle may count it towards a lock, so it is recorded, but it uses no
-	// budget.
+	Deadline time.Time   `json:"deadline"` // the login's requests are never sent after this time
+	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the login budgets do not.
 	Token bool `json:"token,omitempty"`
-	// TokenSince is set if the pod later accepted a token for the user. The charge then blocks only password logins.
+	// TokenSince is set if the pod later accepted a token for the user. This failure then limits password logins but not tokens.
 	TokenSince bool `json:"token_since,omitempty"`
-	// Change marks a password change authenticated with a just-verified password. A lost response is left to the rotation to settle and
-	// does not count as a refusal.
+	// Change marks a request in which the user changes its own password. The old password logged in just before, so a lost response
+	// does not count as a failed login. The rotation finds out later whether the change was applied.
 	Change bool `json:"change,omitempty"`
 }
 
@@ -80,23 +78,24 @@ type Ledger struct {
 	Rejections []Rejection `json:"rejections,omitempty"`
 	// StoredRejected is set if an unverified write stored a password that Oracle had already refused.
 	StoredRejected bool `json:"stored_rejected,omitempty"`
-	// LoggedIn is the password that logged in last, and Replaced are those that did before it.
+	// LoggedIn identifies the password of the last accepted login. Replaced lists the passwords that worked earlier.
 	LoggedIn Fingerprint   `json:"logged_in,omitempty"`
 	Replaced []Replacement `json:"replaced,omitempty"`
 
-	// Revision counts accepted logins and written passwords. Each invalidates earlier observations. It is a counter because clocks jump.
+	// Revision increases with each accepted login or new password, to mark earlier observations as outdated. A timestamp would not
+	// do, because clocks can jump.
 	Revision    int64        `json:"generation,omitempty"`
 	Observation *Observation `json:"sighting,omitempty"`
-	// DirectorySeesLogins is set once lookups before and after a login prove that the directory sees logins. Until then its count is ignored, because
-	// a domain that the pod does not use always shows 0.
+	// DirectorySeesLogins is set once a login has shown up in the directory's data. Until then the directory's failure count is not
+	// trusted, because a domain that the pod does not use always shows 0.
 	DirectorySeesLogins bool `json:"counts,omitempty"`
-	// DirectoryCountedRefusal is set if the directory counted one of the charged refusals. Otherwise its count of 0 proves nothing, because Oracle may
-	// count such refusals elsewhere.
+	// DirectoryCountedRefusal is set if a refused login in Charges raised the directory's failure count. Otherwise a count of 0
+	// proves nothing, because Oracle may count such refusals elsewhere.
 	DirectoryCountedRefusal bool `json:"counted,omitempty"`
 	// SeenLocked and SeenInactive are set when a directory shows that condition, and cleared when it shows the opposite.
 	SeenLocked   bool `json:"seen_locked,omitempty"`
 	SeenInactive bool `json:"seen_inactive,omitempty"`
-	// Lifted is when the user was last unlocked, reactivated or released. The next login with the stored password clears it.
+	// Lifted is when the user was last unlocked or reactivated, or its hold released. A login with the stored password clears it.
 	Lifted time.Time `json:"lifted,omitzero"`
 	// LagsOn is set if a login was refused even after UnlockDelay, which suggests that the API lags for longer.
 	LagsOn bool `json:"lags_on,omitempty"`
@@ -117,7 +116,7 @@ func (l Ledger) Charged(charge Charge) Ledger {
 	return l
 }
 
-// WithChargesOf adds the charges of the same user's ledger at another address. Repeating it adds nothing.
+// WithChargesOf merges in the logins recorded for the same user under another URL of the pod. It is idempotent.
 func (l Ledger) WithChargesOf(other Ledger) Ledger {
 	for _, charge := range other.Charges {
 		l = l.Refunded(charge.ID)
@@ -133,8 +132,8 @@ func (l Ledger) Refunded(id string) Ledger {
 	return l
 }
 
-// Kept settles a charge as refused or unanswered; the request must have ended. If another login cleared the ledger meanwhile, the
-// charge is restored, because Oracle may have counted it afterwards.
+// Kept records that a login was refused or unanswered. The request must have ended. If an accepted login cleared the ledger
+// meanwhile, the failed login is added again, because Oracle may have counted it after the accepted login.
 func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
 	l = l.Refunded(charge.ID)
 	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
@@ -159,15 +158,15 @@ func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
 	return l
 }
 
-// Accepted clears the ledger: Oracle's count starts anew with an accepted login.
+// Accepted clears the failed logins, because an accepted login resets Oracle's failure count.
 func (l Ledger) Accepted() Ledger {
 	return Ledger{
 		Revision: l.Revision + 1, Observation: l.afterAcceptance(), DirectorySeesLogins: l.DirectorySeesLogins, LoggedIn: l.LoggedIn, Replaced: l.Replaced,
 	}
 }
 
-// acceptedAt is like Accepted for a charge that may be settled late. It keeps the results of logins that other processes made since.
-// Those reached Oracle later, because logins never overlap.
+// acceptedAt is like Accepted, but keeps any logins that other processes recorded after the login with this ID. Logins never
+// overlap, so Oracle counted the later logins after it had reset its failure count.
 func (l Ledger) acceptedAt(id string) Ledger {
 	at := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
 	switch {
@@ -185,7 +184,7 @@ func (l Ledger) acceptedAt(id string) Ledger {
 func (l Ledger) PasswordWritten(fingerprint Fingerprint, p Policy, now time.Time) Ledger {
 	_, known := l.KnowsRejected(fingerprint, p, now)
 	l.NewPassword, l.StoredRejected = len(l.Charges) > 0 && !known, known
-	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // the operator insists on this password
+	l.Replaced = withoutReplaced(l.Replaced, fingerprint) // an operator may deliberately restore a replaced password
 	l.Revision++
 	return l
 }
@@ -206,8 +205,8 @@ func (l Ledger) PasswordSet() Ledger {
 	return l
 }
 
-// ChangeSettled drops the unanswered charges of password changes whose deadline has passed. They cannot have been failed logins,
-// because their password had logged in just before.
+// ChangeSettled removes unanswered password changes from the ledger. Call it after their deadline. Oracle cannot have counted
+// them as failed logins, because they were authenticated with a password that had just worked.
 func (l Ledger) ChangeSettled() Ledger {
 	l.Ping = l.Ping || slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.Change && c.State == ChargePending })
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool { return c.Change && c.State != ChargeRefused })
@@ -226,8 +225,8 @@ func (l Ledger) KnowsRejected(fingerprint Fingerprint, p Policy, now time.Time) 
 	return time.Time{}, false
 }
 
-// Rebased moves future times back to now, so that a wrong clock cannot block logins for years. To be safe, the hold and the operator
-// window restart.
+// Rebased moves future times back to now, so that a wrong clock cannot block logins for years. This errs on the safe side:
+// HoldPeriod and OperatorLoginWindow start again from now.
 func (l Ledger) Rebased(now time.Time) Ledger {
 	latest := now.Add(clock.MaxStep)
 	l.Charges, l.Rejections = slices.Clone(l.Charges), slices.Clone(l.Rejections)
@@ -261,7 +260,7 @@ func (l Ledger) HasFutureTimestamps(now time.Time) bool {
 // Empty reports whether the ledger can be deleted without weakening the account's protection.
 func (l Ledger) Empty() bool {
 	return len(l.Charges) == 0 && len(l.Rejections) == 0 && !l.Ping && !slices.ContainsFunc(l.Replaced, Replacement.byRotation) &&
-		!l.SeenLocked && !l.SeenInactive && l.Lifted.IsZero() // after an unlock the next login waits
+		!l.SeenLocked && !l.SeenInactive && l.Lifted.IsZero() // needed to delay the first login after an unlock
 }
 
 // InFlightUntil returns the time after which no unanswered login can still reach Oracle.
@@ -276,7 +275,7 @@ func (l Ledger) InFlightUntil(now time.Time) time.Time {
 	return end
 }
 
-// refusalOf returns when Oracle last refused this credential, if it has since the last accepted login.
+// refusalOf returns when Oracle last refused this credential. Only refusals since the last accepted login are known.
 func (l Ledger) refusalOf(what Subject) (time.Time, bool) {
 	for _, c := range slices.Backward(l.Charges) {
 		if c.State == ChargeRefused && c.For == what {
@@ -286,7 +285,7 @@ func (l Ledger) refusalOf(what Subject) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// triedStored reports whether any charge is for the stored password.
+// triedStored reports whether any failed or pending login used the stored password.
 func (l Ledger) triedStored() bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return !c.Other })
 }
@@ -351,7 +350,7 @@ func Settled(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.T
 	case oracle.LoginRefused:
 		return l.Kept(charge, ChargeRefused, now)
 	case oracle.LoginUnanswered:
-		if charge.Change { // the password logged in just before, so this was no failed login
+		if charge.Change { // the password worked just before, so Oracle cannot have counted a failed login
 			l = l.Refunded(charge.ID)
 			l.Ping = true
 			return l

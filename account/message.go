@@ -15,7 +15,7 @@ func message(s Snapshot, r Record, v Verdict, now time.Time) string {
 		tokenAdvice(s, v) + deadlineText(s, v, now) + podReleaseText(s, v, now)
 }
 
-// deadlineText names the end of password logins as a possible cause of a refusal without a signer.
+// deadlineText suggests that Oracle has ended password logins, if an integration without a signer is refused after the end date.
 func deadlineText(s Snapshot, v Verdict, now time.Time) string {
 	if v.Reason != ReasonRefused && v.Reason != ReasonWrongPassword || s.Token != nil || s.PasswordsEnd.IsZero() || now.Before(s.PasswordsEnd) || s.othersLoggedIn() {
 		return ""
@@ -23,7 +23,7 @@ func deadlineText(s Snapshot, v Verdict, now time.Time) string {
 	return fmt.Sprintf(" password_end_date (%s) has passed: if Oracle has ended password logins, no password helps, and the integration needs a signer.", s.PasswordsEnd.Format(time.DateOnly))
 }
 
-// podReleaseText names the command that releases a whole pod, if the guard waits for a person.
+// podReleaseText names the command that resumes logins for all users of a pod, if this user's logins wait for an operator.
 func podReleaseText(s Snapshot, v Verdict, now time.Time) string {
 	outage := v.Reason == ReasonRefused || v.Reason == ReasonLoginUnanswered || v.Reason == ReasonTokenRefused
 	if !outage || !s.heldIndefinitely(now) {
@@ -35,7 +35,7 @@ func podReleaseText(s Snapshot, v Verdict, now time.Time) string {
 // inARowText returns advice if too many consecutive failures block all logins, or "" otherwise.
 func inARowText(s Snapshot, now time.Time) string {
 	if s.Integration.NoPassword || s.PasswordLoginsEnded() {
-		return "" // the token's own message says it
+		return "" // tokenRetryText gives this advice instead
 	}
 	if Allow(s.Ledger, s.Policy, ByPerson, now).Denial != DenyInARow {
 		return ""
@@ -43,7 +43,7 @@ func inARowText(s Snapshot, now time.Time) string {
 	return fmt.Sprintf(" No login is allowed: %s.", inARow("reconcile/"+reconcileArgs(s)))
 }
 
-// inARow explains DenyInARow and how to end it. path is the entry's reconcile path.
+// inARow explains DenyInARow and how to end it by writing to the given reconcile path.
 func inARow(path string) string {
 	return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; unlock it in Oracle, or sign in once with the right password, so that Oracle counts from 0 again, then write %s action=release count_reset=true", maxInARow, path)
 }
@@ -93,7 +93,6 @@ func NoResultWarning(s Snapshot, now time.Time) string {
 	return "the check had no result, so the status shows the state from before: " + notAsked(r.Cause, s.Integration.ServerURL, r.CauseDetail)
 }
 
-// whyNotAsked returns the description of a pod's failure and the advice for it.
 func whyNotAsked(reason Reason) (cause, next string) {
 	switch reason {
 	case ReasonNoOracleAPI:
@@ -212,8 +211,7 @@ func modulesIn(r Record, result oracle.ModuleResult) string {
 // lagText is the warning for an account that was just unlocked.
 const lagText = "Oracle's API can refuse the right password for about an hour after an unlock"
 
-// unlockedText returns the message for the delay after an unlock. It names the evidence for the unlock and the time of the next
-// login.
+// unlockedText returns the message for the delay after an unlock: how the engine learned of the unlock, and when it logs in next.
 func unlockedText(s Snapshot, r Record, now time.Time) string {
 	user := s.Integration.Username
 	status, observed, seen := s.UserStatus()

@@ -41,7 +41,7 @@ func observedText(s Snapshot, r Record, reason Reason, now time.Time) string {
 	}
 }
 
-// rotateAdvice returns the advice to rotate if a directory can replace the password. The advice for doing it by hand follows.
+// rotateAdvice suggests a rotation if a directory can replace the password. The caller must append the manual alternative.
 func rotateAdvice(s Snapshot) string {
 	i := s.Integration
 	if i.Rotation.Method != MethodDirectory || i.NotServed != nil || !i.Rotation.KnownUser || i.Rotation.Shared {
@@ -83,7 +83,7 @@ func directoryNote(s Snapshot, r Record, v Verdict, now time.Time) string {
 	}
 	status, fresh := s.Ledger.Evidence()
 	switch {
-	case s.Ledger.stopped(now) && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // their messages already say so
+	case s.Ledger.stopped(now) && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // the messages of these two reasons already mention the block
 		return fmt.Sprintf(" No login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
 	case s.Integration.NotServed != nil:
 		return fmt.Sprintf(" The engine does not query the directory %s: %v.", directory, s.Integration.NotServed)
@@ -95,8 +95,7 @@ func directoryNote(s Snapshot, r Record, v Verdict, now time.Time) string {
 	return ""
 }
 
-// DirectoryText returns a clause about the account's problem according to the directory, or "" if there is no evidence. It is
-// added to errors about refused or denied logins.
+// DirectoryText returns the directory's explanation of a failed or denied login as a clause for an error, or "" if it has none.
 func DirectoryText(l Ledger) string {
 	status, fresh := l.Evidence()
 	if !fresh {
@@ -119,8 +118,8 @@ func DirectoryText(l Ledger) string {
 	return ""
 }
 
-// signOnText points to a sign-on policy if the directory sees the user's logins but shows neither a problem nor a failure. It
-// would have counted a wrong password.
+// signOnText suggests that a sign-on policy refused the login, if the directory shows a healthy account with no failed logins. A
+// directory that sees the user's logins would have counted a wrong password as a failure.
 func signOnText(s Snapshot) string {
 	status, fresh := s.Ledger.Evidence()
 	well := status.Active == oracle.Yes && status.Locked == oracle.No && status.Expired == oracle.No && status.MustChange == oracle.No
@@ -197,7 +196,6 @@ func formatDuration(d time.Duration) string {
 	return d.String()
 }
 
-// directoryMessage returns the status message of a directory.
 func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.Time) string {
 	detail := ""
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision {

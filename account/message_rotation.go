@@ -10,7 +10,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// rotationText returns the message for a reason that concerns a rotation.
 func rotationText(s Snapshot, reason Reason, now time.Time) string {
 	name, r := s.Integration.Name, s.Integration.Rotation
 	target := s.rotating().Integration
@@ -61,7 +60,7 @@ func renewText(s Snapshot, now time.Time) string {
 	return fmt.Sprintf("Write rotate/%s, or set rotate_before_expiry in the policy.", name)
 }
 
-// keptText lists the reconcile actions that are available if the stored password is refused and others are kept.
+// keptText lists the reconcile actions that select a candidate or the previous password, if Oracle refuses the stored password.
 func keptText(s Snapshot, v Verdict) string {
 	r := s.Integration.Rotation
 	if v.byToken || v.State != StateRejected && v.Reason != ReasonRefusedPastAge || r.Kept == 0 && !r.Previous {

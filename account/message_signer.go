@@ -57,12 +57,12 @@ func unreachableText(h SignerHealth) string {
 	return fmt.Sprintf(text, clock.Stamp(h.Since), h.Detail) + " Issued tokens stay valid until they expire."
 }
 
-// NoTrialUser returns the advice for a signer that has no user to name in a trial.
+// NoTrialUser returns the advice for a signer whose key cannot be tested, because there is no user to request a token for.
 func NoTrialUser(name string) string {
 	return fmt.Sprintf("the signer needs a user to request a token for: write an integration with signer=%s, which verifies the key, or add a full name to allowed_usernames", name)
 }
 
-// Warning describes a failed request with the key in a phase.
+// Warning describes a failed token request. The phase tells the reader which key signed the request.
 func (r KeyResult) Warning(phase KeyPhase) string {
 	if r.Refusal == oracle.NotRefused {
 		return "the identity domain could not be queried: " + AnswerText(r.Answer)
@@ -70,7 +70,7 @@ func (r KeyResult) Warning(phase KeyPhase) string {
 	return fmt.Sprintf("the identity domain issued no token for the user %s with the %s key (%s)", r.User, phase, AnswerText(r.Answer))
 }
 
-// DirectoryFailure returns the domain's answer to a failed import or removal of a certificate, with the repair that fits it.
+// DirectoryFailure formats the domain's answer to a failed import or removal of a certificate, with advice on how to fix the cause.
 func DirectoryFailure(directory string, answer oracle.Answer) string {
 	advice := "read directories/" + directory + " for the next step"
 	switch {
@@ -92,7 +92,7 @@ func refusalText(name string, s Signer) string {
 	if s.Health.Detail != "" {
 		said = " (" + s.Health.Detail + ")"
 	}
-	key, found := s.Key(KeyNext) // the one that signers/NAME/certificate shows
+	key, found := s.Key(KeyNext) // pick the same key as signers/NAME/certificate
 	if !found {
 		key, _ = s.Key(KeyCurrent)
 	}
@@ -111,7 +111,6 @@ func refusalText(name string, s Signer) string {
 	return "it gave no reason" + said
 }
 
-// trialUserText returns a phrase for the user of the last token request.
 func trialUserText(s Signer) string {
 	if s.Health.Named == "" {
 		return "the user"

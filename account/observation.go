@@ -19,7 +19,7 @@ type Observation struct {
 	Status            oracle.UserStatus `json:"view"`
 }
 
-// Evidence returns the last observed status and reports whether it is still valid. See Ledger.Revision.
+// Evidence returns the directory's last report about the user, and whether that report is up to date. See Ledger.Revision.
 func (l Ledger) Evidence() (oracle.UserStatus, bool) {
 	if l.Observation == nil || l.Observation.LedgerRevision != l.Revision {
 		return oracle.UserStatus{}, false
@@ -43,21 +43,21 @@ func (l Ledger) ObservedBy(directory string) Ledger {
 	return l
 }
 
-// NeedsSecondLookup reports whether to query the directory again after a login. There is no need if the last observation still holds
-// and it is already known whether the directory sees such logins.
+// NeedsSecondLookup reports whether to query the directory again after a login. The lookup is skipped if the last report is up to
+// date, no login has failed, and there is nothing left to learn about whether the directory counts this user's logins.
 func (l Ledger) NeedsSecondLookup() bool {
 	status, fresh := l.Evidence()
 	return !fresh || len(l.Charges) > 0 || status.LoginAttempts != nil && !l.DirectorySeesLogins
 }
 
-// Observed records a directory's observation. The charges drop to the directory's count if a locked user is now unlocked, or if the
-// count is 0 and no hold is active. The count is trusted only if the directory is known to have counted the refusals. A reactivated
-// user gets a second try from the remaining budget. A password change alone proves nothing.
+// Observed records a directory's report about the user. It trims the ledger's failed logins to the directory's count if a locked
+// user is now unlocked, or if the count is 0 and no hold is active. The count is trusted only if the directory is known to count
+// these logins. A reactivated user gets another login if the budget allows. A password change alone does not clear any failures.
 func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
 		return l // a login or write overlapped the lookup, or a login is still in flight
 	}
-	l.Ping = l.Ping || l.anyPending() // remember the unanswered login, whose charge may be dropped below
+	l.Ping = l.Ping || l.anyPending() // set Ping now, because the unanswered login may be removed below
 	_, held := l.hold(p, now)
 	attempts := s.Status.LoginAttempts
 	counts := attempts != nil && l.DirectorySeesLogins
@@ -68,7 +68,7 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 		l.SeenLocked = false
 		if counts && l.DirectoryCountedRefusal {
 			l.Charges = newest(l.Charges, *attempts)
-		} else if counts { // the directory misses such refusals, so keep the charges since the lock ended
+		} else if counts { // the directory's count may omit the engine's failed logins, so keep all since the lock ended
 			l.Charges = newest(l.Charges, max(*attempts, l.chargesSince(l.lockEnds())))
 		}
 	case s.Status.Locked == oracle.No && l.SeenLocked:
@@ -129,7 +129,7 @@ func newest(charges []Charge, n int) []Charge {
 	return slices.Clone(charges[len(charges)-n:])
 }
 
-// observedDenial returns the denial that follows from the directory's observation.
+// observedDenial denies a login if the directory shows that the account is locked or one failure away from a lock.
 func (l Ledger) observedDenial() Denial {
 	status, fresh := l.Evidence()
 	if !fresh {
@@ -150,8 +150,8 @@ func (l Ledger) stopped(now time.Time) bool {
 	return l.observedDenial() == DenyLastAttempt && !now.Before(l.InFlightUntil(now))
 }
 
-// unable reports whether the directory shows that the next login would be refused. Until a login has been refused, only an inactive
-// user counts, because some pods accept an expired password.
+// unable reports whether the directory shows that the next login would be refused. That is always so for an inactive user. Other
+// problems count only after a login has been refused, because some pods accept an expired password.
 func (l Ledger) unable() bool {
 	status, fresh := l.Evidence()
 	if !fresh {
@@ -160,8 +160,8 @@ func (l Ledger) unable() bool {
 	return status.Active == oracle.No || l.refusals() > 0 && hasProblem(status)
 }
 
-// afterAcceptance returns the observation to keep after an accepted login. A clean observation stays valid, because the login
-// leaves the failure count at 0 (OCI SDK, ExtUserState loginAttempts). Any other becomes outdated.
+// afterAcceptance returns the observation to keep after an accepted login. The observation stays up to date only if it showed no
+// problem and no failed logins, because the login leaves the failure count at 0 (OCI SDK, ExtUserState loginAttempts).
 func (l Ledger) afterAcceptance() *Observation {
 	status, fresh := l.Evidence()
 	if !fresh || !clean(status) {
@@ -172,7 +172,6 @@ func (l Ledger) afterAcceptance() *Observation {
 	return &kept
 }
 
-// clean reports whether v shows neither a problem nor failed logins.
 func clean(v oracle.UserStatus) bool {
 	return !hasProblem(v) && (v.LoginAttempts == nil || *v.LoginAttempts == 0)
 }
@@ -182,8 +181,8 @@ func hasProblem(v oracle.UserStatus) bool {
 	return v.Found == oracle.No || v.Active == oracle.No || v.Locked == oracle.Yes || v.Expired == oracle.Yes || v.MustChange == oracle.Yes
 }
 
-// attemptsLeft returns how many more refused logins lock the account, allowing for the engine's logins since the lookup. known is
-// false if the directory does not count failures or never locks.
+// attemptsLeft returns how many more refused logins would lock the account, allowing for the engine's logins since the lookup. It
+// returns false if the directory does not count failures or never locks accounts.
 func (l Ledger) attemptsLeft() (left int, known bool) {
 	status, fresh := l.Evidence()
 	if !fresh || status.LoginAttempts == nil || status.Rules.LockAfter == nil || *status.Rules.LockAfter == 0 {

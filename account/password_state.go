@@ -14,8 +14,8 @@ const (
 	PasswordRefused  PasswordState = "refused"  // Oracle refused it, or a directory shows that it would
 )
 
-// RotationNotice is how long a rotation is announced before the password changes. A proxy uses a password for one second
-// after reading it, and the other second lets its last requests reach Oracle.
+// RotationNotice is how long a rotation is announced before the password changes. It allows one second for a proxy's cached
+// password to expire, and one more second for the proxy's last requests to reach Oracle.
 const RotationNotice = 2 * time.Second
 
 // PasswordState returns the state of the password that creds/ serves.
@@ -38,8 +38,8 @@ func (s Snapshot) PasswordState(now time.Time) PasswordState {
 	return PasswordUsable
 }
 
-// MayRecheck reports whether a reader's report of a refused login starts a check. Readers cause at most one check a second,
-// and one a minute while the pod does not answer.
+// MayRecheck reports whether to run a check when an application reports a refused login. Such reports cause at most one check per
+// second, or one per minute while the pod does not answer.
 func (s Snapshot) MayRecheck(now time.Time) bool {
 	record, gap := s.Current(), time.Second
 	if record.Failures > 0 {

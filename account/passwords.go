@@ -17,36 +17,35 @@ type Passwords struct {
 	// Rotation requires KnownUser; otherwise the author of an integration could take over any user.
 	LoggedIn  bool
 	KnownUser bool
-	// Previous is the last other password that logged in. Passwords that never logged in do not displace it.
+	// Previous is the most recent earlier password that is known to have worked.
 	Previous    secret.Value
 	PreviousSet time.Time // when Previous was set, if known
 	Candidates  []Candidate
 	Own         bool      // the engine generated the stored password
-	Set         time.Time // when Stored was set in Oracle, as stated or assumed
+	Set         time.Time // when the stored password was set in Oracle, as stated by an operator or assumed
 	SetByUs     bool      // the engine set the password in Oracle
 }
 
-// Candidate is a password that Oracle was asked to set and perhaps did, or may do yet.
+// A Candidate is a password that Oracle was asked to set. Oracle may have set it already, or may still do so.
 type Candidate struct {
 	Password secret.Value
-	Deadline time.Time // of the request that set it
-	// Own marks a generated password that was never served. Only these are sent, so that an operator cannot choose the live password.
+	Deadline time.Time // the deadline of the password change request
+	// Own marks a generated password that applications never got. Only such candidates are sent to Oracle again, so that an operator
+	// cannot choose the password that a rotation sets.
 	Own bool
-	// Acknowledged is set if Oracle confirmed the change. The candidate is then kept until a day after another password has logged
-	// in.
+	// Acknowledged is set if Oracle confirmed the change. The candidate then expires only a day after another password logs in.
 	Acknowledged bool
 }
 
 const (
-	// candidateLife is how long Oracle is assumed to be able to apply an unanswered request. It exceeds every known queue or batch
-	// window.
+	// candidateLife is how long Oracle might take to apply an unanswered request. It exceeds every known queue or batch window.
 	candidateLife = 24 * time.Hour
 	// maxCandidates is the number of candidates at which no further rotation starts.
 	maxCandidates = 5
 )
 
-// replaced makes password the stored one. The old password becomes Previous if it ever logged in, and a candidate otherwise.
-// verified is the time just before the new password logged in, or zero if it has not.
+// replaced stores a new password. The old password becomes Previous if it ever logged in, and a candidate otherwise. The verified
+// argument is the time just before the new password logged in, or zero if it has not logged in.
 func (p Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
 	loggedIn := !verified.IsZero()
 	before, set, wasProved, own := p.Stored, p.Set, p.LoggedIn, p.Own
@@ -86,8 +85,8 @@ func (p Passwords) full(now time.Time) bool {
 	return open >= maxCandidates
 }
 
-// Verified records that the stored password logged in after the given time. It clears acknowledgements of other passwords and drops
-// candidates that had expired by then. Time alone drops none, because they may never have been tried.
+// Verified records that the stored password logged in just after now. It drops expired candidates and starts the expiry period of
+// acknowledged candidates. Expired candidates are dropped only after such a login, because an untried candidate might be valid.
 func (p Passwords) Verified(now time.Time) Passwords {
 	p.LoggedIn, p.KnownUser = true, true
 	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })
@@ -99,7 +98,7 @@ func (p Passwords) Verified(now time.Time) Passwords {
 	return p
 }
 
-// kept remembers a password that Oracle may still set, or said it set.
+// kept adds c to the candidates, unless its password is empty or is the stored password.
 func (p Passwords) kept(c Candidate) Passwords {
 	p.Candidates = without(p.Candidates, c.Password)
 	if !c.Password.Equal(p.Stored) && !c.Password.IsZero() {
@@ -120,7 +119,7 @@ func (p Passwords) stillSent(deadline time.Time) Passwords {
 	return p
 }
 
-// served applies stillSent if password, which has just become the stored one, was a candidate.
+// served calls stillSent if the newly stored password was a candidate.
 func (p Passwords) served(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
@@ -160,7 +159,7 @@ func (c Candidate) over(now time.Time) bool {
 // forever is the lifetime of an acknowledged candidate, which does not expire until another password logs in.
 const forever = 100 * 365 * Day
 
-// KeptUntil returns when the last candidate expires and, if the list is full, when it has room again.
+// KeptUntil returns when the last candidate expires. If there are maxCandidates or more, it also returns when another will fit.
 func KeptUntil(candidates []Candidate) (last, full time.Time) {
 	for _, c := range candidates {
 		last = clock.Later(last, c.until())
@@ -182,7 +181,6 @@ func without(candidates []Candidate, password secret.Value) []Candidate {
 	return slices.DeleteFunc(slices.Clone(candidates), func(c Candidate) bool { return c.Password.Equal(password) })
 }
 
-// newestFirst returns the candidates in the order in which they are tried.
 func newestFirst(candidates []Candidate) []Candidate {
 	reversed := slices.Clone(candidates)
 	slices.Reverse(reversed)

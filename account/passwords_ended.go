@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// PasswordLoginsEnded reports whether Oracle refuses the password of a user whose token works, and nothing shows another
-// cause. Evidence takes precedence over password_end_date.
+// PasswordLoginsEnded reports whether Oracle seems to have turned off password logins: it refuses the user's password, accepts
+// the user's token, and nothing else explains the refusal. These results take precedence over password_end_date.
 func (s Snapshot) PasswordLoginsEnded() bool {
 	if s.Token == nil || s.Integration.NoPassword {
 		return false
@@ -16,7 +16,7 @@ func (s Snapshot) PasswordLoginsEnded() bool {
 	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
 	token := s.TokenRecord()
 	worked := token.Login == LoginAccepted && !token.LastSuccess.Before(at.Add(-keyRetry)) ||
-		token.LastSuccess.After(at) // a later refusal of the token does not undo this evidence
+		token.LastSuccess.After(at) // the token worked after the password was refused, even if it fails now
 	past := !s.PasswordsEnd.IsZero() && !token.LastSuccess.Before(s.PasswordsEnd)
 	if !refused || !worked || s.Ledger.explained(past || s.Ledger.budgetSpent(s.Policy) || s.Ledger.inARowSpent(time.Time{})) ||
 		s.setElsewhere() || s.othersLoggedIn() {
@@ -38,15 +38,15 @@ func (l Ledger) explained(noRetry bool) bool {
 	return fresh && hasProblem(status) || !noRetry && !l.Lifted.IsZero()
 }
 
-// triedAgainAt returns when to retry the password after password logins seem to have ended. A lock has the same symptoms, but has
-// expired by then.
+// triedAgainAt returns when to retry the password after Oracle seems to have turned off password logins. A locked account has the
+// same symptoms, so the retry waits until even the longest lock would have expired.
 func (s Snapshot) triedAgainAt() time.Time {
 	at, _ := s.Ledger.refusalOf(s.Integration.Subject())
 	return at.Add(longestLock + clock.MaxStep + s.Policy.UnlockDelay)
 }
 
-// PasswordChecksSuspended reports whether password checks are suspended because password logins seem to have ended and tokens are now refused
-// too. The account may be locked for as long as that lasts.
+// PasswordChecksSuspended reports whether password logins seem to have ended and the user's tokens are now refused too. The
+// account may be locked in that case, so the password is not tested until tokens work again.
 func (s Snapshot) PasswordChecksSuspended() bool { return s.PasswordLoginsEnded() && s.userRefused() }
 
 // userRefused reports whether the domain denies the user a token or the pod refuses it.

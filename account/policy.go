@@ -12,8 +12,8 @@ const Day = 24 * time.Hour
 
 // Bounds of a policy. Each keeps a setting from harming the account or the pod.
 const (
-	// MinPeriod is the shortest period or window: one probe of each module a minute is what Oracle's own
-	// monitoring pages do, and Vault's schedules do not run more often either.
+	// MinPeriod is the shortest period or window. Oracle's own monitoring pages probe each module once a minute, and Vault's
+	// schedules do not run more often either.
 	MinPeriod = time.Minute
 	// MaxPeriod keeps dates from overflowing. It is generous because service accounts are often set to 9,999 days.
 	MaxPeriod = 36500 * Day
@@ -29,20 +29,20 @@ type Policy struct {
 	CheckSchedule       string        `json:"check_schedule"`   // five-field cron expression in UTC
 	PasswordMaxAge      time.Duration `json:"password_max_age"` // zero if passwords never expire
 	ExpiryWarning       time.Duration `json:"expiry_warning"`
-	FailureThreshold    int           `json:"failure_threshold"`     // transient failures in a row before unreachable
+	FailureThreshold    int           `json:"failure_threshold"`     // consecutive transient failures before the state becomes unreachable
 	LoginFailureBudget  int           `json:"login_failure_budget"`  // refused or unanswered logins in a row that the engine itself may cause
 	OperatorLoginBudget int           `json:"operator_login_budget"` // refused logins that people may add within OperatorLoginWindow
 	OperatorLoginWindow time.Duration `json:"operator_login_window"`
 	HoldPeriod          time.Duration `json:"hold_period"`  // the wait after a refused login; zero disables automatic retries
-	UnlockDelay         time.Duration `json:"unlock_delay"` // from an unlock to the next login
+	UnlockDelay         time.Duration `json:"unlock_delay"` // the wait between an unlock and the next login
 
 	RotationPeriod           time.Duration `json:"rotation_period"`      // zero if unused
 	RotationSchedule         string        `json:"rotation_schedule"`    // five-field cron expression in UTC, or empty
-	RotationWindow           time.Duration `json:"rotation_window"`      // how long a slot of RotationSchedule stays open; zero means no limit
+	RotationWindow           time.Duration `json:"rotation_window"`      // how late a rotation may start after its cron time; zero means no limit
 	RotateBeforeExpiry       time.Duration `json:"rotate_before_expiry"` // zero if unused
 	DisableAutomatedRotation bool          `json:"disable_automated_rotation"`
 	PasswordPolicy           string        `json:"password_policy"` // a Vault password policy, or empty for the built-in generator
-	PasswordLength           int           `json:"password_length"` // of the built-in generator, in characters
+	PasswordLength           int           `json:"password_length"` // in characters; applies only to the built-in generator
 
 	Modified time.Time `json:"modified"` // when the policy last changed; zero for the built-in default
 }

@@ -24,28 +24,27 @@ func Phases() []Phase {
 	return []Phase{PhaseIdle, PhasePrepared, PhaseSent, PhaseUnverified, PhaseUnresolved}
 }
 
-// setMargin is added to the deadline of a password change before the rotation is settled. It lets Oracle apply a request sent at
-// the last moment.
+// setMargin is the extra wait after a password change's deadline, so that Oracle can apply a request sent at the last moment.
 const setMargin = 5 * time.Second
 
 // Progress is the state of a running rotation. The zero value means that none is running. The password is encoded separately.
 type Progress struct {
 	Phase    Phase        `json:"phase"`
-	Password secret.Value `json:"-"`                 // the new one; zero once Served
+	Password secret.Value `json:"-"`                 // the new password; cleared once Served is set
 	Served   bool         `json:"served,omitempty"`  // applications already read the new password, although no login has verified it
-	Deadline time.Time    `json:"deadline,omitzero"` // the last password change is not sent after this time
+	Deadline time.Time    `json:"deadline,omitzero"` // the latest change request must be sent by this time
 	// UserID and SetBefore are the directory's ID of the user and the time of the last password change, as looked up before the
 	// first request. They are zero if the directory did not report them.
 	UserID    string    `json:"user_id,omitempty"`
 	SetBefore time.Time `json:"set_before,omitzero"`
-	Sends     int       `json:"sends,omitempty"` // requests that set this password
+	Sends     int       `json:"sends,omitempty"` // the number of requests sent to set this password
 	Lost      bool      `json:"lost,omitempty"`  // a request got no answer, so Oracle may still apply it
 	Drawn     int       `json:"drawn,omitempty"` // passwords generated so far, including this one
-	// Refusals counts refused verifications of a password that Oracle said it set, and RefusedAt dates the last.
+	// Refusals counts refused logins with the new password after Oracle confirmed the change. RefusedAt is the time of the latest.
 	Refusals  int       `json:"refusals,omitempty"`
 	RefusedAt time.Time `json:"refused_at,omitzero"`
 	Began     time.Time `json:"begun"`
-	// Wait is the backoff after failed attempts to settle the rotation.
+	// Wait is the backoff after failed attempts to find out which password is valid.
 	Wait  Retry     `json:"wait,omitzero"`
 	By    Initiator `json:"by"`
 	Actor string    `json:"actor"`
@@ -72,19 +71,17 @@ func (p Progress) open() bool {
 // SettlesAt returns the earliest time to find out the result of an unanswered password change.
 func (p Progress) SettlesAt() time.Time { return p.Deadline.Add(setMargin) }
 
-// hasFutureTimestamps reports whether the progress holds times written by a clock that was ahead.
 func (p Progress) hasFutureTimestamps(now time.Time) bool {
 	latest := now.Add(clock.MaxStep)
 	return p.Began.After(latest) || p.RefusedAt.After(latest) || p.Deadline.After(latest.Add(SetTime))
 }
 
-// rebased moves future times back to now. The deadline allows for a request that was just sent.
+// rebased moves future times back to now. Deadline may stay up to SetTime ahead, in case a request has just been sent.
 func (p Progress) rebased(now time.Time) Progress {
 	p.Began, p.RefusedAt = clock.Earlier(p.Began, now), clock.Earlier(p.RefusedAt, now)
 	p.Deadline = clock.Earlier(p.Deadline, now.Add(SetTime))
 	return p
 }
 
-// SetTime is the time allowed between storing a password change and sending it. It covers a login, a ping and the wait for the
-// directory.
+// SetTime is the time allowed between storing and sending a password change. It covers a login, a ping and waiting for the directory.
 const SetTime = 40 * time.Second

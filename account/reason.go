@@ -135,7 +135,7 @@ type messageInput struct {
 // reasonRows lists all reasons. A new reason needs a documented constant above, a row here and a rule in verdict.go.
 var reasonRows []reasonRow
 
-// An initializer would form a cycle, because some message functions compute a verdict, which reads reasonRows.
+// reasonRows is set in init to avoid an initialization cycle: some of its message functions indirectly read reasonRows.
 func init() { reasonRows = append(passwordReasons(), tokenReasons()...) }
 
 func passwordReasons() []reasonRow {
@@ -210,7 +210,6 @@ func passwordReasons() []reasonRow {
 	}
 }
 
-// plain returns a message function for a fixed text.
 func plain(text string) func(messageInput) string { return func(messageInput) string { return text } }
 
 func (t messageInput) observedMessage() string {

@@ -8,7 +8,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// tokenReasons returns the rows for the reasons that concern token access.
 func tokenReasons() []reasonRow {
 	return []reasonRow{
 		{ReasonPasswordsEnded, StateRejected, SeverityWarning, messageInput.endedText},
@@ -46,7 +45,7 @@ func (t messageInput) signerText() string {
 	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. All integrations with this signer have the same problem.", t.Token.Name, t.Token.Name)
 }
 
-// endedText returns the message for the end of password logins. Before the date, a changed password is the likelier cause.
+// endedText returns the message for ReasonPasswordsEnded. Before password_end_date, it names a changed password as the likelier cause.
 func (t messageInput) endedText() string {
 	name := t.Integration.Name
 	move := fmt.Sprintf("et applications read token/%s, then remove the password with %s.", name, removalCommand(t.Snapshot))
@@ -61,13 +60,13 @@ func (t messageInput) endedText() string {
 	return fmt.Sprintf("Oracle refused the password of %s on %s, but the same user's token works: %s", t.Integration.Username, refusedOn(t.Snapshot, t.record), advice)
 }
 
-// newPasswordRefused reports whether Oracle also refused a second password, or one that the engine has just set.
+// newPasswordRefused reports whether Oracle refused at least two different passwords, or a password that the engine has just set.
 func (s Snapshot) newPasswordRefused() bool {
 	r := s.Integration.Rotation
 	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
 }
 
-// tokenAdvice offers tokens if no password works, whatever the reason seems to be.
+// tokenAdvice suggests switching to tokens if they work and even a new password was refused, whatever the apparent cause.
 func tokenAdvice(s Snapshot, v Verdict) string {
 	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !s.newPasswordRefused() || s.TokenRecord().Login != LoginAccepted {
 		return ""
@@ -75,7 +74,7 @@ func tokenAdvice(s Snapshot, v Verdict) string {
 	return fmt.Sprintf(" Tokens work. If Oracle has ended password logins, let applications read token/%s, then remove the password with %s.", s.Integration.Name, removalCommand(s))
 }
 
-// removalCommand returns the command that leaves an integration with tokens only. A fusion directory needs passwords too.
+// removalCommand returns the command that makes an integration token-only. It detaches a fusion directory, which logs in by password.
 func removalCommand(s Snapshot) string {
 	command := fmt.Sprintf("vault patch %sintegrations/%s password=null", s.Mount, s.Integration.Name)
 	if s.Standby != nil {

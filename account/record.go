@@ -21,10 +21,10 @@ type Integration struct {
 	Modules       []oracle.Module
 	Probes        map[oracle.Module]string
 	NoPassword    bool      // the integration uses only tokens
-	PasswordSet   time.Time // as stated by an operator, or assumed
+	PasswordSet   time.Time // when the password was set in Oracle, as stated by an operator or assumed
 	// Directory is the name of the user's directory, or empty. DirectoryID is the ID of the entry that has this name now.
 	Directory, DirectoryID string
-	NotServed              error // why the directory no longer serves this user, or nil
+	NotServed              error // why the directory's settings no longer allow this user, or nil
 	DirectoryKind          oracle.DirectoryKind
 	PausedUntil            time.Time
 	PauseReason            string
@@ -45,8 +45,8 @@ type RotationStatus struct {
 	RefusedAt time.Time
 	Retry     Retry     // backoff after failed rotations
 	KeptWait  Retry     // backoff after unanswered logins with candidates
-	Wait      Retry     // backoff after failed attempts to settle the running rotation
-	Last      time.Time // the last promotion
+	Wait      Retry     // backoff after failed attempts to find out which password is valid
+	Last      time.Time // when a rotation last replaced the password
 	Error     Failure
 	Detail    string
 	// KnownUser and LoggedIn are copied from Passwords.
@@ -54,7 +54,7 @@ type RotationStatus struct {
 	Shared              bool // a directory logs in as this user, too
 	Pair                bool
 	Standby             bool // this is the standby account of a pair
-	Kept                int  // passwords that Oracle may still set, until KeptUntil
+	Kept                int  // the number of candidate passwords, which Oracle may still set until KeptUntil
 	KeptUntil           time.Time
 	FullUntil           time.Time // when there is room for another candidate, or zero if there is room now
 	Previous            bool      // a previous password is stored
@@ -68,7 +68,7 @@ func (r RotationStatus) progress() Progress {
 // Open reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
 func (r RotationStatus) Open() bool { return r.progress().open() }
 
-// Subject returns the subject that a login with the stored password verifies.
+// Subject returns the ID and revision under which logins with the stored password are recorded.
 func (i Integration) Subject() Subject {
 	return Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
 }
@@ -120,8 +120,7 @@ type Record struct {
 	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found
 	LastSuccess time.Time        `json:"last_success,omitzero"` // the last accepted login
 	Modules     []oracle.Finding `json:"modules,omitempty"`
-	// Excess lists the modules that are accessible but not selected. It is valid only if ExcessAsked is set by a least-privilege
-	// check.
+	// Excess lists the modules that are accessible but not selected. It is valid only if a least-privilege check set ExcessAsked.
 	Excess      []oracle.Module `json:"excess,omitempty"`
 	ExcessAsked bool            `json:"excess_asked,omitempty"`
 	// UserRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
@@ -135,10 +134,10 @@ type Record struct {
 	Failures    int       `json:"failures,omitempty"`
 	Cause       Reason    `json:"cause,omitempty"`
 	CauseDetail string    `json:"cause_detail,omitempty"`
-	RetryAt     time.Time `json:"retry_at,omitzero"`   // when to repeat a check that the rate limit on token requests postponed
+	RetryAt     time.Time `json:"retry_at,omitzero"`   // when to repeat a check that hit the rate limit on token requests
 	AtDomain    bool      `json:"at_domain,omitempty"` // the cause is the identity domain, not the pod
 
-	// Slot is the next scheduled check, computed at SlotBase from the schedule named by SlotKey.
+	// Slot is the time of the next scheduled check. SlotBase is when it was computed, and SlotKey identifies the schedule used.
 	Slot     time.Time `json:"slot,omitzero"`
 	SlotBase time.Time `json:"slot_base,omitzero"`
 	SlotKey  string    `json:"slot_key,omitempty"`

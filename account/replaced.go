@@ -40,8 +40,8 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	return l
 }
 
-// ReplacedOn reports whether a rotation replaced a password, and when. The mark is cleared if the password logs in again or an
-// operator insists on it, since it may have been set again in Oracle. Passwords that only operators replaced are not reported.
+// ReplacedOn reports whether and when a rotation replaced a password. Replacements by operators alone do not count. A password
+// stops counting as replaced once it logs in or an operator stores it again, since it may have been restored in Oracle.
 func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool) {
 	for _, r := range l.Replaced {
 		if fingerprint != "" && r.Fingerprint == fingerprint && r.Rotated {
@@ -55,9 +55,9 @@ func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
 	return slices.DeleteFunc(slices.Clone(all), func(r Replacement) bool { return r.Fingerprint == fingerprint })
 }
 
-// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the engine's logins and
-// the operators' logins in the current window, so that repeating the statement gains no attempts. It drops refused tokens, because
-// a user without a password has no other way to recover.
+// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. Failed logins that still count
+// against a login budget remain, so that repeated resets do not allow extra attempts. Refused tokens are dropped, because a user
+// without a password has no other way to recover.
 func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	since := now.Add(-p.OperatorLoginWindow)
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool {
@@ -67,8 +67,8 @@ func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	return l
 }
 
-// HeldFor returns the ledger as it applies to one of several owners that share a user. A refusal of another owner's password starts
-// no hold for this one.
+// HeldFor returns the ledger as seen by the integration or directory with this ID. Several entries can share an Oracle user, and
+// a refusal of one entry's password must not put the other entries' logins on hold.
 func (l Ledger) HeldFor(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {

@@ -14,7 +14,7 @@ func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	return reported.moved(verdict, s.factsModified(now)), verdict
 }
 
-// factsModified returns when the settings or ledgers last changed, but no time after now.
+// factsModified returns when the settings or ledgers last changed, capped at now.
 func (s Snapshot) factsModified(now time.Time) time.Time {
 	at := clock.Later(s.settingsModified(), s.Ledger.modified())
 	if s.Standby != nil {
@@ -23,7 +23,6 @@ func (s Snapshot) factsModified(now time.Time) time.Time {
 	return clock.Earlier(at, now)
 }
 
-// modified returns the time of the latest charge or observation.
 func (l Ledger) modified() time.Time {
 	var at time.Time
 	if l.Observation != nil {
@@ -35,12 +34,11 @@ func (l Ledger) modified() time.Time {
 	return at
 }
 
-// settingsModified returns when the policy, the mount's settings or the integration last changed.
 func (s Snapshot) settingsModified() time.Time {
 	return clock.Later(clock.Later(s.Policy.Modified, s.ConfigModified), s.Integration.Modified)
 }
 
-// walk applies the changes that time has caused up to now to the stored state, and calls note for each.
+// walk advances the stored state to now. It calls note for each change caused by the passage of time, such as a password's expiry.
 func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)) ReportedState {
 	reported := s.Current().Reported
 	for !reported.ChangesAt.IsZero() && !reported.ChangesAt.After(now) {
@@ -51,7 +49,7 @@ func walk(s Snapshot, now time.Time, note func(next ReportedState, at time.Time)
 	return reported
 }
 
-// StateAfter returns the reported state after a change. before applies until now, and after applies from now on.
+// StateAfter returns the reported state when the first snapshot is replaced by the second at the given time.
 func StateAfter(before, after Snapshot, now time.Time) ReportedState {
 	reported, _ := StateAt(before, now)
 	return reported.moved(judge(after, now), now)
@@ -62,7 +60,7 @@ func FirstState(s Snapshot, now time.Time) ReportedState {
 	return ReportedState{}.moved(judge(s, now), now)
 }
 
-// Counted advances the sequence number if the change has not, so that an event is recorded even though the status stays the same.
+// Counted increments Seq if it still equals the earlier snapshot's, so that an event is recorded even if the status is unchanged.
 func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 	if reported, _ := StateAt(before, now); r.Seq == reported.Seq {
 		r.Seq++
@@ -70,8 +68,7 @@ func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 	return r
 }
 
-// moved returns the reported state after a verdict. A change advances the sequence number, and a new state starts at the given
-// time.
+// moved applies a verdict to the reported state. It increments Seq if the verdict differs, and updates Since if State differs.
 func (r ReportedState) moved(v Verdict, at time.Time) ReportedState {
 	if v.State != r.State || v.Reason != r.Reason || v.Raised != r.Raised {
 		if v.State != r.State {

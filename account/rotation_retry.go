@@ -11,26 +11,24 @@ import (
 const (
 	// firstRetryDelay outlasts brief outages, such as a pod's restart or a Vault failover.
 	firstRetryDelay = time.Minute
-	// maxRetryDelay caps the backoff, so that a rotation follows on the day of a repair.
+	// maxRetryDelay caps the backoff, so that a rotation is retried within hours after the problem is fixed.
 	maxRetryDelay = 6 * time.Hour
-	// MaxRotationRetries is the number of consecutive failures after which the engine waits for an operator. They span about eight
-	// and a half hours, and a problem that lasts so long is unlikely to go away.
+	// MaxRotationRetries is the number of consecutive failures after which the engine waits for an operator. The attempts span about
+	// eight and a half hours, and a problem that lasts so long is unlikely to go away by itself.
 	MaxRotationRetries = 10
-	// MinRetryJitter and MaxRetryJitter bound the random factor of each delay, so that a directory's integrations do not all retry
-	// at once.
+	// MinRetryJitter and MaxRetryJitter bound each delay's random factor, which keeps integrations from all retrying at once.
 	MinRetryJitter = 0.75
 	MaxRetryJitter = 1.25
 )
 
 // Retry is the backoff state after consecutive failures. A success or an operator's action resets it to the zero value.
 type Retry struct {
-	Failures  int       `json:"failures,omitempty"`  // in a row
+	Failures  int       `json:"failures,omitempty"`  // consecutive failures
 	NotBefore time.Time `json:"not_before,omitzero"` // when the next try may begin
 	Stopped   bool      `json:"stopped,omitempty"`   // automatic retries have ended
 }
 
-// Failed returns the state after one more failure. jitter is a random factor from MinRetryJitter to MaxRetryJitter; other values
-// count as 1.
+// Failed returns the state after one more failure. The delay is multiplied by jitter, unless that factor is out of bounds.
 func (r Retry) Failed(now time.Time, jitter float64) Retry {
 	if jitter < MinRetryJitter || jitter > MaxRetryJitter || math.IsNaN(jitter) {
 		jitter = 1
@@ -45,8 +43,8 @@ func (r Retry) Failed(now time.Time, jitter float64) Retry {
 	return r
 }
 
-// Due returns the time of the next attempt, which is never before now. ok is false if retries have stopped. An impossibly long
-// delay was written by a wrong clock and is ignored.
+// Due returns the time of the next attempt, which is never before now, or false if retries have stopped. It ignores a delay above
+// the maximum, which can only come from a wrong clock.
 func (r Retry) Due(now time.Time) (at time.Time, ok bool) {
 	if r.Stopped {
 		return time.Time{}, false

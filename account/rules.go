@@ -12,7 +12,7 @@ type Rules struct {
 	MaxAge        time.Duration // zero if the password never expires
 	Warning       time.Duration
 	LockAfter     *int // the directory's lock threshold; nil if unknown, 0 if it never locks
-	FromDirectory bool // MaxAge or Warning is the directory's
+	FromDirectory bool // MaxAge or Warning comes from the directory, not the policy
 }
 
 // Rules returns the rules in force. The directory's values override the policy's.
@@ -37,7 +37,7 @@ func (s Snapshot) Rules() Rules {
 	return rules
 }
 
-// PasswordSet returns when the stored password was set in Oracle. It prefers the directory's date if that refers to this password.
+// PasswordSet returns when the stored password was set in Oracle. It prefers the directory's date, if reported for this password.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	status, fresh := s.Ledger.Evidence()
 	observation := s.Ledger.Observation
@@ -48,8 +48,7 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	return status.PasswordSet, true
 }
 
-// setElsewhere reports whether the stored password is refused and the directory shows a password change after it was last known to
-// be valid.
+// setElsewhere reports whether the stored password is refused and the directory shows a change since that password was last valid.
 func (s Snapshot) setElsewhere() bool {
 	status, _, found := s.UserStatus()
 	r := s.Current()
@@ -83,7 +82,7 @@ func PasswordRules(status oracle.UserStatus) *oracle.PasswordRules {
 	if status.Rules == (oracle.Rules{}) || status.Rules.Password != nil {
 		return status.Rules.Password
 	}
-	return &oracle.PasswordRules{} // the policy has no such rules
+	return &oracle.PasswordRules{} // the directory has a policy, but it does not restrict new passwords
 }
 
 // ChangedRules reports whether the directory's rules for new passwords differ from the last known ones.

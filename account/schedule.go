@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	// spreadDivisor divides a period, or the gap between two cron slots, to give the interval over which integrations are spread.
+	// spreadDivisor staggers the checks and rotations of different integrations over a tenth of the schedule's interval.
 	spreadDivisor = 10
 	// maxCronSpread keeps a check close to the time in the cron expression.
 	maxCronSpread = 15 * time.Minute
-	// maxCron bounds a cron expression; the longest useful one lists every minute of an hour.
+	// maxCron is the maximum length of a cron expression in bytes. It is enough to list every minute of an hour.
 	maxCron = 256
 )
 
@@ -49,7 +49,7 @@ func ParseCron(text string) (cron.Schedule, error) {
 	return schedule, nil
 }
 
-// ScheduleKey returns a string that identifies the check schedule. It is stored with a slot to detect a change of schedule.
+// ScheduleKey identifies the check schedule. It is stored with the time of the next check, to detect a change of schedule.
 func (p Policy) ScheduleKey() string {
 	if p.CheckSchedule != "" {
 		return "cron " + p.CheckSchedule
@@ -57,8 +57,8 @@ func (p Policy) ScheduleKey() string {
 	return "period " + p.CheckPeriod.String()
 }
 
-// NextSlot returns an integration's first scheduled check after base. Checks are spread deterministically by name: up to a tenth of
-// a period earlier, or up to a tenth of the gap between cron slots later.
+// NextSlot returns the time of an integration's first scheduled check after base. A hash of the name staggers the checks: they
+// run up to a tenth of the period early or, with a cron schedule, up to a tenth of the interval late.
 func (p Policy) NextSlot(name string, base time.Time) time.Time {
 	if p.CheckSchedule == "" {
 		return base.Add(p.CheckPeriod - spread(name, p.CheckPeriod/spreadDivisor)).UTC()
@@ -67,7 +67,7 @@ func (p Policy) NextSlot(name string, base time.Time) time.Time {
 	if err != nil {
 		return time.Time{} // Validate refuses such a policy
 	}
-	// The spread may move a slot that has passed into the future.
+	// Start before base, because an earlier cron time may fall after base once this integration's offset is added.
 	slot := schedule.Next(base.Add(-maxCronSpread).UTC())
 	for !slot.IsZero() {
 		following := schedule.Next(slot)
@@ -109,7 +109,7 @@ func PlainCron(text string) string {
 	return strings.Join(fields, " ")
 }
 
-// plainWeekdays lists the days of one part of the field, such as 5-7 or 1-7/2, if it ends with a Sunday of 7.
+// plainWeekdays expands a weekday range that ends on Sunday, such as 5-7 or 1-7/2, into a list. Other input is returned unchanged.
 func plainWeekdays(part string) string {
 	days, every, stepped := strings.Cut(part, "/")
 	first, last, ranged := strings.Cut(days, "-")
@@ -151,9 +151,9 @@ func weekday(text string) (day int, known bool) {
 const (
 	// lastYear is the last year that RFC 3339 can represent. Later times count as never.
 	lastYear = 9999
-	// cronHorizon is less than the five years that the cron parser searches for a slot.
+	// cronHorizon is how far slotAfter skips ahead to search again. It is less than the five years that the cron parser searches.
 	cronHorizon = 4 // years
-	// longestCronGap is more than any gap between two slots: from 29 February 2096 to that of 2104.
+	// longestCronGap exceeds the longest gap between two cron times, which is from 29 February 2096 to 29 February 2104.
 	longestCronGap = 9 * 366 * Day
 	// MinCredentialTTL and MaxCredentialTTL bound how long readers are told to cache a credential. A shorter time would only load
 	// Vault, and a longer one would hide a manual rotation for more than an hour.
@@ -166,9 +166,9 @@ type RotationBasis struct {
 	Name string
 	// Last is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
 	Last time.Time
-	// Rotated is set if Last is the time of a rotation, which overrides an earlier date from a directory.
+	// Rotated is true if Last is the time of a rotation. Last then overrides an earlier date that a directory reports.
 	Rotated bool
-	// Set is when the stored password was set in Oracle. Zero means Last.
+	// Set is when the stored password was set in Oracle. If it is zero, Last is used instead.
 	Set time.Time
 	// Expiry is when the stored password expires, or zero if it never does.
 	Expiry time.Time
@@ -217,8 +217,8 @@ func (p Policy) byPeriod(b RotationBasis) time.Time {
 	return b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
 }
 
-// byCron returns the first slot after the last rotation whose window is still open at from. Without a window, slots never lapse.
-// The spread is shorter than any window.
+// byCron returns the first cron time after the last rotation, skipping times whose rotation window closed before the given time.
+// Without a window, nothing is skipped. The offset added for each integration is shorter than any window.
 func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {
@@ -236,9 +236,9 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
 }
 
-// byExpiry returns the expiry minus rotate_before_expiry. Two rules keep a directory's dates from causing endless rotations: a
-// password with a shorter life is rotated halfway through it, and a rotated password's life starts at the rotation even if the
-// directory lags.
+// byExpiry returns the expiry minus rotate_before_expiry. Two rules keep a directory's dates from causing endless rotations. If a
+// password's lifetime is shorter than rotate_before_expiry, it is rotated halfway through. The lifetime of a rotated password
+// counts from the rotation, even if the directory still reports an older date.
 func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
 		return time.Time{}
@@ -254,11 +254,11 @@ func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if life-lead < MinPeriod {
 		lead = life / 2
 	}
-	return expiry.Add(-lead - spreadDays(b.Name, min(lead, life-lead)/spreadDivisor)) // the spread stays within the life
+	return expiry.Add(-lead - spreadDays(b.Name, min(lead, life-lead)/spreadDivisor)) // the offset never moves the rotation to before the password was set
 }
 
-// byStandbyExpiry returns when the standby password of a pair has to be replaced. Applications may still use it after a
-// rotation, so they get half of its remaining life, and at least twice the longest ttl.
+// byStandbyExpiry returns when to replace the standby password of a pair. Applications may still be using that password after the
+// accounts swap, so it is left alone for half of its remaining lifetime, and for at least twice MaxCredentialTTL.
 func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.StandbyExpiry.IsZero() {
 		return time.Time{}
@@ -270,8 +270,8 @@ func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 	return clock.Later(b.StandbyExpiry.Add(-p.RotateBeforeExpiry), b.Last.Add(grace))
 }
 
-// spreadDays is like spread, for the longer intervals of rotations. It uses SHA-256, because FNV puts names that differ in the last
-// letter only hours apart.
+// spreadDays is like spread, for the longer intervals of rotations. It uses SHA-256, because with FNV, names that differ only in
+// their last letter would get offsets just hours apart.
 func spreadDays(name string, width time.Duration) time.Duration {
 	if width <= 0 {
 		return 0
@@ -299,7 +299,7 @@ func (p Policy) RotationGap(at time.Time) time.Duration {
 	return 0
 }
 
-// slotAfter returns the first slot after a time. The parser gives up after five years, and in 2100 there is no 29 February.
+// slotAfter returns the next cron time. It may search twice: the parser looks five years ahead, but leap days can be eight apart.
 func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
 	if slot := schedule.Next(at.UTC()); !slot.IsZero() {
 		return slot
@@ -307,7 +307,7 @@ func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
 	return schedule.Next(at.UTC().AddDate(cronHorizon, 0, 0))
 }
 
-// slotUpTo returns the last slot at or before at. It uses binary search, because cron.Schedule only looks forward.
+// slotUpTo returns the latest cron time up to the given time. It uses binary search, because cron.Schedule only looks forward.
 func slotUpTo(schedule cron.Schedule, at time.Time) time.Time {
 	from := at.Add(-longestCronGap).Truncate(time.Second)
 	past := sort.Search(int(longestCronGap/time.Second), func(n int) bool {

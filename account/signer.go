@@ -15,7 +15,7 @@ type Signer struct {
 	ID       string `json:"id"`
 	Revision int64  `json:"revision"`
 
-	URL                string        `json:"url"` // of the identity domain
+	URL                string        `json:"url"` // the identity domain's URL
 	ClientID           string        `json:"client_id,omitempty"`
 	Scope              string        `json:"scope,omitempty"`
 	Audience           string        `json:"audience"`
@@ -28,7 +28,7 @@ type Signer struct {
 
 	AllowedIntegrations []string `json:"allowed_integrations,omitempty"` // patterns; an empty list allows all
 	Disabled            bool     `json:"disabled,omitempty"`             // applications get no tokens
-	// Pod is the address of the first pod that accepted a token. It outlives the integration that sent the token.
+	// Pod is the URL of the first pod that accepted a token. It stays set even if the integration that sent the token is deleted.
 	Pod string `json:"pod,omitempty"`
 
 	Keys   []SigningKey `json:"-"` // the oldest first
@@ -53,13 +53,13 @@ func (s Signer) Permits(username, serverURL string) error {
 	return nil
 }
 
-// Serves returns an error if the signer may not name a user for this integration.
+// Serves returns an error if this integration may not use the signer to request tokens for the user.
 func (s Signer) Serves(integration, username, serverURL string) error {
 	return cmp.Or(allowsIntegration(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
 }
 
-// PermitsAddress returns an error if another pod has accepted the signer's tokens and serverURL is not listed exactly.
-// The server at that address could use a token at the other pod.
+// PermitsAddress returns an error if the signer's tokens are known to work at a pod other than serverURL, unless AllowedServerHosts
+// lists serverURL's exact host. Otherwise a rogue server at serverURL could replay the tokens it receives against that pod.
 func (s Signer) PermitsAddress(serverURL string) error {
 	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
 		return nil

@@ -31,10 +31,10 @@ type SignerHealth struct {
 	LastSuccess time.Time      `json:"last_success,omitzero"`
 	Refusal     oracle.Refusal `json:"refusal,omitempty"`
 	Detail      string         `json:"detail,omitempty"`
-	Named       string         `json:"named,omitempty"` // the user of the last trial
+	Named       string         `json:"named,omitempty"` // the user for whom a token was requested in the last key test
 	// Throttled is set if the domain is unreachable because it keeps answering 429.
 	Throttled bool `json:"throttled,omitempty"`
-	// NextTrial postpones a trial that could not be finished. NeedsUser is set if that was for lack of a user to name.
+	// NextTrial is when to retry a key test that could not finish. NeedsUser is set if there was no user to request a token for.
 	NextTrial time.Time `json:"next_trial,omitzero"`
 	NeedsUser bool      `json:"needs_user,omitempty"`
 }
@@ -53,10 +53,10 @@ const (
 type SigningKey struct {
 	Alias    string    `json:"alias"` // the certificate's name, here and in Oracle
 	Phase    KeyPhase  `json:"phase"`
-	SHA256   string    `json:"sha256"` // of the certificate
+	SHA256   string    `json:"sha256"` // the certificate's fingerprint
 	NotAfter time.Time `json:"not_after"`
-	// Tried is when the key last failed a trial. Imported is set once the engine has imported the certificate. ImportTried is the
-	// time of the last attempt to import or remove it.
+	// Tried is when a test request signed with this key last failed. Imported is set once the engine has imported the certificate.
+	// ImportTried is the time of the last attempt to import or remove the certificate.
 	Tried       time.Time `json:"tried,omitzero"`
 	Imported    bool      `json:"imported,omitempty"`
 	ImportTried time.Time `json:"import_tried,omitzero"`
@@ -64,10 +64,10 @@ type SigningKey struct {
 	// remains to be removed.
 	Over      time.Time `json:"over,omitzero"`
 	Destroyed bool      `json:"destroyed,omitempty"`
-	// TrialError is why its last trial failed, and DirectoryError why the last import or removal of its certificate did.
+	// TrialError is why the last test of the key failed. DirectoryError is why importing or removing its certificate last failed.
 	TrialError     string `json:"trial_error,omitempty"`
 	DirectoryError string `json:"directory_error,omitempty"`
-	// Unplanned is when it was created, if that was to replace a key that the domain had stopped trusting.
+	// Unplanned is the key's creation time. It is set only if the key replaces a key that the domain had stopped trusting.
 	Unplanned time.Time `json:"unplanned,omitzero"`
 }
 
@@ -76,9 +76,9 @@ const (
 	keyRetry = time.Hour
 	// longestToken is the maximum lifetime of a token, regardless of token_ttl.
 	longestToken = time.Hour
-	// confirmDelay is how long after a loss of trust the current key is tried once more, before it is replaced.
+	// confirmDelay is the wait before retesting a current key that the domain has refused. If the test fails, the key is replaced.
 	confirmDelay = 5 * time.Second
-	// maxCertificates bounds a signer's certificates in the domain, which has room for 20 of all its systems together.
+	// maxCertificates limits one signer's certificates in the identity domain, whose limit of 20 is shared with other systems.
 	maxCertificates = 3
 )
 
@@ -124,10 +124,10 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		first(MakeKey, time.Time{})
 	case !waits:
 		first(MakeKey, current.NotAfter.Add(-s.RenewBefore))
-		if s.Directory != "" && s.LostTrust() { // as after an old snapshot was restored
+		if s.Directory != "" && s.LostTrust() { // for example, after Vault was restored from an old snapshot
 			first(s.regainTrust(current))
 		}
-	case s.Stale(next, now): // it was not imported in time
+	case s.Stale(next, now): // the next key's certificate was not imported in time
 		first(MakeKey, time.Time{})
 	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // a refused certificate may have been removed from the domain
 		first(ImportKey, afterTry(next.ImportTried, now))
@@ -139,7 +139,7 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	case !s.Configured():
 	case waits:
 		first(TryKey, afterTry(next.Tried, now))
-	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // there may be no integration whose check would notice a recovery
+	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // keep testing the key, since there may be no integration check to notice a recovery
 		first(TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now))
 	}
 	for _, k := range s.Keys {
@@ -150,12 +150,12 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	return step, at
 }
 
-// LostTrust reports whether the domain refuses the client with an OAuth error. No other refusal is evidence against the key.
+// LostTrust reports whether the domain refuses the OAuth client itself. Only that kind of refusal suggests an untrusted key.
 func (s Signer) LostTrust() bool {
 	return s.Health.State == SignerRefused && s.Health.Refusal == oracle.ClientRefused
 }
 
-// regainTrust returns the step after a loss of trust: another trial of the current key, and then a new key, at most once a day.
+// regainTrust returns the next step after the domain refuses the current key: retest the key, then replace it (at most once a day).
 func (s Signer) regainTrust(current SigningKey) (SignerStep, time.Time) {
 	if !current.Tried.After(s.Health.Since) {
 		return TryKey, s.Health.Since.Add(confirmDelay)
@@ -166,8 +166,8 @@ func (s Signer) regainTrust(current SigningKey) (SignerStep, time.Time) {
 // domainFull reports whether the import of the next certificate must wait for the removal of an old one.
 func (s Signer) domainFull() bool { return len(s.Keys) > maxCertificates }
 
-// DestroyAt returns when a retired key is destroyed: after its last token, or at once (zero) if it is the oldest key and the
-// import of the next certificate needs its place.
+// DestroyAt returns when to destroy a retired key, which is normally when its last token expires. For the oldest retired key it
+// returns zero, meaning at once, if the domain has no room for the next certificate.
 func (s Signer) DestroyAt(k SigningKey) time.Time {
 	if oldest, _ := s.Key(KeyRetired); s.Directory != "" && s.domainFull() && oldest.Alias == k.Alias {
 		return time.Time{}
@@ -192,8 +192,8 @@ const retiredShown = 30 * Day
 // Forgotten returns when a retired key's metadata may be dropped.
 func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
 
-// MayForget reports whether a destroyed key may be dropped although its certificate may still be in the domain. One that the
-// directory imported counts towards maxCertificates until it is removed.
+// MayForget reports whether a destroyed key's metadata may be dropped while its certificate may still be in the domain. It is
+// false if the directory imported the certificate, which must count towards maxCertificates until it is removed.
 func (s Signer) MayForget(k SigningKey, now time.Time) bool {
 	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
 }
@@ -203,7 +203,7 @@ func (s Signer) Stale(next SigningKey, now time.Time) bool {
 	return !now.Before(next.NotAfter.Add(-s.RenewBefore))
 }
 
-// afterTry returns when to retry after an attempt at tried. It returns zero, meaning at once, if tried is zero or in the future.
+// afterTry returns when to retry. It returns zero, meaning at once, if the time of the last attempt is zero or in the future.
 func afterTry(tried, now time.Time) time.Time {
 	if tried.IsZero() || tried.After(now.Add(clock.MaxStep)) {
 		return time.Time{}
@@ -241,8 +241,8 @@ func (s Signer) Discarded(alias string, now time.Time) Signer {
 // signerHealthInterval is how often the time of the last success is stored, to avoid a write per token.
 const signerHealthInterval = time.Hour
 
-// After returns the health after an answer that concerns the signer and not just one user, and reports whether the change is worth
-// storing.
+// After returns the health after the domain's answer, and reports whether the change is worth storing. The answer must concern
+// the signer as a whole, not just one user.
 func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worth bool) {
 	next = h
 	next.Throttled, next.NeedsUser, next.NextTrial = answer.Outcome == oracle.Throttled, false, time.Time{}
@@ -276,8 +276,7 @@ func (s Signer) CertificateEnds() time.Time {
 	return current.NotAfter
 }
 
-// certificateGrace is the time allowed for importing the next certificate before the status warns. A directory needs about a
-// minute.
+// certificateGrace is the time allowed to import the next certificate before the status warns. A directory needs about a minute.
 const certificateGrace = Day
 
 // WarnFrom returns when the status starts to warn that the current certificate expires.

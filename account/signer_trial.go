@@ -14,8 +14,8 @@ type KeyResult struct {
 	Answer  oracle.Answer
 }
 
-// AfterRequests returns the signer after the domain's answers, which are keyed by alias, and reports whether the change is worth
-// storing. A next key that got a token becomes current. Its failure affects the signer's health only if there is no current key.
+// AfterRequests applies the results of token requests, indexed by key alias, and reports whether the change is worth storing. If the
+// next key got a token, it becomes current. A failure of the next key affects the signer's health only if there is no current key.
 func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Signer, bool) {
 	next, waits := s.Key(KeyNext)
 	promoted := waits && results[next.Alias].Answer.Outcome == oracle.Rows
@@ -35,8 +35,7 @@ func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Sign
 	return s, changed || promoted
 }
 
-// AfterTrial is AfterRequests for a trial of the signer's keys. It also notes when and why each key failed, which schedules the next
-// trial.
+// AfterTrial is like AfterRequests for a test of the keys. It also records when and why each key failed, to schedule the next test.
 func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	s, _ = s.AfterRequests(results, now)
 	s.Keys = slices.Clone(s.Keys)
@@ -48,13 +47,13 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	return s
 }
 
-// WithoutUser returns the signer after a trial found no user to name.
+// WithoutUser postpones the test of the signer's keys, because there is no user to request a token for.
 func (s Signer) WithoutUser(now time.Time) Signer {
 	s.Health.NeedsUser, s.Health.NextTrial = true, now.Add(keyRetry)
 	return s
 }
 
-// WorkedRecently reports whether the signer got a token so recently that a refusal of its only user is more likely about that user.
+// WorkedRecently reports whether the signer got a token recently. If so, a refusal is more likely caused by the user than by the key.
 func (h SignerHealth) WorkedRecently(now time.Time) bool {
 	return h.State == SignerOK && now.Sub(h.LastSuccess) < 2*signerHealthInterval
 }

@@ -22,7 +22,7 @@ type Snapshot struct {
 	ConfigModified time.Time
 	PasswordsEnd   time.Time // the mount's password_end_date, or zero
 
-	Violations        []string // rules that the stored entry breaks, each a sentence with the next step
+	Violations        []string // a message, with advice, for each validation rule that the stored entry breaks
 	Usage             Usage
 	DirectoryPassword PasswordAge // the age of a fusion directory's own password
 	// PodLogin is when any integration last logged in to this pod by password.
@@ -38,14 +38,14 @@ const UsageWindow = 35 * Day
 
 func inUse(read, now time.Time) bool { return !read.IsZero() && now.Before(read.Add(UsageWindow)) }
 
-// Current returns the record that applies to the stored credential. It repairs the effects of a crash between two writes: a record
-// of the previous password keeps only its schedule and reported state, and a refusal that only the ledger has is added.
+// Current returns the check results for the stored credential, correcting for a crash between two storage writes. It drops
+// results that belong to the previous password. It adds a refused login that was written to the ledger but not to the record.
 func (s Snapshot) Current() Record {
 	r := s.own()
 	if s.Integration.NoPassword {
 		return s.tokenRecordOver(r)
 	}
-	// An accepted login clears the ledger, so any refusal in it is newer. No times need to be compared.
+	// An accepted login clears the ledger, so a refusal found in the ledger must be newer than the record's last success.
 	if at, refused := s.Ledger.refusalOf(s.Integration.Subject()); refused && r.Login != LoginRefused {
 		r.Login, r.LastCheck, r.Modules, r.Failures, r.Cause = LoginRefused, at, nil, 0, ""
 	}
@@ -76,8 +76,8 @@ func (s Snapshot) own() Record {
 	return r
 }
 
-// NextSlot returns the next scheduled check, recomputed if the policy's schedule has changed. A slot written by a clock that was
-// ahead is due at once.
+// NextSlot returns the time of the next scheduled check, recomputed if the policy's schedule has changed. If the stored time came
+// from a clock that was ahead, the check is due at once.
 func (s Snapshot) NextSlot(now time.Time) time.Time {
 	r := s.Current()
 	base := r.SlotBase
@@ -127,7 +127,7 @@ func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 	due := s.NextSlot(now)
 	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
 	if decision.Denial == Allowed || decision.Denial == DenyInFlight {
-		due = s.soonAfterLogin(due) // only useful if the check may log in
+		due = s.soonAfterLogin(due) // an early check is only useful if it may log in
 		due = s.soonAfterOthers(due, now)
 	}
 	switch {
@@ -161,9 +161,9 @@ func (s Snapshot) soonAfterLogin(slot time.Time) time.Time {
 	return clock.Earlier(slot, r.LastCheck.Add(min(firstRetryDelay<<min(r.Failures-1, doublings), maxRetryDelay)))
 }
 
-// soonAfterOthers brings the next check forward after Oracle refused other passwords for either account, because an accepted login
-// resets Oracle's count. The check is due at once after two refusals, which use up the operator budget, or if a rotation is
-// waiting.
+// soonAfterOthers brings the next check forward after failed logins that did not use the stored password. The check logs in with
+// the stored password, which resets Oracle's failure count. It is due at once if a rotation is waiting, or if either account has
+// two such failures, which use up the operator budget.
 func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	accounts := []Snapshot{s}
 	if s.Standby != nil {
@@ -192,6 +192,5 @@ func (s Snapshot) UserStatus() (status oracle.UserStatus, observed time.Time, fo
 	return s.Ledger.Observation.Status, s.Ledger.Observation.Observed, true
 }
 
-// AttemptsLeft returns how many more refused logins lock the account. known is false if the directory does not count failures or
-// never locks.
+// AttemptsLeft returns how many more refused logins would lock the account, or false if the directory reports no count or limit.
 func (s Snapshot) AttemptsLeft() (left int, known bool) { return s.Ledger.attemptsLeft() }

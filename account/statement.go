@@ -25,7 +25,7 @@ func Statements() []Statement { return []Statement{UseCurrent, UsePending, UsePr
 type ReconcileOptions struct {
 	Statement Statement
 	Side      Side
-	Password  secret.Value // with Adopt
+	Password  secret.Value // used only if Statement is Adopt
 	Actor     string
 }
 

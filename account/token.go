@@ -21,12 +21,12 @@ func Accesses() []Access { return []Access{AccessPassword, AccessToken, AccessBo
 
 // TokenAccess holds an integration's signer and the results of its token checks.
 type TokenAccess struct {
-	Name      string // of the signer
+	Name      string // the signer's name
 	Signer    Signer
-	NotServed error  // why the signer no longer serves this user, or nil
-	Record    Record // of checks with a token
+	NotServed error  // why the signer's settings no longer allow this user, or nil
+	Record    Record // the results of token checks
 
-	StandbyNotServed error // NotServed for the standby account of a pair
+	StandbyNotServed error // like NotServed, for the standby account of a pair
 }
 
 // Access returns the kind of credential that the integration offers.
@@ -40,7 +40,7 @@ func (s Snapshot) Access() Access {
 	return AccessPassword
 }
 
-// TokenSubject returns the subject that a token check verifies. It changes with the signer, user or pod.
+// TokenSubject returns the identity under which token checks are recorded. It changes with the signer, user or pod.
 func (s Snapshot) TokenSubject() Subject {
 	if s.Token == nil {
 		return Subject{}
@@ -48,7 +48,7 @@ func (s Snapshot) TokenSubject() Subject {
 	return Subject{IntegrationID: s.Integration.ID, Token: s.Token.Signer.ID + " " + string(s.Integration.Account())}
 }
 
-// TokenRecord returns the results of token checks, or an empty record if they belong to another subject.
+// TokenRecord returns the results of token checks, or an empty record if the signer, user or pod has changed since.
 func (s Snapshot) TokenRecord() Record {
 	if s.Token == nil || s.Token.Record.Of != s.TokenSubject() {
 		return Record{Of: s.TokenSubject()}
@@ -60,22 +60,20 @@ func (s Snapshot) TokenRecord() Record {
 	return r
 }
 
-// signerRecovered reports whether the last check got no token from a signer that has been repaired since.
+// signerRecovered reports whether the last check failed to get a token and the signer has started working since.
 func (s Snapshot) signerRecovered() bool {
 	r, health := s.Token.Record, s.Token.Signer.Health
 	return (r.AtDomain || r.Cause == ReasonTokenDenied) && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
 
-// tokenRecordOver returns the token record with the schedule and reported state of own. It is the record of an integration without
-// a password.
+// tokenRecordOver builds the record of a token-only integration: token results, plus the given record's schedule and reported state.
 func (s Snapshot) tokenRecordOver(own Record) Record {
 	r := s.TokenRecord()
 	r.Of, r.Slot, r.SlotBase, r.SlotKey, r.Reported = own.Of, own.Slot, own.SlotBase, own.SlotKey, own.Reported
 	return r
 }
 
-// TokenChecked returns the record after a token check. It does not update the verdict. refusal is set if the domain issued no
-// token.
+// TokenChecked returns the record after a token check, without updating the verdict. Pass a refusal if the domain issued no token.
 func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPrivilege bool, now time.Time) Record {
 	r := s.TokenRecord()
 	r.LastCheck, r.AtDomain, r.RetryAt = now, false, time.Time{}
@@ -96,8 +94,8 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 	return r
 }
 
-// TokenHeld returns the record after the domain issued a token that the guard did not allow to be sent. It clears an earlier denial
-// by the domain.
+// TokenHeld returns the record after the domain issued a token but the lockout guard blocked sending it to the pod. It clears
+// ReasonTokenDenied, since the domain issues tokens for the user again.
 func TokenHeld(s Snapshot) Record {
 	r := s.TokenRecord()
 	if r.RetryAt = (time.Time{}); r.Cause == ReasonTokenDenied {

@@ -8,15 +8,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// TokenYields reports whether the engine tests no token until the password has logged in. While the pod refuses both, more
-// tokens would use up the logins with which the password recovers.
+// TokenYields reports whether token checks are suspended until a password login succeeds. Refused tokens count towards maxInARow,
+// so sending more of them could leave no attempts for retrying the password.
 func (s Snapshot) TokenYields() bool {
 	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool { return c.TokenSince })
 	return s.Access() == AccessBoth && s.Ledger.refusedTokens() > 0 && !tokensOutlivedPassword
 }
 
-// TokenDueAt returns the time of the next token check: the next slot, or an hour after a failure. If the pod refuses tokens, the
-// delays grow, because refusals may count towards a lock.
+// TokenDueAt returns the time of the next token check: the scheduled time, or an hour after a failure. If the pod refuses tokens,
+// the delays grow, because refusals may count towards a lock.
 func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	if s.Token == nil {
 		return time.Time{}
@@ -24,7 +24,7 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	due := s.NextSlot(now)
 	switch r := s.TokenRecord(); {
 	case s.Token.Record.Of != s.TokenSubject():
-		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the pair has swapped
+		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the accounts of the pair have swapped, so test the new user's token
 			due = now
 		}
 	case !r.RetryAt.IsZero():
@@ -36,9 +36,9 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 		decision := AllowToken(s.Ledger, now)
 		if decision.Denial == Allowed || decision.Denial == DenyInFlight {
 			due = clock.Later(s.freshTokenAt(r), decision.Until)
-		} else if s.Integration.Directory != "" { // the directory may allow another token
+		} else if s.Integration.Directory != "" { // a directory lookup may show that it is safe to send another token
 			due = clock.Later(due, s.freshTokenAt(r))
-		} // otherwise scheduled checks send no token to the pod
+		} // without a directory, checks stay on schedule but do not send a token to the pod
 	case r.Cause == ReasonTokenDenied || r.Failures > 0:
 		due = clock.Earlier(due, r.LastCheck.Add(keyRetry))
 	}
@@ -60,9 +60,9 @@ func (s Snapshot) freshTokenAt(r Record) time.Time {
 	return at
 }
 
-// AllowToken decides whether a fresh access token may be sent to the pod. It is unknown whether Oracle counts refused tokens
-// towards a lock, so they are charged like logins. A hold on the password does not apply, because a token shows whether the
-// password is at fault. Refusals before the last accepted token do not count.
+// AllowToken decides whether a fresh access token may be sent to the pod. Oracle might count refused tokens towards a lock, so
+// they are limited like failed logins. Failures before the last accepted token do not count. A hold on password logins does not
+// block tokens, because testing a token shows whether the password or the account is at fault.
 func AllowToken(l Ledger, now time.Time) Decision {
 	if end := l.InFlightUntil(now); now.Before(end) {
 		return Decision{Denial: DenyInFlight, Until: end}
@@ -76,13 +76,12 @@ func AllowToken(l Ledger, now time.Time) Decision {
 	return Decision{By: ByEngine}
 }
 
-// TokenNeedsLookup reports whether another token is allowed only if a new directory lookup permits it.
+// TokenNeedsLookup reports whether the account may be so close to a lock that the directory must be asked before sending a token.
 func (l Ledger) TokenNeedsLookup() bool {
 	return l.observedDenial() == DenyLastAttempt || l.refusedSinceToken() >= maxInARow
 }
 
-// refusedSinceToken counts the logins and tokens in a row that were refused or lost since the pod accepted a token, or since the end
-// of the last lock.
+// refusedSinceToken counts refused or unanswered logins and tokens since the pod last accepted a token or the last lock ended.
 func (l Ledger) refusedSinceToken() int {
 	n, unlocked := 0, l.lockEnds()
 	for _, c := range l.Charges {
@@ -99,15 +98,15 @@ func (l Ledger) sparesToken() bool {
 	return known && l.DirectorySeesLogins && left > sparedAttempts
 }
 
-// TokenSettled returns the ledger after a token check. An accepted token clears the token charges and allows further tokens.
-// Password charges stay, because Oracle may still count them.
+// TokenSettled returns the ledger after a token check. An accepted token clears earlier token refusals and allows further tokens.
+// Failed password logins stay in the ledger, because Oracle may still count them.
 func (l Ledger) TokenSettled(charge Charge, login oracle.LoginResult, now time.Time) Ledger {
 	l = l.Refunded(charge.ID)
 	switch login {
 	case oracle.LoginRefused:
 		charge.State, charge.Time, charge.Deadline = ChargeRefused, now, clock.Earlier(charge.Deadline, now)
 		l.Charges = append(l.Charges, charge)
-		if l.refusedTokens() > maxInARow { // a directory allowed the extra token; keep the list bounded
+		if l.refusedTokens() > maxInARow { // possible if a directory showed attempts left; drop the oldest to bound the list
 			first := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.Token })
 			l.Charges = slices.Delete(l.Charges, first, first+1)
 		}

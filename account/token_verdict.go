@@ -64,8 +64,8 @@ func tokenWorks(s Snapshot, r Record, now time.Time, verdict Verdict) Verdict {
 	return verdict
 }
 
-// withToken combines the verdict of the password with that of tokens. Trouble with the kind of access that applications use
-// decides the state. Trouble with the other kind is a warning.
+// withToken combines the password verdict v with the token verdict. A problem decides the state if applications use the affected
+// kind of credential. Otherwise it is only a warning.
 func withToken(s Snapshot, v Verdict, now time.Time) Verdict {
 	if s.Token == nil {
 		return v

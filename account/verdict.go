@@ -14,7 +14,7 @@ type Verdict struct {
 	Confidence Confidence
 	Message    string
 	Expiry     time.Time // zero if there is none or it is unknown
-	// Raised makes a reason critical that is otherwise a warning, because applications read a password that does not work.
+	// Raised is set if the severity is critical instead of the usual warning, because applications read a password that does not work.
 	Raised  bool
 	byToken bool // the verdict is about token access
 	// ChangesAt is when the verdict changes by time alone; zero if never.
@@ -66,7 +66,7 @@ func judgePassword(s Snapshot, now time.Time) Verdict {
 	return withToken(s, withStandby(s, passwordVerdict(s, now), now).classified(), now)
 }
 
-// passwordVerdict returns the verdict of the served password alone. The first rule that applies wins.
+// passwordVerdict judges only the password that applications read, ignoring tokens and the standby. The first rule that applies wins.
 func passwordVerdict(s Snapshot, now time.Time) Verdict {
 	r := s.Current()
 	verdict := Verdict{Reason: ReasonNeverChecked, Confidence: NoConfidence}
@@ -90,8 +90,8 @@ func (v Verdict) classified() Verdict {
 	return v
 }
 
-// withWarnings turns an ok verdict into a warning if logins are held, rotation has stopped or another client's logins fail. While
-// logins are blocked, the verdict is only inferred.
+// withWarnings turns an ok verdict into a warning if logins are on hold, rotation has stopped or another client's logins fail.
+// While the engine cannot log in to confirm the verdict, the confidence is Inferred.
 func withWarnings(s Snapshot, r Record, v Verdict, now time.Time) Verdict {
 	stopped := s.Ledger.stopped(now)
 	switch {
@@ -119,7 +119,7 @@ func withStandby(s Snapshot, v Verdict, now time.Time) Verdict {
 		return v
 	}
 	if s.Standby.expired(now) && !s.beginsAt(now).IsZero() {
-		return v // the schedule replaces that password
+		return v // a scheduled rotation will replace the standby's expired password
 	}
 	if other := judge(*s.Standby, now); other.Severity == SeverityCritical || other.Reason == ReasonLoginsHeld {
 		v.Reason = ReasonStandby
@@ -127,13 +127,12 @@ func withStandby(s Snapshot, v Verdict, now time.Time) Verdict {
 	return v
 }
 
-// unresolvedRotation applies if it is unknown which password is valid.
 func unresolvedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	return Verdict{Reason: ReasonUnresolved, Confidence: Confirmed},
 		s.Integration.Rotation.Phase == PhaseUnresolved
 }
 
-// passwordsEnded applies if password logins seem to have ended. If tokens have stopped working too, it reports that instead.
+// passwordsEnded applies if password logins seem to have ended. If tokens fail too, it returns the token verdict instead.
 func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
 	if !s.PasswordLoginsEnded() {
 		return Verdict{}, false
@@ -309,7 +308,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	return first
 }
 
-// DaysUntil counts whole days of exactly 24 hours, rounded down: -1 from the first instant past the date.
+// DaysUntil returns the number of 24-hour days until expiry, rounded down. It is negative as soon as expiry has passed.
 func DaysUntil(expiry, now time.Time) int {
 	left := expiry.Sub(now)
 	days := int(left / Day)
