@@ -157,7 +157,7 @@ func statementOf(f fields) (account.ReconcileOptions, error) {
 			continue
 		}
 		if adopt := statement == account.Adopt; adopt != (sent != "") {
-			return account.ReconcileOptions{}, usererror.BadRequest("password is allowed only with action=adopt")
+			return account.ReconcileOptions{}, usererror.BadRequest("action=adopt needs password, and no other action accepts it")
 		}
 		if err := checkSecret("password", sent); err != nil {
 			return account.ReconcileOptions{}, err

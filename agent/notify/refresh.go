@@ -77,6 +77,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 		}
 	}
 	if len(r.round) == 0 {
+		n.setRefreshFailures(r.name, 0, time.Now())
 		return
 	}
 	keys := r.take()
@@ -95,7 +96,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	}
 	var refused *receiver.Refused
 	answered := errors.As(err, &refused)
-	if answered && len(batch) > 1 { // one bad message can fail a whole batch, so retry each key separately
+	if answered && len(keys) > 1 && len(batch) > 1 { // one bad message can fail a whole batch, so retry each key separately
 		r.round, r.single = append(append([]string(nil), keys...), r.round...), len(keys)
 		return
 	}

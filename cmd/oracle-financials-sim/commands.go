@@ -81,7 +81,7 @@ func switchCommands() []command {
 		},
 		{
 			name: "switch set", args: "KEY=VALUE...", summary: "change switches; the others keep their values",
-			details: "\"switch show\" prints the keys. 0 or an empty value restores the default. Some keys accept only these\n" +
+			details: "\"switch show\" prints the keys. 0, false or an empty text restores the default. Some keys accept only these\n" +
 				"values:\n" +
 				"  forbidden_body     adf_json, empty, plain, html\n" +
 				"  password_policy    simple, complex, very_complex, custom\n" +
