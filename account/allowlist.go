@@ -25,7 +25,7 @@ func servesHost(hosts []string, serverURL string) bool {
 	return listsAddress(hosts, serverURL) || oracle.HostAllowed(hosts, serverURL)
 }
 
-// listsAddress reports whether hosts lists the URL's exact host and port. Port 443 is left out.
+// listsAddress reports whether hosts lists the URL's exact host and port. A URL with port 443 matches an entry without a port.
 func listsAddress(hosts []string, serverURL string) bool {
 	address := oracle.Host(serverURL)
 	return slices.ContainsFunc(hosts, func(host string) bool { return host == address || "["+host+"]" == address })

@@ -79,8 +79,9 @@ func (p Policy) Limits(name string) PasswordFacts {
 	}
 }
 
-// RotationResult returns the result and user name to audit when a credential changes from before to after. The side argument is
-// the account whose login was tested. The result is empty if an operator only chose a password while no rotation was running.
+// RotationResult compares a credential before and after a change, and returns the result and user name for the audit event. The
+// side argument is the account whose login was tested. The result is empty if there is no rotation to audit, as when an operator
+// merely chose which password is valid.
 func RotationResult(before, after Credential, side Side, failed bool) (result AuditResult, username string) {
 	from, to := before.Progress.InPhase(), after.Progress.InPhase()
 	username = before.Rotating().Username

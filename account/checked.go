@@ -14,7 +14,7 @@ type Change struct {
 	// Result and Account describe a rotation.
 	Result  AuditResult
 	Account string
-	// Always records an event even if the visible status stays the same.
+	// Always forces a history event, even if the visible status stays the same.
 	Always bool
 	// LoggedIn is when the stored password logged in, or zero if it did not.
 	LoggedIn time.Time
@@ -48,8 +48,8 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 	return r
 }
 
-// AcceptedElsewhere returns the record after the stored password logged in while verifying a write that was then discarded. It
-// makes a check of the modules due at once. It does not update the verdict.
+// AcceptedElsewhere returns the record after the stored password logged in outside a check. This happens when a write is verified
+// by a login but then discarded. A check of the modules becomes due at once. The verdict is not updated.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	r.Login, r.LastSuccess, r.Failures, r.Cause, r.CauseDetail = LoginAccepted, now, 0, "", ""
@@ -101,7 +101,8 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	return r.scheduled(s, now)
 }
 
-// causeOf returns the reason why a check could not verify the login. If the pod has none of the resources, retrying cannot help.
+// causeOf returns the reason why a check could not verify the login. If the pod has none of the selected modules, the reason is
+// ReasonNoOracleAPI, which a retry cannot fix.
 func causeOf(f oracle.Findings, selected []oracle.Finding) Reason {
 	if len(selected) > 0 {
 		for _, finding := range selected {

@@ -46,7 +46,8 @@ const (
 type Rotations struct {
 	// Revision counts changes of passwords and phase, to detect concurrent writes.
 	Revision int64 `json:"step,omitempty"`
-	// VerifiedBy is the Credential.SetBy of the last rotation whose new password logged in, or empty if there was none.
+	// VerifiedBy identifies the directory and URL through which a rotation last set a password that then logged in. It is a copy of
+	// Credential.SetBy, and is empty until a rotation has succeeded.
 	VerifiedBy string `json:"proven_by,omitempty"`
 	Retry      Retry  `json:"retry,omitzero"`
 	KeptWait   Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
@@ -79,7 +80,7 @@ type Credential struct {
 	Endpoint        oracle.Endpoint
 	ServerURL       string
 	ReplacesExpired bool // see Snapshot.ReplacesExpired
-	Announce        bool // a proxy may be using the password, so a change waits for RotationNotice
+	Announce        bool // announce a password change RotationNotice in advance, because a proxy may be using the password
 	// PasswordRules holds the rules that this rotation read from the directory, or nil if it has read none.
 	PasswordRules *oracle.PasswordRules
 }
@@ -172,8 +173,9 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 // verifiedOnce reports whether a login has ever verified a password set by the current method.
 func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.VerifiedBy == c.SetBy }
 
-// Awaited reports whether anyone is left without a working password until the new password is verified. A directory is unusable
-// during that time. Applications of a single account still read the old password, unless an earlier rotation was verified.
+// Awaited reports whether anyone is left without a working password until a login verifies the new one. That is always true for a
+// directory, which is unusable until then. It is also true for a single account that has never had a verified rotation, because its
+// applications still read the old password.
 func (c Credential) Awaited() bool {
 	return c.Owner.Kind == OwnerDirectory || c.Standby == nil && !c.verifiedOnce()
 }
@@ -200,7 +202,8 @@ func (c *Credential) swap() {
 }
 
 // Unverified returns the credential after Oracle confirmed a new password that has not logged in yet. Applications get the new
-// password only if an earlier rotation proved that the pod uses this directory. With a pair, they keep using the other account.
+// password right away only if an earlier rotation proved that passwords set this way work on the pod. If the integration has a pair
+// of accounts, applications keep using the account that is not being rotated.
 func (c Credential) Unverified(refused bool, now time.Time) Credential {
 	c = c.Cloned()
 	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
@@ -259,7 +262,8 @@ func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credentia
 	return c
 }
 
-// Stated stores a candidate or an operator's chosen password after it has logged in. The old password is retained as a fallback.
+// Stated stores a password that has just logged in: either a candidate, or the password that an operator stated to be valid. The
+// old password is retained as a fallback.
 func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	c = c.Cloned()
 	if c.Rotating() == c.Side(side) {

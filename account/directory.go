@@ -22,9 +22,9 @@ type Directory struct {
 	URL           string
 	User          string      // the user name or OAuth client ID with which the engine logs in
 	Fingerprint   Fingerprint // hash of the password or client secret; empty if the secret was not loaded
-	Written       bool        // the secret comes from the current write and is not stored yet
-	// WatchedBy is set if an integration also logs in as User. It is the ID of that integration's directory, whose reports about
-	// User (a lock, for example) can block this directory's logins too.
+	Written       bool        // the secret is being written by the current request and is not stored yet
+	// WatchedBy is the ID of the directory that monitors User. It is set only if an integration also logs in as User. If the
+	// monitoring directory reports a problem such as a lock, the logins configured here are blocked too.
 	WatchedBy             string
 	Phase                 Phase // the rotation phase of User's password
 	Rotating              bool  // a rotation has not yet determined which password is valid

@@ -77,8 +77,9 @@ func (s Snapshot) StoredRefused() bool {
 	return refused
 }
 
-// keptDue reports whether to try a candidate password that Oracle may have set late, even though logins are on hold. It is true only
-// after the stored password's first refusal. A second refusal means that the candidate was tried or the stored password retried.
+// keptDue reports whether to try a candidate password, even though logins are on hold. When Oracle first refuses the stored
+// password, it may have applied an earlier password change late, so the candidate is worth one login. After a second refused login
+// with any password, keptDue is false.
 func (s Snapshot) keptDue(now time.Time) bool {
 	charges, r := s.Ledger.Charges, s.Integration.Rotation
 	if r.Kept == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
@@ -129,10 +130,10 @@ func (s Snapshot) RotationBasis() RotationBasis {
 func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	r := s.Integration.Rotation
 	if r.progress().hasFutureTimestamps(now) {
-		return now // correct the future times before relying on them
+		return now // resume at once, to correct the times written by a clock that was ahead
 	}
 	at := r.Begun
-	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // a later time was written by a wrong clock
+	if wait := r.Wait.NotBefore; !wait.After(now.Add(2 * maxRetryDelay)) { // ignore an impossibly long wait, which comes from a wrong clock
 		at = clock.Later(at, wait) // ignore Wait.Stopped: the engine never gives up on an unfinished rotation
 	}
 	switch r.Phase {
@@ -164,7 +165,8 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	return time.Time{}
 }
 
-// unresolvedTry returns the given retry time, or zero if Oracle refused the old and new passwords and there is no directory to ask.
+// unresolvedTry returns when to retry an unresolved rotation, which is normally the given time. It returns zero if a retry cannot
+// help: Oracle has refused both the old and the new password, and there is no directory to ask.
 func (s Snapshot) unresolvedTry(at time.Time) time.Time {
 	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.refusals() > 0 {
 		return time.Time{}

@@ -50,9 +50,10 @@ func (f Failure) ChangedNothing() bool {
 	return false
 }
 
-// MayBegin returns the failure, if any, that prevents a rotation from starting. Failed logins normally do, but an operator may
-// still rotate through a directory to repair the account. An operator may also rotate a self-managed user if only passwords other
-// than the stored one failed, because the rotation's first login resets Oracle's failure count.
+// MayBegin returns the reason why a rotation cannot start, or NoFailure. Failed logins normally block a rotation, but an operator
+// may still start one in two cases. A rotation through a directory is allowed, so that the account can be repaired. A self-managed
+// rotation is allowed if no failed login used the stored password: it begins by logging in with that password, which resets
+// Oracle's failure count.
 func (c Credential) MayBegin(l Ledger, by Initiator, now time.Time) Failure {
 	passwords := *c.Rotating()
 	switch {

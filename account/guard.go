@@ -99,7 +99,7 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 	}
 	person := l.allowPerson(p, ping, now)
 	if person.Denial == Allowed || decision.Until.IsZero() || person.Until.Before(decision.Until) {
-		return person // the operator budget allows the earlier login
+		return person // the operator budget allows a login sooner than the engine's budget does
 	}
 	return decision
 }
@@ -224,7 +224,8 @@ func (s Snapshot) Hold(now time.Time) Hold {
 	return hold
 }
 
-// NeedsRelease reports whether the engine is holding back a password or token test that reconcile with action=release would run.
+// NeedsRelease reports whether the engine has suspended its tests of the password or of tokens. An operator can then force a test
+// by calling reconcile with action=release.
 func (s Snapshot) NeedsRelease(now time.Time) bool {
 	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
 }

@@ -34,9 +34,9 @@ const ActorEngine = "engine"
 // MaxEvents limits an integration's history. Rotations and changes are also in the audit record, which is limited by age.
 const MaxEvents = 100
 
-// MaxRecent is the number of events stored with the record, so that an event and its sequence number take one write. Each event
-// adds about 200 bytes to every check's write, and 2 MB of memory per 10,000 integrations. In return, the history needs a separate
-// write only for every eighth event.
+// MaxRecent is the number of recent events stored with the record, where they are saved in the same write as the status. Each such
+// event adds about 200 bytes to every check's write, and 2 MB of memory per 10,000 integrations. In return, the full history needs
+// a separate write only for every eighth event.
 const MaxRecent = 8
 
 // An Event records a change in an integration's status. It holds no secret.
@@ -87,9 +87,9 @@ func (h History) Of(integrationID string) []Event {
 	return h.Events
 }
 
-// Recently adds events to h, the short list stored with the record. If the list outgrows MaxRecent, the older events are returned
-// in leaving, and the caller must write them to the full history first. The added events all stay in the list, so that the full
-// history never holds an uncommitted event.
+// Recently adds events to h, the short list stored with the record. If the list outgrows MaxRecent, its older events are removed
+// and returned as the second result. The caller must write them to the full history before storing the record. Newly added events
+// always stay in the short list, so that they never reach the full history if storing the record fails.
 func (h History) Recently(integrationID string, added ...Event) (recent History, leaving []Event) {
 	all := h.With(integrationID, added...)
 	all.order(len(added))
@@ -110,8 +110,8 @@ func (h History) order(n int) {
 	}
 }
 
-// EventsOf returns the events that lead from the stored status to the new status. Events caused by the passage of time come first.
-// Next is any change of state that was not recorded yet, such as after a policy edit. The event for the given change is last.
+// EventsOf returns the events that lead from the stored status to the new status. They are in this order: changes caused by the
+// passage of time, any other change that is not recorded yet (after a policy edit, for example), and the given change.
 func EventsOf(before, after Snapshot, reported ReportedState, change Change) []Event {
 	var events []Event
 	var last time.Time

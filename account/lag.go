@@ -76,7 +76,8 @@ func (l Ledger) LagsUntil(p Policy, now time.Time) (until time.Time, lags bool) 
 const (
 	// faultTime is the wait before an early retry. It is longer than the reported outages in which a pod refused all logins.
 	faultTime = time.Hour
-	// sparedAttempts is how many failed logins before a lock the engine leaves to other clients, even if its own retry fails.
+	// sparedAttempts is a safety margin for other clients. The engine retries early only if, should the retry fail, this many further
+	// logins could fail without locking the account.
 	sparedAttempts = 2
 )
 

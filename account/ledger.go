@@ -41,7 +41,8 @@ type Charge struct {
 	Deadline time.Time   `json:"deadline"` // the login's requests are never sent after this time
 	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the login budgets do not.
 	Token bool `json:"token,omitempty"`
-	// TokenSince is set if the pod later accepted a token for the user. This failure then limits password logins but not tokens.
+	// TokenSince is set if the pod has accepted a token for the user since this login failed. The failure then still counts when
+	// deciding whether to send a password, but not when deciding whether to send a token.
 	TokenSince bool `json:"token_since,omitempty"`
 	// Change marks a request in which the user changes its own password. The old password logged in just before, so a lost response
 	// does not count as a failed login. The rotation finds out later whether the change was applied.
@@ -95,7 +96,8 @@ type Ledger struct {
 	// SeenLocked and SeenInactive are set when a directory shows that condition, and cleared when it shows the opposite.
 	SeenLocked   bool `json:"seen_locked,omitempty"`
 	SeenInactive bool `json:"seen_inactive,omitempty"`
-	// Lifted is when the user was last unlocked or reactivated, or its hold released. A login with the stored password clears it.
+	// Lifted is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
+	// login with the stored password resets Lifted to zero.
 	Lifted time.Time `json:"lifted,omitzero"`
 	// LagsOn is set if a login was refused even after UnlockDelay, which suggests that the API lags for longer.
 	LagsOn bool `json:"lags_on,omitempty"`

@@ -15,7 +15,8 @@ func message(s Snapshot, r Record, v Verdict, now time.Time) string {
 		tokenAdvice(s, v) + deadlineText(s, v, now) + podReleaseText(s, v, now)
 }
 
-// deadlineText suggests that Oracle has ended password logins, if an integration without a signer is refused after the end date.
+// deadlineText returns a hint that Oracle may have ended password logins. The hint applies if a login is refused after
+// password_end_date and the integration has no signer.
 func deadlineText(s Snapshot, v Verdict, now time.Time) string {
 	if v.Reason != ReasonRefused && v.Reason != ReasonWrongPassword || s.Token != nil || s.PasswordsEnd.IsZero() || now.Before(s.PasswordsEnd) || s.othersLoggedIn() {
 		return ""

@@ -41,7 +41,8 @@ func observedText(s Snapshot, r Record, reason Reason, now time.Time) string {
 	}
 }
 
-// rotateAdvice suggests a rotation if a directory can replace the password. The caller must append the manual alternative.
+// rotateAdvice suggests a rotation if a directory can replace the password. The text ends in "Otherwise: ", so the caller must
+// append how to replace the password by hand.
 func rotateAdvice(s Snapshot) string {
 	i := s.Integration
 	if i.Rotation.Method != MethodDirectory || i.NotServed != nil || !i.Rotation.KnownUser || i.Rotation.Shared {
@@ -67,7 +68,7 @@ func passwordPath(s Snapshot) string {
 	return path
 }
 
-// setBy says who may have set a password after the stored one.
+// setBy returns a phrase that says who may have changed the password in Oracle.
 func setBy(s Snapshot) string {
 	if s.Integration.Rotation.Kept > 0 {
 		return "by a rotation whose result was lost or by somebody else"

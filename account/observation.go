@@ -43,21 +43,21 @@ func (l Ledger) ObservedBy(directory string) Ledger {
 	return l
 }
 
-// NeedsSecondLookup reports whether to query the directory again after a login. The lookup is skipped if the last report is up to
-// date, no login has failed, and there is nothing left to learn about whether the directory counts this user's logins.
+// NeedsSecondLookup reports whether to query the directory again after a login. That is needed if the last report is outdated, if a
+// login has failed, or to learn whether the directory's failure count covers this user's logins.
 func (l Ledger) NeedsSecondLookup() bool {
 	status, fresh := l.Evidence()
 	return !fresh || len(l.Charges) > 0 || status.LoginAttempts != nil && !l.DirectorySeesLogins
 }
 
-// Observed records a directory's report about the user. It trims the ledger's failed logins to the directory's count if a locked
-// user is now unlocked, or if the count is 0 and no hold is active. The count is trusted only if the directory is known to count
-// these logins. A reactivated user gets another login if the budget allows. A password change alone does not clear any failures.
+// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, the ledger is
+// trimmed to that count in two cases: a locked user is now unlocked, or the count is 0 and no hold is active. If an inactive user
+// is now active, the engine may log in again, within its budget. A report of a changed password does not clear any failed logins.
 func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
 		return l // a login or write overlapped the lookup, or a login is still in flight
 	}
-	l.Ping = l.Ping || l.anyPending() // set Ping now, because the unanswered login may be removed below
+	l.Ping = l.Ping || l.anyPending() // an unanswered login calls for a ping, even if its charge is removed below
 	_, held := l.hold(p, now)
 	attempts := s.Status.LoginAttempts
 	counts := attempts != nil && l.DirectorySeesLogins
@@ -160,8 +160,9 @@ func (l Ledger) unable() bool {
 	return status.Active == oracle.No || l.refusals() > 0 && hasProblem(status)
 }
 
-// afterAcceptance returns the observation to keep after an accepted login. The observation stays up to date only if it showed no
-// problem and no failed logins, because the login leaves the failure count at 0 (OCI SDK, ExtUserState loginAttempts).
+// afterAcceptance returns the observation to keep after an accepted login. Such a login resets Oracle's failure count to 0 (OCI
+// SDK, ExtUserState loginAttempts). An observation that already showed no failures and no other problem is therefore still up to
+// date. Any other observation becomes outdated.
 func (l Ledger) afterAcceptance() *Observation {
 	status, fresh := l.Evidence()
 	if !fresh || !clean(status) {

@@ -33,7 +33,7 @@ type Candidate struct {
 	// Own marks a generated password that applications never got. Only such candidates are sent to Oracle again, so that an operator
 	// cannot choose the password that a rotation sets.
 	Own bool
-	// Acknowledged is set if Oracle confirmed the change. The candidate then expires only a day after another password logs in.
+	// Acknowledged is set if Oracle confirmed the change. Such a candidate is kept until a day after another password logs in.
 	Acknowledged bool
 }
 
@@ -85,8 +85,9 @@ func (p Passwords) full(now time.Time) bool {
 	return open >= maxCandidates
 }
 
-// Verified records that the stored password logged in just after now. It drops expired candidates and starts the expiry period of
-// acknowledged candidates. Expired candidates are dropped only after such a login, because an untried candidate might be valid.
+// Verified records a successful login with the stored password; now is the time just before that login. It drops expired
+// candidates, which is safe only once a login has shown that none of them is the valid password. It also starts the expiry period
+// of the candidates that Oracle acknowledged.
 func (p Passwords) Verified(now time.Time) Passwords {
 	p.LoggedIn, p.KnownUser = true, true
 	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })
@@ -107,8 +108,9 @@ func (p Passwords) kept(c Candidate) Passwords {
 	return p
 }
 
-// stillSent also keeps the stored password as a candidate, because a delayed request could set it again after the next rotation.
-// Such a candidate may be tried but is never resent, because applications have seen it.
+// stillSent adds the stored password to the candidates, because a request to set it is still unanswered. Oracle could apply that
+// request after the next rotation, which would bring this password back. The engine may log in with such a candidate, but never
+// asks Oracle to set it again, because applications have seen it.
 func (p Passwords) stillSent(deadline time.Time) Passwords {
 	for _, c := range p.Candidates {
 		if c.Password.Equal(p.Stored) {
@@ -119,7 +121,7 @@ func (p Passwords) stillSent(deadline time.Time) Passwords {
 	return p
 }
 
-// served calls stillSent if the newly stored password was a candidate.
+// served keeps a candidate on the list after it becomes the stored password, because a delayed request could set it again.
 func (p Passwords) served(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
@@ -159,7 +161,7 @@ func (c Candidate) over(now time.Time) bool {
 // forever is the lifetime of an acknowledged candidate, which does not expire until another password logs in.
 const forever = 100 * 365 * Day
 
-// KeptUntil returns when the last candidate expires. If there are maxCandidates or more, it also returns when another will fit.
+// KeptUntil returns when the last candidate expires. If the list is full, the second result is when it will have room again.
 func KeptUntil(candidates []Candidate) (last, full time.Time) {
 	for _, c := range candidates {
 		last = clock.Later(last, c.until())

@@ -32,7 +32,8 @@ func (s Snapshot) othersLoggedIn() bool {
 	})
 }
 
-// explained reports whether a directory shows why the password is refused, or a retry after an unlock is still to come.
+// explained reports whether a refused password has an ordinary explanation: a directory shows a problem with the account, or the
+// account was unlocked and the login has yet to be retried. If noRetry is set, an unlock does not count.
 func (l Ledger) explained(noRetry bool) bool {
 	status, fresh := l.Evidence()
 	return fresh && hasProblem(status) || !noRetry && !l.Lifted.IsZero()

@@ -74,7 +74,8 @@ func tokenAdvice(s Snapshot, v Verdict) string {
 	return fmt.Sprintf(" Tokens work. If Oracle has ended password logins, let applications read token/%s, then remove the password with %s.", s.Integration.Name, removalCommand(s))
 }
 
-// removalCommand returns the command that makes an integration token-only. It detaches a fusion directory, which logs in by password.
+// removalCommand returns the command that makes an integration token-only. If the integration has a fusion directory, the command
+// detaches it too, because that kind of directory depends on password logins.
 func removalCommand(s Snapshot) string {
 	command := fmt.Sprintf("vault patch %sintegrations/%s password=null", s.Mount, s.Integration.Name)
 	if s.Standby != nil {

@@ -120,7 +120,8 @@ type Record struct {
 	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found
 	LastSuccess time.Time        `json:"last_success,omitzero"` // the last accepted login
 	Modules     []oracle.Finding `json:"modules,omitempty"`
-	// Excess lists the modules that are accessible but not selected. It is valid only if a least-privilege check set ExcessAsked.
+	// Excess lists the modules that the user can access although they are not selected. It is meaningful only if ExcessAsked is set,
+	// which means that a least-privilege check probed those modules.
 	Excess      []oracle.Module `json:"excess,omitempty"`
 	ExcessAsked bool            `json:"excess_asked,omitempty"`
 	// UserRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.

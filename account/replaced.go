@@ -15,8 +15,8 @@ type Replacement struct {
 
 func (r Replacement) byRotation() bool { return r.Rotated }
 
-// maxReplaced limits the replacements kept per user. The oldest half is never dropped, because a playbook that repeats a write
-// usually sends the integration's first password.
+// maxReplaced limits the replaced passwords remembered per user. When the list is full, entries are dropped from the middle. The
+// oldest must stay, because a playbook that is run again usually sends the integration's original password.
 const maxReplaced = 16
 
 // VerifiedBy records the password that logged in. A user has only one password, so the previous one is marked as replaced.
@@ -40,8 +40,8 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	return l
 }
 
-// ReplacedOn reports whether and when a rotation replaced a password. Replacements by operators alone do not count. A password
-// stops counting as replaced once it logs in or an operator stores it again, since it may have been restored in Oracle.
+// ReplacedOn reports whether a rotation has set another password since this one was valid, and when. A password can be restored in
+// Oracle, so it stops counting as replaced once it logs in or an operator stores it again.
 func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool) {
 	for _, r := range l.Replaced {
 		if fingerprint != "" && r.Fingerprint == fingerprint && r.Rotated {
@@ -55,9 +55,9 @@ func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
 	return slices.DeleteFunc(slices.Clone(all), func(r Replacement) bool { return r.Fingerprint == fingerprint })
 }
 
-// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. Failed logins that still count
-// against a login budget remain, so that repeated resets do not allow extra attempts. Refused tokens are dropped, because a user
-// without a password has no other way to recover.
+// CountReset returns the ledger after an operator states that Oracle's failure count is 0 again. It keeps the failed logins that
+// still count against a login budget, so that repeated resets do not allow extra attempts. It drops all refused tokens, because a
+// token-only user cannot clear them by logging in with a password.
 func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	since := now.Add(-p.OperatorLoginWindow)
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool {

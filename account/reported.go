@@ -60,7 +60,8 @@ func FirstState(s Snapshot, now time.Time) ReportedState {
 	return ReportedState{}.moved(judge(s, now), now)
 }
 
-// Counted increments Seq if it still equals the earlier snapshot's, so that an event is recorded even if the status is unchanged.
+// Counted forces a history event even if the status is unchanged. It increments Seq, unless Seq has already advanced since the
+// given snapshot.
 func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 	if reported, _ := StateAt(before, now); r.Seq == reported.Seq {
 		r.Seq++

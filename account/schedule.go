@@ -217,8 +217,8 @@ func (p Policy) byPeriod(b RotationBasis) time.Time {
 	return b.Last.Add(p.RotationPeriod - spreadDays(b.Name, p.RotationPeriod/spreadDivisor))
 }
 
-// byCron returns the first cron time after the last rotation, skipping times whose rotation window closed before the given time.
-// Without a window, nothing is skipped. The offset added for each integration is shorter than any window.
+// byCron returns the first cron time after the last rotation, plus a small offset that staggers the integrations. If the policy has
+// a rotation window, it skips cron times whose window closed before the given time. The offset always fits in the window.
 func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	schedule, err := ParseCron(p.RotationSchedule)
 	if err != nil {

@@ -58,8 +58,8 @@ func (s Signer) Serves(integration, username, serverURL string) error {
 	return cmp.Or(allowsIntegration(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
 }
 
-// PermitsAddress returns an error if the signer's tokens are known to work at a pod other than serverURL, unless AllowedServerHosts
-// lists serverURL's exact host. Otherwise a rogue server at serverURL could replay the tokens it receives against that pod.
+// PermitsAddress keeps a signer's tokens away from a rogue server, which could replay them against the real pod. Once a pod has
+// accepted a token, any other serverURL is an error unless AllowedServerHosts lists its exact host.
 func (s Signer) PermitsAddress(serverURL string) error {
 	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
 		return nil

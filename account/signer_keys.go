@@ -67,7 +67,8 @@ type SigningKey struct {
 	// TrialError is why the last test of the key failed. DirectoryError is why importing or removing its certificate last failed.
 	TrialError     string `json:"trial_error,omitempty"`
 	DirectoryError string `json:"directory_error,omitempty"`
-	// Unplanned is the key's creation time. It is set only if the key replaces a key that the domain had stopped trusting.
+	// Unplanned is when this key was created ahead of schedule, because the domain had stopped trusting the previous key. It is zero
+	// for all other keys.
 	Unplanned time.Time `json:"unplanned,omitzero"`
 }
 
@@ -129,10 +130,10 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 		}
 	case s.Stale(next, now): // the next key's certificate was not imported in time
 		first(MakeKey, time.Time{})
-	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // a refused certificate may have been removed from the domain
+	case s.Directory != "" && s.Configured() && !s.domainFull() && (!next.Imported || !next.Tried.IsZero()): // import again after a failed key test, in case the certificate was removed from the domain
 		first(ImportKey, afterTry(next.ImportTried, now))
 	}
-	if trusted && s.Health.State == "" && s.Configured() { // the settings have changed
+	if trusted && s.Health.State == "" && s.Configured() { // a change of settings has cleared Health, so test the key again
 		first(TryKey, time.Time{})
 	}
 	switch {
@@ -150,7 +151,8 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	return step, at
 }
 
-// LostTrust reports whether the domain refuses the OAuth client itself. Only that kind of refusal suggests an untrusted key.
+// LostTrust reports whether the domain seems to have stopped trusting the signer's key. The only sign of that is a refusal of the
+// OAuth client itself.
 func (s Signer) LostTrust() bool {
 	return s.Health.State == SignerRefused && s.Health.Refusal == oracle.ClientRefused
 }
@@ -192,8 +194,8 @@ const retiredShown = 30 * Day
 // Forgotten returns when a retired key's metadata may be dropped.
 func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
 
-// MayForget reports whether a destroyed key's metadata may be dropped while its certificate may still be in the domain. It is
-// false if the directory imported the certificate, which must count towards maxCertificates until it is removed.
+// MayForget reports whether to stop tracking a destroyed key, even though its certificate may still be in the domain. A key whose
+// certificate the directory imported is tracked until the certificate is removed, so that it counts towards maxCertificates.
 func (s Signer) MayForget(k SigningKey, now time.Time) bool {
 	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
 }

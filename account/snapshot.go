@@ -121,7 +121,7 @@ func (s Snapshot) PasswordDueAt(now time.Time) time.Time {
 
 func (s Snapshot) passwordDueAt(now time.Time) time.Time {
 	if s.Ledger.HasFutureTimestamps(now) {
-		return now // correct the future times before relying on them
+		return now // check at once, to correct the times written by a clock that was ahead
 	}
 	s.Ledger = s.Ledger.at(s.Policy, now)
 	due := s.NextSlot(now)
@@ -161,9 +161,9 @@ func (s Snapshot) soonAfterLogin(slot time.Time) time.Time {
 	return clock.Earlier(slot, r.LastCheck.Add(min(firstRetryDelay<<min(r.Failures-1, doublings), maxRetryDelay)))
 }
 
-// soonAfterOthers brings the next check forward after failed logins that did not use the stored password. The check logs in with
-// the stored password, which resets Oracle's failure count. It is due at once if a rotation is waiting, or if either account has
-// two such failures, which use up the operator budget.
+// soonAfterOthers brings the next check forward after logins with other passwords have failed. The check logs in with the stored
+// password, which resets Oracle's failure count. The check is due at once if a rotation is waiting for that reset. It is also due
+// at once after two such failures on one account, because two failures use up the operator budget.
 func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	accounts := []Snapshot{s}
 	if s.Standby != nil {

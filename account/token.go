@@ -66,7 +66,8 @@ func (s Snapshot) signerRecovered() bool {
 	return (r.AtDomain || r.Cause == ReasonTokenDenied) && health.State == SignerOK && health.Since.After(r.LastCheck)
 }
 
-// tokenRecordOver builds the record of a token-only integration: token results, plus the given record's schedule and reported state.
+// tokenRecordOver returns the record of a token-only integration. The results come from the token checks. The schedule and the
+// reported state are copied from the given record.
 func (s Snapshot) tokenRecordOver(own Record) Record {
 	r := s.TokenRecord()
 	r.Of, r.Slot, r.SlotBase, r.SlotKey, r.Reported = own.Of, own.Slot, own.SlotBase, own.SlotKey, own.Reported

@@ -64,8 +64,8 @@ func tokenWorks(s Snapshot, r Record, now time.Time, verdict Verdict) Verdict {
 	return verdict
 }
 
-// withToken combines the password verdict v with the token verdict. A problem decides the state if applications use the affected
-// kind of credential. Otherwise it is only a warning.
+// withToken combines the password verdict v with the token verdict. A problem with passwords or tokens is only a warning if
+// applications do not use that kind of credential. If they do, the problem decides the integration's state.
 func withToken(s Snapshot, v Verdict, now time.Time) Verdict {
 	if s.Token == nil {
 		return v

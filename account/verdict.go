@@ -52,7 +52,7 @@ func judge(s Snapshot, now time.Time) Verdict {
 	if s.Integration.Disabled {
 		v = Verdict{Reason: ReasonDisabled, Confidence: Confirmed}.classified()
 	}
-	// A pause is for maintenance, so it also hides an unreachable pod.
+	// A pause hides every non-critical state. It also hides an unreachable pod, which is expected during maintenance.
 	if now.Before(s.Integration.PausedUntil) && (v.Severity != SeverityCritical || v.State == StateUnreachable && v.Reason != ReasonSigner) {
 		v = Verdict{Reason: ReasonPaused, Confidence: v.Confidence}.classified()
 	}

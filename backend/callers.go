@@ -25,8 +25,9 @@ func callerName(system logical.SystemView, req *logical.Request) string {
 	return req.DisplayName
 }
 
-// recordReader records who reads a password. A standby node cannot write storage, so on a client's first read of the day it returns
-// ErrReadOnly, which makes Vault forward the request. If forwarding fails, the standby answers the client's retry itself.
+// recordReader records who reads a password. A standby node cannot write storage, so it returns ErrReadOnly for a client's first
+// read of the day. Vault then forwards that read to the active node, which records it. The standby serves all later reads itself,
+// including a retry after forwarding has failed.
 func (b *backend) recordReader(req request, entry store.IntegrationEntry) error {
 	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string { return callerName(b.System(), req.Request) })
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {

@@ -77,8 +77,8 @@ func keepDirectoryPasswords(m *rotation.DirectoryChange, old store.DirectoryEntr
 	return nil
 }
 
-// refuseNull returns an error if one of the named fields is null. If a null secret counted as omitted, the stored secret could be
-// sent to a new address.
+// refuseNull returns an error if one of the named fields is null. Treating null as omitted would be unsafe: a write with a new URL
+// and a null secret could send the stored secret to that URL.
 func refuseNull(f fields, names ...string) error {
 	for _, name := range names {
 		if value, sent := f[name]; sent && value == nil {

@@ -14,8 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// writeOf returns the engine's options for a write request. Normally, sending cas allows a write to restore a password that a
-// rotation has replaced. Imports are excluded, because they may be repeated for months with the same outdated file.
+// writeOf returns the engine's options for a write request. Normally, a write with the cas (check-and-set) field may restore a
+// password that a rotation has replaced. An import (cas=0 with auto_rotate=false) may not, because imports can be repeated for
+// months from the same outdated file.
 func writeOf(req request) rotation.Write {
 	cas, versioned := req.fields["cas"]
 	isImport := cas == 0 && !get(req.fields, "auto_rotate", true)

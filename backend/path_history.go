@@ -25,7 +25,7 @@ in status/.
 }
 
 func (b *backend) historyRead(ctx context.Context, req request) (*logical.Response, error) {
-	known, found := b.cache.Cached(req.name) // read the recent events before the history, or an event moved there meanwhile is missed
+	known, found := b.cache.Cached(req.name) // read recent events first, so that none is missed while it moves to the stored history
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}

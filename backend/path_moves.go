@@ -19,7 +19,8 @@ import (
 const (
 	// moveLifetime is how long the permission to move a pod lasts, so that a forgotten permission cannot be used much later.
 	moveLifetime = 7 * account.Day
-	// moveBatchTime is how long a request keeps starting on more entries. The rest of requestLimit is for the last entry's logins.
+	// moveBatchTime is the time after which a request does not start moving another entry. This leaves the rest of requestLimit for
+	// the logins that verify the last entry.
 	moveBatchTime = 6 * time.Second
 )
 

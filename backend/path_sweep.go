@@ -79,7 +79,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	return sweepAnswer(progress), nil
 }
 
-// planned converts a plan to the progress of a sweep that has not started.
+// planned presents a sweep's plan as a sweep.Progress in which nothing has run yet.
 func planned(plan []sweep.Result, limit int) sweep.Progress {
 	var p sweep.Progress
 	for _, result := range plan {

@@ -16,8 +16,8 @@ func replaceUserField() *framework.FieldSchema {
 	}
 }
 
-// checkUsersKept refuses a write that would delete a stored password, unless replace_user or cas confirms it. This protects two
-// teams that choose the same integration name by accident.
+// checkUsersKept refuses a write that would delete a stored password, unless replace_user or cas confirms it. Otherwise a team that
+// picked an existing integration's name by accident would overwrite another team's password.
 func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) error {
 	if !found || f.has("cas") { // checkCAS has already verified the value of cas
 		return nil
@@ -31,7 +31,7 @@ func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) erro
 	return err
 }
 
-// checkLoginsKept refuses a write that would delete a password of any kind of entry, unless replace_user is set.
+// checkLoginsKept refuses a write that would delete a stored password, unless replace_user is set. It accepts any kind of entry.
 func checkLoginsKept(old, next store.Entry, f fields, confirmation string) error {
 	login, lost := store.LostLogin(old, next)
 	if !lost || get(f, "replace_user", false) {

@@ -145,8 +145,8 @@ func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request
 	return true, true, nil
 }
 
-// stillExists refuses an update of a missing entry, because Vault has not checked that the caller may create it. This happens if
-// the entry was just deleted, or if storage failed during the existence check.
+// stillExists refuses an update of a missing entry. The update would create the entry, but Vault has only checked the caller's
+// permission to update. Such a request arrives if the entry was just deleted, or if storage failed during the existence check.
 func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	if req.Operation != logical.UpdateOperation {
 		return nil

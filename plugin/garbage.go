@@ -7,8 +7,8 @@ import (
 	"runtime/metrics"
 )
 
-// The collector runs when garbage reaches garbagePercent of the live heap, but not below minGarbage. Go's default of 100 percent
-// costs 20 MiB more for a mount of 10,000 integrations. Without the minimum, a small mount would collect so often that it served 5
+// The collector runs once garbage exceeds both minGarbage and garbagePercent of the live heap. Go's default of 100 percent would
+// cost 20 MiB more for a mount of 10,000 integrations. Without minGarbage, a small mount would collect so often that it served 5
 // percent fewer reads.
 const (
 	garbagePercent = 50
