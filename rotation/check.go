@@ -96,7 +96,8 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	}
 	decision, err := e.checkOne(ctx, name, options)
 	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
-		err = e.tokenChecker.checkToken(ctx, name, options) // releasing an account's hold also retests a refused token
+		// An operator who asks to lift the account's hold sets options.Side. Retest the refused token too, as it may work again.
+		err = e.tokenChecker.checkToken(ctx, name, options)
 	}
 	return decision, err
 }
@@ -109,7 +110,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 		return true
 	case snapshot.Integration.NoPassword:
 		return false
-	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // only scheduled checks have a permit; this check was requested
+	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // a requested check, since only scheduled checks have a permit
 		return true
 	}
 	now := time.Now()
@@ -171,7 +172,8 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
 	verification, seen, err := c.verify(ctx, name, options)
-	// The failed attempt refreshed the cache, so retry with the new user. An operator meant the old user and gets the error.
+	// If the integration's user has changed, retry with the new user, which c.verify has just cached. Do not retry for an operator,
+	// who asked to check the old user.
 	if errors.Is(err, ErrOtherAccount) && options.By != account.ByPerson {
 		verification, seen, err = c.verify(ctx, name, options)
 	}
@@ -203,7 +205,8 @@ func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) 
 	return verification.Decision, nil
 }
 
-// verify logs in for a check. The integration may change while verify waits for the account's lock, so it is loaded afterwards.
+// verify logs in for a check. It loads the integration after locking the account, because the integration may change during the wait
+// for the lock.
 func (c *Checker) verify(ctx context.Context, name string, options CheckOptions) (verification account.Verification, seen account.Snapshot, err error) {
 	user, err := c.store.AccountOf(ctx, name, options.Side)
 	if err != nil {

@@ -12,8 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// directoryDue returns a directory's next action and when it is due. Checking an integration also tests its identity domain. A
-// domain therefore gets a separate check only if its login has failed or a signer renews certificates through it.
+// directoryDue returns a directory's next action and when it is due. An identity domain normally needs no check of its own, because
+// the checks of its integrations log in to it. It is checked only after a failed login, or if a signer uses it to renew
+// certificates.
 func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {

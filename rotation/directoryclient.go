@@ -115,7 +115,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		}
 	}()
 	select {
-	case a := <-answered: // wait for saveHealth, but return the answer even if ctx ends first
+	case a := <-answered: // wait until the goroutine has saved the directory's health or ctx ends, then return the answer
 		select {
 		case <-noted:
 		case <-ctx.Done():
@@ -156,7 +156,8 @@ func (c *DirectoryClient) saveHealth(ctx context.Context, d account.Directory, l
 	}
 }
 
-// LogIn gets a token for an identity domain's client by looking up a permitted user, under the lockout guard.
+// LogIn logs in to an identity domain under the lockout guard, so that a token for its OAuth client is cached. It triggers the login
+// by looking up a user.
 func (c *DirectoryClient) LogIn(ctx context.Context, name string) oracle.Answer {
 	load := func(ctx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 		return c.store.LoadDirectory(ctx, name)

@@ -207,7 +207,7 @@ func (e *Engine) runDetached(ctx context.Context, work func(context.Context) (Ou
 	}
 }
 
-// WithPolicyLock locks key and calls do with the current version of the named policy.
+// WithPolicyLock passes the latest version of the named policy to the callback. Calls with the same key run one at a time.
 func (e *Engine) WithPolicyLock(ctx context.Context, key, name string, do func(account.Policy) error) error {
 	unlock, err := e.locks.Lock(ctx, key)
 	if err != nil {

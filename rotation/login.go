@@ -37,7 +37,7 @@ func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
 
 // Attempt is one credential to verify.
 type Attempt struct {
-	Subject           account.Subject // zero for a credential that is not stored
+	Subject           account.Subject // the stored credential being tested; zero if the credential is not stored
 	IntegrationID     string          // identifies the password, together with CredentialVersion
 	CredentialVersion int
 	Endpoint          oracle.Endpoint
@@ -51,11 +51,12 @@ type Attempt struct {
 	Permit            sweep.Permit                              // optional; held while requests are sent
 	Directory         string                                    // the ID of the directory that Look queries, or empty
 	Look              Look                                      // nil without a directory
-	// PasswordSet means that the engine may just have changed the password, so earlier observations are outdated.
+	// PasswordSet means that the engine may just have changed the password, so the directory's earlier answers are outdated.
 	PasswordSet bool
 	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
 	Stored time.Time
-	// Released means that an operator reported the account as repaired, and only the stored password can be valid.
+	// Released means that an operator asked to lift the hold on logins, and only the stored password can be valid. A refusal may then
+	// just mean that Oracle has not finished unlocking the account.
 	Released bool
 	// Change means that the request changes the password. The request authenticates with the old password, which was just verified.
 	Change bool
@@ -63,7 +64,8 @@ type Attempt struct {
 	// another process has taken over the rotation. Both processes write to storage before they read, so at least one of them notices
 	// the other.
 	BeforeSend func(ctx context.Context) error
-	// WatchRoles makes a token check look up the user's roles. It is for integrations that have no password check to do so.
+	// WatchRoles makes a token check look up the user's roles. A password check normally does that, but token-only integrations have
+	// no password check.
 	WatchRoles bool
 }
 
@@ -122,7 +124,7 @@ func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Init
 		verification.Decision = a.allow(ctx, verification.Ledger, by)
 	}
 	switch {
-	case verification.Decision.Denial == account.Allowed: // v.login below stores the directory's answer
+	case verification.Decision.Denial == account.Allowed: // no need to store the directory's answer here: v.login stores it below
 	case verification.Asked:
 		return verification, v.saveObservation(ctx, user, verification.Ledger)
 	default:
@@ -273,7 +275,8 @@ func (v *Verifier) VerifyToken(
 	if err != nil {
 		return oracle.Findings{}, account.Decision{}, err
 	}
-	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now())) // the ledger ignores lookups made during a login
+	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
+	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now()))
 	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && (a.WatchRoles || ledger.TokenNeedsLookup()) {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err

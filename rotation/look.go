@@ -20,7 +20,8 @@ const (
 // A Look queries a directory about the attempt's user, and reports whether it answered.
 type Look func(ctx context.Context) (Seen, bool)
 
-// Seen is a user's status in a directory. It includes the time of the answer, because a suspended process may store it much later.
+// Seen is a user's status in a directory, with the time at which the directory answered. If the process is suspended, that time can
+// be long before the status is stored.
 type Seen struct {
 	Status oracle.UserStatus
 	At     time.Time
@@ -50,7 +51,8 @@ func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, st
 	return v.look(ctx, user, a, a.applicable(stored), nil)
 }
 
-// secondLook queries the directory after a login. A failed query does not affect the login's result.
+// secondLook queries the directory after a login, to learn how the login affected the user's status and failure count. A failed
+// query does not affect the login's result.
 func (v *Verifier) secondLook(
 	ctx context.Context, user account.ID, a Attempt, verification *account.Verification, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
 ) {
@@ -95,7 +97,8 @@ func (v *Verifier) look(
 	return ledger, answered, nil
 }
 
-// applicable returns l with the last directory answer invalidated if it predates a password change or is from another directory.
+// applicable returns a copy of the ledger for this attempt. It invalidates the last directory answer in the ledger if the password
+// may have changed since, or if the attempt uses a different directory.
 func (a Attempt) applicable(l account.Ledger) account.Ledger {
 	if a.PasswordSet {
 		l = l.PasswordSet()

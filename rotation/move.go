@@ -65,7 +65,7 @@ func (w *Writer) CheckMove(move store.Move, ref store.Reference) error {
 	change, err := w.movedIntegration(move, ref.Name, old)
 	directory, _ := w.cache.Directory(old.Directory)
 	if _, movesToo := move.Target(directory.Entry); movesToo {
-		change.Entry.Directory = "" // skip the directory check: the directory still has the old URL
+		change.Entry.Directory = "" // the directory is moving too but still has the old URL, so do not validate against it
 	}
 	change.Entry.StrictAddress = old.StrictAddress || move.From != move.To
 	return cmp.Or(err, store.CheckIntegration(w.cache, ref.Name, old, change.Entry))
@@ -80,7 +80,7 @@ func (w *Writer) movedIntegration(move store.Move, name string, old store.Integr
 	s, _ := w.cache.Snapshot(name)
 	change := IntegrationChange{
 		Entry:               old.Clone(),
-		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()), // a pair's rotation affects only the standby
+		Verification:        !old.NoPassword && (idle || old.Standby != nil) && !s.PasswordUnusable(time.Now()), // a pair rotates its standby, so the current account can be tested meanwhile
 		StandbyVerification: old.Standby != nil && s.Standby != nil && idle && !s.Standby.PasswordUnusable(time.Now()),
 		TokenVerification:   old.Signer != "",
 	}
@@ -123,8 +123,8 @@ func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
 	return w.verifier.update(ctx, to, func(l account.Ledger) account.Ledger { return l.WithChargesOf(source) })
 }
 
-// leaveAddress clears a user's failed logins from the ledger of the unused URL: the old URL if the move succeeded, otherwise the
-// new URL. They remain in the ledger of the URL in use, where a successful login or an operator can clear them.
+// leaveAddress clears a user's failed logins at the URL that is now unused: the old URL if the move succeeded, or else the new URL.
+// The other URL's ledger lists the same failures until a successful login or an operator clears them.
 func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string, moved bool) error {
 	left := account.IDOf(user, move.From)
 	if !moved {

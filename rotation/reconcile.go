@@ -37,7 +37,8 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
-			// An operator who supplies a password is not saying that the account was unlocked, so p.fresh rules out p.released.
+			// Treat the request as lifting a hold only if the operator did not supply the password (p.fresh). Supplying a password does
+			// not imply that the account was unlocked.
 			p.released = !p.fresh && cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
 		verified, err := r.verify(ctx, cred, p)

@@ -118,7 +118,7 @@ func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	directory.Fingerprint = "" // without a fingerprint, Verify does not skip a recently refused secret
+	directory.Fingerprint = "" // clear the fingerprint, so that Verify tries the secret even if Oracle recently refused it
 	limited, cancel := e.jobs.LoginContext(ctx)
 	defer cancel()
 	look, decision, err := e.directories.Verify(limited, directory, target, policy, directory.ProbeUser)

@@ -82,7 +82,8 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 	return r.send(ctx, next)
 }
 
-// send looks up the user, stores the phase "sent", and sends the password once.
+// send looks up the user and asks Oracle once to set the new password. It stores the phase "sent" before that request, so that after
+// a crash the engine knows that the password may have changed.
 func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, error) {
 	before, err := r.ledger(ctx, cred)
 	if err != nil {
@@ -117,8 +118,8 @@ func blocksLogins(status oracle.UserStatus) bool {
 	return status.Locked == oracle.Yes || status.Active == oracle.No
 }
 
-// recordLockState records in the ledger that the directory showed the user as locked or unlocked. The engine then observes the
-// delay after an unlock even if the next lookup fails. The caller passes the ledger as it was before the lookup.
+// recordLockState records in the ledger whether the directory showed the user as locked. This lets the engine apply the policy's
+// UnlockDelay after an unlock, even if the next lookup fails. The caller passes the ledger as it was before the lookup.
 func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before account.Ledger, seen Seen) error {
 	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
@@ -201,7 +202,8 @@ func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setti
 	return Outcome{Error: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
-// verifyNew verifies a password that Oracle said it set.
+// verifyNew runs right after Oracle confirms a password change. It chooses when to test the new password and whose login budget to
+// use, and then calls verifySet.
 func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored time.Time) (Outcome, error) {
 	by := account.BySettling
 	if cred.Progress.By == account.ByPerson {
@@ -245,9 +247,10 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	if p.password.IsZero() { // the new password became the stored password when Oracle confirmed the change
 		p.password = passwords.Stored
 	}
-	// An operator may retry before Oracle has applied an unlock. Such an early refusal does not prove the password wrong.
+	// Oracle may keep refusing logins for UnlockDelay after an unlock. A second refusal that soon after the first therefore does not
+	// prove the password wrong.
 	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
-	// If the new password is already in use and was refused once, record another refusal as a failure of the stored password.
+	// If applications already read the new password, count a second refusal as a failure of the stored password.
 	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {
 		p.subject = cred.Subject(passwords)
 	}

@@ -53,7 +53,7 @@ type Outcome struct {
 	Denial account.Denial  // why the guard denied the login
 	Until  time.Time       // when to retry, if known
 	Detail string
-	Fault  error // the cause of Error, if no request was sent
+	Fault  error // the Go error behind the failure; set only if the password change was not sent
 }
 
 // Running reports whether this process is rotating the given integration or directory.
@@ -125,10 +125,10 @@ type verification struct {
 	passwords account.Passwords
 	password  secret.Value
 	by        account.Initiator
-	subject   account.Subject // zero if a refusal would say nothing about the stored password
+	subject   account.Subject // the stored password to blame for a refusal, or zero to blame none
 	set       bool            // the password was just set, or may have been
 	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
-	fresh     bool            // an operator supplied the password; skip it if Oracle refused it recently
+	fresh     bool            // the password is newly supplied by an operator; it is not tried if Oracle refused it recently
 	released  bool            // see Attempt.Released
 	twice     bool            // if Oracle refuses the login, retry once after propagationDelay
 }

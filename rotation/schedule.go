@@ -104,7 +104,7 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	reported, _ := account.StateAt(snapshot, now)
 	wake := reported.ChangesAt
 	if reported.Seq != snapshot.Current().Reported.Seq || e.cache.HasUnsavedRead(name) {
-		wake = now // the state or usage has already changed and only needs to be stored
+		wake = now // a state change or password read has not been stored yet, so store it now
 		if e.busy(name) {
 			wake = now.Add(stateSaveDelay)
 		}

@@ -209,8 +209,8 @@ func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outco
 }
 
 // TryKept tries the passwords of earlier unanswered change requests, which Oracle may have applied late. It starts with the newest
-// and stays within the engine's login budget. It calls stillRefused after locking the account, because an operator may have
-// repaired the stored password in the meantime.
+// and stays within the engine's login budget. After locking the account, it calls stillRefused to confirm that the stored password
+// still fails, because an operator may have corrected it in the meantime.
 func (r *Rotator) TryKept(ctx context.Context, owner account.Owner, side account.Side, stillRefused func() bool) (Outcome, error) {
 	return r.with(ctx, owner, side, func(cred account.Credential) (Outcome, error) {
 		passwords := *cred.Side(side)

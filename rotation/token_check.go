@@ -73,8 +73,8 @@ type tokenVerification struct {
 	findings oracle.Findings
 	refusal  oracle.Refusal // why the domain refused to issue a token
 	err      error          // why no request was sent
-	atDomain bool           // the domain issued no token, for any reason
-	held     bool           // the domain issued a token, but the guard did not allow sending it
+	atDomain bool           // the check failed at the identity domain, which issued no token
+	held     bool           // the lockout guard held the token back, so it was not sent to the pod
 }
 
 // unasked returns the result of a check that sent no request.

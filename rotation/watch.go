@@ -28,7 +28,8 @@ func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal
 	if refused.Version > 0 {
 		e.recheck(ctx, name, refused)
 	}
-	// Record the watch before reading the entry, so that a concurrent rotation either sees this client or is seen by it.
+	// Register this client before reading the entry. Then either a concurrent rotation knows to give the client advance notice, or the
+	// entry read below already shows that rotation.
 	e.store.RecordWatch(name)
 	entry, err := e.store.Served(ctx, name)
 	if err != nil {

@@ -23,8 +23,8 @@ type Writer struct {
 type Write struct {
 	Name, Actor string
 	Verify      bool // log in before storing anything
-	Import      bool // never try a password that Oracle has refused, however long ago
-	HasCAS      bool // the request has the cas (check-and-set) parameter, so it may restore a password that a rotation replaced
+	Import      bool // the write imports an existing user; an import never tries a password that Oracle is known to have refused
+	HasCAS      bool // the request has cas (check-and-set), which counts as confirmation to restore a password that was rotated out
 }
 
 // IntegrationChange is a proposed integration, with the verifications that it needs.
@@ -41,7 +41,7 @@ type IntegrationChange struct {
 	RemovesPassword     bool // the integration keeps only token access
 	AgeAssumed          bool // the request did not state when the password was set
 	Warnings            []string
-	NextRotation        time.Time // computed during the write, because the rotation may start before the response is built
+	NextRotation        time.Time // when the next rotation is due as of the write; it may have started by the time of the response
 }
 
 // WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -210,7 +210,8 @@ func errAccountTaken(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
 
-// assignRevisions assigns new login revisions to changed accounts, and marks verified passwords.
+// assignRevisions gives each changed account a new login revision, which invalidates its earlier check results. It also marks the
+// passwords that logged in during the write as verified.
 func (m *IntegrationChange) assignRevisions(verifications verifications) {
 	made := max(m.Entry.LoginRevision, m.Entry.Rotation.LastLoginRevision)
 	if m.Entry.Standby != nil {

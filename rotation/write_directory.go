@@ -79,7 +79,8 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	defer cancel()
 	policy := w.cache.DirectoryPolicy(m.Entry)
 	directory := m.Entry.ToAccount(req.Name)
-	// Verify skips a recently refused secret by its fingerprint. An unchanged secret gets none, so resending it can lift a hold.
+	// Verify uses the fingerprint to recognize and skip a recently refused secret. Omit the fingerprint if the login is unchanged, so
+	// that an operator can resend the same secret to retest it and lift a hold.
 	if m.Changed {
 		var err error
 		if directory, err = w.store.Fingerprinted(ctx, req.Name, m.Entry); err != nil {

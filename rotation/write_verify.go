@@ -76,7 +76,7 @@ func (w *Writer) verifyAccount(
 		return nil, err
 	}
 	if verification.Decision.Denial != account.Allowed {
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // also reached if a rotation replaced the password while Verify waited for the lock
+		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // the denial may also mean that a concurrent rotation replaced the password
 	}
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err
@@ -85,7 +85,8 @@ func (w *Writer) verifyAccount(
 	return &verification, nil
 }
 
-// checkSoon schedules a check right away. It is called when a write was rejected although its login with the stored password worked.
+// checkSoon records that the stored password works, and schedules an immediate check to update the status. It is called when a write
+// logged in with that password but was then rejected for another reason.
 func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledger) {
 	snapshot, found := w.cache.Snapshot(name)
 	if !found {

@@ -238,9 +238,9 @@ func (s *Store) auditCutoff() time.Time {
 	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
 }
 
-// advanceAuditSince returns the time since which the audit record is complete, after advancing that time towards auditCutoff by at
-// most step. The initial value is when the mount first ran with auditing. The time is stored rather than computed, because raising
-// the retention does not bring pruned events back.
+// advanceAuditSince updates and returns the time since which the audit record is complete. That time starts at the mount's first run
+// with auditing, and each call moves it towards auditCutoff by at most step. It cannot be computed from the retention, because
+// raising the retention does not bring pruned events back.
 func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time.Time, error) {
 	var entry auditSinceEntry
 	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {

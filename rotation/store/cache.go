@@ -24,7 +24,7 @@ type Cache struct {
 	tally tally
 
 	loading chan struct{} // a lock, held during a load
-	dropped chan struct{} // signals an invalidation
+	dropped chan struct{} // signals that cached data was invalidated and must be loaded again
 
 	mu     sync.RWMutex
 	loaded bool
@@ -282,7 +282,7 @@ func (c *Cache) nextRevision(name string) int64 {
 	return c.revision
 }
 
-// spareChanges raises the length at which Cache.changes is compacted, so that small mounts rarely compact it.
+// spareChanges is how many extra elements Cache.changes may hold before it is compacted. It keeps compaction rare in small mounts.
 const spareChanges = 1000
 
 // revisionOf returns the last revision of an existing or deleted integration.
@@ -345,7 +345,7 @@ func (c *Cache) NamesWithToken() []string {
 	return c.NamesWith(func(e IntegrationEntry) bool { return e.Signer != "" })
 }
 
-// baseSnapshot is snapshotOf without the fields that only a verdict needs.
+// baseSnapshot is like snapshotOf, but omits Violations, DirectoryPassword and Usage, which are needed only to judge the state.
 func (c *Cache) baseSnapshot(name string, k *CachedIntegration) account.Snapshot {
 	snapshot := c.snapshotFor(k.Entry.ToAccount(name), k.Entry, k.Record)
 	if k.Entry.Standby != nil {

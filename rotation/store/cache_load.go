@@ -116,8 +116,8 @@ func emptyMount() mountData {
 	}
 }
 
-// install replaces the cache's contents, or returns false if a write happened during the load. After a concurrent invalidation the
-// contents are installed, but the next Load reads them again.
+// install replaces the cache's contents with freshly loaded data. If this node wrote an entry during the load, install does nothing
+// and returns false. If the cache was invalidated during the load, the data is installed but the next Load reads storage again.
 func (c *Cache) install(fresh mountData, before, drops int64) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -143,7 +143,8 @@ func (c *Cache) invalidate() {
 	signal(c.dropped)
 }
 
-// read loads the whole mount. Integrations come last, because caching a policy, directory or signer scans all cached integrations.
+// read loads the whole mount. It loads integrations last for speed: caching a policy, directory or signer scans every integration
+// that is already cached.
 func (c *Cache) read(ctx context.Context) (mountData, error) {
 	fresh := newCache(c.disk, c.logError)
 	if err := fresh.loadKeys(ctx, "", []string{configKey}); err != nil {

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 )
 
-// Forget invalidates a storage key that another node wrote. It avoids reloading the whole mount where possible, because on a
-// performance standby Vault calls it after every check.
+// Forget invalidates a storage key that another node wrote. It avoids reloading the whole mount where possible, because it runs
+// often: a Vault performance standby calls Forget whenever the active node stores a check result.
 func (s *Store) Forget(key string) {
 	kind, name, _ := strings.Cut(key, "/")
 	switch kind + "/" {

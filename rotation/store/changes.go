@@ -112,7 +112,8 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 		if facts.SetTime.IsZero() || set.Before(facts.SetTime) {
 			facts.SetTime = set
 		}
-		if facts.SetSource != SetAssumed { // SetAssumed wins, because a password of unknown age may be the older of a pair
+		// Never overwrite SetAssumed: if either password of a pair has an unknown age, the age of the older one is unknown too.
+		if facts.SetSource != SetAssumed {
 			facts.SetSource = login.PasswordSetSource
 		}
 		user = user.Standby

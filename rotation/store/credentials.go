@@ -17,7 +17,7 @@ type Step struct {
 	Kind         account.EventKind // empty for an intermediate step
 	Actor        string
 	At           time.Time
-	Side         account.Side          // the tested account's side, as it is after this step
+	Side         account.Side          // whether the tested account is current or standby after this step
 	Verification *account.Verification // nil if the step made no login
 	Failed       bool                  // the rotation failed
 	Done         bool                  // a new password became current
@@ -78,7 +78,8 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	if known, found := s.cache.Snapshot(owner.Name); found {
 		cred.ReplacesExpired = known.ReplacesExpired(time.Now())
 	}
-	// With proxy_url set, assume that a proxy uses the password. This node would not see its reads from a Vault standby node.
+	// Announce the change if a proxy may be using the password. Always assume so if proxy_url is set, because the proxy may read the
+	// password from a Vault standby node, unseen by this node.
 	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
 	if directory, found := s.cache.Directory(entry.Directory); found {
 		cred.SetBy = directory.Entry.ID + " " + directory.Entry.URL
@@ -120,11 +121,12 @@ func (e IntegrationEntry) withPasswords(cred account.Credential, now time.Time) 
 	return next
 }
 
-// recordStep stores the check record and history event of a rotation step. The old state is computed with the ledger from before the
-// rotation (the parameter "was"), so that intermediate states do not cause events.
+// recordStep stores the check record and history event of a rotation step. The parameter "was" is the ledger from before the
+// rotation. It is used to compute the old state, so that temporary states during the rotation do not appear in the history.
 func (s *Store) recordStep(ctx context.Context, tx *Tx, name string, old CachedIntegration, stored, entry IntegrationEntry, was account.Ledger, step Step) error {
 	records := old
-	if entry.Standby != nil && entry.Username != stored.Username { // the pair swapped accounts: swap their records too, except for Reported
+	// If the pair swapped accounts, swap their records too. Reported stays in place, because it describes the whole integration.
+	if entry.Standby != nil && entry.Username != stored.Username {
 		records.Record = old.standby()
 		records.checkResults = records.withStandby(old.Record)
 		records.Record.Reported = old.Record.Reported
@@ -189,7 +191,7 @@ func (s *Store) announceRotation(ctx context.Context, name string, step Step) {
 	}
 }
 
-// loadDirectoryCredential reads the credential of a directory's own user, who changes its password itself.
+// loadDirectoryCredential reads the credential with which a directory logs in. That Oracle user changes its own password.
 func (s *Store) loadDirectoryCredential(ctx context.Context, owner account.Owner) (account.Credential, error) {
 	entry, err := s.Directory(ctx, owner.Name)
 	if err != nil {

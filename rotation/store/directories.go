@@ -27,7 +27,7 @@ type DirectoryEntry struct {
 	LoggedIn           bool                 `json:"logged_in,omitempty"`
 	KnownUser          bool                 `json:"known_user,omitempty"`
 	Previous           string               `json:"previous,omitempty"`
-	Own                bool                 `json:"own,omitempty"` // the engine generated the secret
+	Own                bool                 `json:"own,omitempty"` // the secret is the engine's own: it was generated, not supplied
 	Candidates         []candidateEntry     `json:"candidates,omitempty"`
 	Rotation           rotationEntry        `json:"rotation,omitzero"`
 	AllowedUsernames   []string             `json:"allowed_usernames"`

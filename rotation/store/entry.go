@@ -131,8 +131,8 @@ func (e DirectoryEntry) References() []Reference { return references(e.Policy, "
 // Endpoint returns the identity domain.
 func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
 
-// Logins returns nil, which exempts signers from CheckSecretsSent: an operator cannot resend a private key. Instead, WriteSigner
-// replaces the keys when the URL changes.
+// Logins returns nil, so that CheckSecretsSent does not ask for a signer's secret when its URL changes. The secret is a private key
+// that no operator has. WriteSigner protects the keys by replacing them instead.
 func (e SignerEntry) Logins() []Login { return nil }
 
 // References returns the directory, if one is named.

@@ -111,8 +111,8 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	}, IntegrationRef(name))
 }
 
-// noteLogin marks the stored password as verified. This allows rotation. When a verified password is later replaced, it is saved in
-// PasswordsEntry.Previous.
+// noteLogin marks the stored password as verified. A password must be verified before it can be rotated, or be kept in
+// PasswordsEntry.Previous when it is replaced.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(seen.Integration)
 	if passwords == nil || passwords.verifiedAlready(at) {

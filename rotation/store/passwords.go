@@ -14,7 +14,7 @@ type PasswordsEntry struct {
 	Password          string           `json:"password"`
 	LoggedIn          bool             `json:"logged_in,omitempty"`
 	KnownUser         bool             `json:"known_user,omitempty"`
-	Own               bool             `json:"own,omitempty"` // the engine generated the password
+	Own               bool             `json:"own,omitempty"` // the password is the engine's own: it was generated, not supplied
 	Previous          string           `json:"previous,omitempty"`
 	PreviousSet       time.Time        `json:"previous_set,omitzero"`
 	Candidates        []candidateEntry `json:"candidates,omitempty"`
@@ -42,7 +42,8 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	for i, c := range kept {
 		e.Candidates[i] = candidateEntry{redacted, c.Deadline, c.Own, c.Acknowledged}
 		if c.Password == e.Password {
-			e.Candidates[i].Password = "" // stay equal to e.Password, cleared below; the Kept method compares the two
+			// Clear this candidate like e.Password below, so that the Kept method still sees the two as equal.
+			e.Candidates[i].Password = ""
 		}
 	}
 	e.Password = ""
@@ -184,8 +185,9 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 	return cred
 }
 
-// KeptPasswords returns a copy of next that includes the old passwords that must survive an operator's write. Set renamed if the
-// user name or URL differs, even if only in spelling. Set same if the account and its CA certificate are unchanged.
+// KeptPasswords returns a copy of next that includes the old passwords that must survive an operator's write. The "renamed" flag
+// means that the text of the user name or URL changed. The "same" flag means that the Oracle account and CA certificate did not
+// change. Both are true if the write only spells the same account differently.
 func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
 		next.LoggedIn, next.KnownUser = false, false

@@ -33,8 +33,9 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	return nil
 }
 
-// checkSignerUse returns an error if the integration may not get tokens for the user. Conflicts with other integrations, and a
-// standby user, are checked only if AddsSignedUser is true. Existing violations appear in the status and do not block other edits.
+// checkSignerUse returns an error if the integration may not get tokens for the user. If the write leaves the signer, user and URL
+// unchanged, it skips standby users and ignores conflicts with other integrations. Such existing violations appear in the status and
+// must not block unrelated edits.
 func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -45,7 +46,8 @@ func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username 
 	if err := SignerServes(signer, name, next, username); err != nil || !isNew {
 		return err
 	}
-	// A token is also valid at signer.Pod, so an integration with this user on that pod conflicts even if it has no signer.
+	// The signer's tokens also work at signer.Pod. So also reject the user if another integration uses it on that pod, even with only
+	// a password.
 	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
 		checkSoleUser(name, c.owners[account.IDOf(username, signer.Pod)]))
 }
@@ -63,7 +65,7 @@ func SignerServes(signer account.Signer, name string, entry IntegrationEntry, us
 	return signer.PermitsAddress(entry.ServerURL)
 }
 
-// checkSoleUser returns an error if holders, the integrations that use one Oracle user, include any but the named integration.
+// checkSoleUser returns an error if another integration uses the same Oracle user. The holders are all integrations with that user.
 func checkSoleUser(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
@@ -94,7 +96,8 @@ func (e IntegrationEntry) signedUsers() []signedUser {
 	return users
 }
 
-// indexSignedUsers updates the index for one integration. If its users changed, it returns the integrations that shared a user.
+// indexSignedUsers replaces one integration's users in the index. If they changed, it returns the other integrations that have any
+// of the previous users.
 func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
 	if slices.Equal(before, after) {
 		return nil

@@ -129,7 +129,7 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 	return found
 }
 
-// violations describes each rule that a stored integration breaks while it remains usable. The caller must hold c.mu.
+// violations describes the rules that a stored integration breaks but that do not prevent its use. The caller must hold c.mu.
 func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	var found []string
 	for _, ref := range entry.References() {

@@ -93,7 +93,7 @@ type IntegrationEntry struct {
 	NoPassword        bool              `json:"no_password,omitempty"`
 	ProxyURL          string            `json:"proxy_url,omitempty"`          // where the integration's proxy listens
 	ProxyPassword     string            `json:"connector_password,omitempty"` // accepted only by the proxy, not by Oracle
-	ProxyUsername     string            `json:"connector_username,omitempty"` // the proxy's user name, which survives a pair's swaps; empty means Username
+	ProxyUsername     string            `json:"connector_username,omitempty"` // the proxy's login name, unchanged by rotations; empty means Username
 	SelfManaged       bool              `json:"self_managed,omitempty"`
 	CACert            string            `json:"ca_cert,omitempty"`
 	PausedUntil       time.Time         `json:"paused_until,omitzero"`
@@ -107,8 +107,8 @@ type IntegrationEntry struct {
 	// removed passwords were then replaced in Oracle.
 	RetiredStandby string `json:"retired_standby,omitempty"`
 	Invalidated    bool   `json:"password_invalidated,omitempty"`
-	// StrictAddress makes the engine refuse tokens if account.Signer.PermitsAddress rejects ServerURL. Every write that gives the
-	// entry a signer, or a new URL for tokens, sets it. It is false in entries from earlier releases, so they keep working.
+	// StrictAddress makes the engine refuse tokens if account.Signer.PermitsAddress rejects ServerURL. It is set when a write adds a
+	// signer or changes the URL that tokens are sent to. It is false in entries from earlier releases, so they keep working.
 	StrictAddress bool `json:"strict_address,omitempty"`
 	// Revision counts the writes of this entry, to detect concurrent ones.
 	Revision int64 `json:"writes"`

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// maxPasswordReaders is enough to find the applications that have not moved to tokens yet.
+// maxPasswordReaders limits the clients remembered per password. It is enough to find applications that do not use tokens yet.
 const maxPasswordReaders = 20
 
 // Reader identifies a client that read a password. Readers are stored with each check.
@@ -60,8 +60,9 @@ func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 	return names
 }
 
-// HasUnsavedRead reports whether an integration with a signer has a password read that is over a day newer than any stored read. The
-// read should be stored soon. If a restart lost it, retire/ could remove a password that a monthly job still needs.
+// HasUnsavedRead reports whether the last password read is over a day newer than the last read in storage. If a restart lost that
+// read, the password could look unused, and an operator could retire it while a monthly job still needs it. The result is false
+// without a signer, because the password cannot be retired then.
 func (c *Cache) HasUnsavedRead(name string) bool {
 	cached, _ := c.Cached(name)
 	var stored time.Time

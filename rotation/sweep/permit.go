@@ -18,10 +18,11 @@ type Permit interface {
 
 const (
 	// maxAhead is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at once. It
-	// equals the default number of permits. Keep it small: each waiting job has already used one login of its account's budget.
+	// equals the default number of permits. Keep it small: a job counts its login against the account's lockout budget before it waits
+	// for a permit.
 	maxAhead = 16
-	// aheadWindow is how long after the release of a permit extra jobs may start (see maxAhead). If pods hang, permits are not
-	// released and the window closes. This stops more jobs from using their login budget only to wait.
+	// aheadWindow limits when extra jobs (see maxAhead) may start: a permit must have been released within this time. Otherwise the
+	// pods are probably hanging, and new jobs would tie up their accounts' login budgets while they wait.
 	aheadWindow = time.Second
 	// maxPermitWait limits the wait for a permit, so that most of a check's time remains for its login.
 	maxPermitWait = 5 * time.Second

@@ -21,9 +21,9 @@ type Limits struct {
 // Times holds the host and the upcoming times of one job.
 type Times struct {
 	Host string
-	Due  time.Time // next check or rotation, or zero while waiting for an operator
+	Due  time.Time // when the next check or rotation will run; zero while waiting for an operator
 	Wake time.Time // when the status next changes without a check, or zero
-	Slot time.Time // next check according to the policy, even if it will be skipped, or zero
+	Slot time.Time // the next check time in the policy's schedule, even if that check will be skipped; zero if there is none
 }
 
 // Work supplies the jobs of a Sweeper. TimesOf is called with the sweeper's lock held, so it must not read storage.

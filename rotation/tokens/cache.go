@@ -30,7 +30,7 @@ type userTokens struct {
 	pacers       map[string]*pacer     // by the domain's URL
 	crossChecked map[string]*time.Time // time of the last cross-check, by signer ID
 	results      map[signerUser]*userResult
-	stored       map[string]*int64  // sequence number of the last request that updated a signer's health, by signer ID
+	stored       map[string]*int64  // by signer ID: the sequence number of the last request whose result was stored
 	sequence     atomic.Int64       // numbers requests in the order in which they begin
 	requests     singleflight.Group // running token requests, keyed by *cachedToken pointer
 }

@@ -157,7 +157,8 @@ type SignerTrial struct {
 	Warnings []string // why each failed key got no token, or why no request was sent
 }
 
-// TrySigner requests a token with the signer's next key, and makes that key current on success. Otherwise it tries the current key.
+// TrySigner requests a token with the signer's pending key (KeyNext), and promotes that key to KeyCurrent on success. If the pending
+// key is missing or refused, TrySigner tests the key that is already in use.
 func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, error) {
 	return m.trySignerAs(ctx, name, "")
 }

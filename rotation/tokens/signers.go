@@ -31,7 +31,8 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 			return err
 		}
 		if next.Signer.URL != old.Signer.URL {
-			next.Keys = nil // the new server could replay assertions signed with these keys to the old domain
+			// Replace the keys. Otherwise the server at the new URL could replay signed assertions to the old domain, which trusts them.
+			next.Keys = nil
 		}
 		if len(next.Keys) == 0 {
 			if next, err = withNewKey(next, name, time.Now()); err != nil {
@@ -83,8 +84,8 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 }
 
 // PinPod binds a signer to the first pod that accepted its tokens. It finds that pod in the check results of the signer's
-// integrations. A crash or upgrade can leave a signer unbound, so PinPod also runs before a write or delete discards those
-// results.
+// integrations. Call it also before writing or deleting an integration, which may discard those results: a crash or upgrade may have
+// left the signer unbound.
 func (m *Manager) PinPod(ctx context.Context, name string) error {
 	if signer, found := m.cache.Signer(name); !found || signer.Signer.Pod != "" {
 		return nil
@@ -108,8 +109,8 @@ func (m *Manager) TryPinPod(ctx context.Context, name string) {
 	}
 }
 
-// MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. A failure is only logged:
-// tokens still work, because allowed_server_hosts lists the new host by its exact name.
+// MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. It only logs a failure. A
+// move requires the exact new host in the signer's allowed_server_hosts, and that alone lets tokens be sent there.
 func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
 	if signer, _ := m.cache.Signer(name); signer.Signer.Pod != move.From || len(m.cache.NamesWith(notMoved)) > 0 {

@@ -68,8 +68,9 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
 }
 
-// tryUsers tries each user in turn until the domain issues a token or no key is left to try. If a request fails without a refusal,
-// as in an outage, tryUsers returns the error. It then discards earlier refusals that may have been specific to a user.
+// tryUsers tries each user in turn until the domain issues a token or no key is left to try. It stops at any error other than a
+// refusal, such as an outage. In that case it drops the refusals for which it could not tell whether the user or the key is at
+// fault.
 func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 	for _, username := range usernames {
 		if t.issued || len(t.keys) == 0 || len(t.users) == maxTrialUsers {
@@ -96,7 +97,7 @@ func (t *keyTrial) dropUserRefusals() {
 }
 
 // tokenFor requests a token for a user. After a refusal it may try other users, to learn whether the user or the key is at fault.
-// It leaves only results about the keys in t.results.
+// Refusals that may be specific to the user are removed from t.results, so that they do not count against a key.
 func (t *keyTrial) tokenFor(ctx context.Context, username string, candidates func() []string) (oracle.UserToken, error) {
 	token, err := t.tryUser(ctx, username)
 	if !isTokenRefusal(err) || len(t.keys) == 0 || !t.cache.claimCrossCheck(t.signer.Signer.ID) {
