@@ -12,14 +12,15 @@ import (
 )
 
 const (
-	// defaultTTL is how long a password without a ttl is cached. An operator may replace it at any time.
+	// defaultTTL is how long to cache a password if Vault gives no ttl. It is short because an operator may replace the password.
 	defaultTTL = 5 * time.Minute
-	// defaultRotationWait exceeds the usual delay between a password change in Oracle and its appearance at creds/.
+	// defaultRotationWait is the default RotationWait. Vault usually returns a new password within this time after Oracle sets it.
 	defaultRotationWait = 10 * time.Second
 	// passwordsInFlight is the default MaxInFlight for a password. Oracle locks an account after five failed logins. A limit of three
 	// leaves two login attempts for the secrets engine.
 	passwordsInFlight = 3
-	// tokensInFlight is the default MaxInFlight for a token. It is higher because renewal does not invalidate the old token.
+	// tokensInFlight is the default MaxInFlight for a token. It can be high because the old token stays valid after a renewal, so
+	// requests in flight are not refused.
 	tokensInFlight = 32
 	readTimeout    = 30 * time.Second
 	// fastPoll is the interval between Vault reads while requests wait for a credential. Otherwise the interval is slowPoll.
@@ -45,8 +46,8 @@ var ErrRefused = errors.New("oracle has refused the credential that Vault serves
 	"lock the account: its status in Vault says what to do; if it was the right one, call Forgive or restart")
 
 // Vault reads from Vault. The *api.Logical type of github.com/hashicorp/vault/api implements it. A wrapper should also provide
-// ReadWithDataWithContext. Without that method, a refused token is not replaced until shortly before it expires, and the Client does
-// not learn the password's state, such as refused or rotating.
+// ReadWithDataWithContext, which the Client uses to send query parameters. Without them, the Client cannot ask whether a password is
+// refused or rotating, and cannot replace a refused token until shortly before it expires.
 type Vault interface {
 	// ReadWithContext reads a path. If there is nothing at the path, it returns nil and no error.
 	ReadWithContext(ctx context.Context, path string) (*api.Secret, error)
@@ -65,19 +66,20 @@ type Options struct {
 	// Base sends the requests (default: a clone of http.DefaultTransport). Set it to trust your own certificate authority or
 	// to use a proxy.
 	Base http.RoundTripper
-	// MaxInFlight is how many requests may wait for a response at the same time (default: 3 with a password, 32 with a token). After a
-	// single account's password is rotated, Oracle may refuse every request in flight. About five refusals, counted across all
-	// processes, lock the account. A pair of accounts allows a higher value, because its rotations do not cause refusals. Until Oracle
-	// has accepted a new credential, the limit starts at one and doubles every two seconds without a response.
+	// MaxInFlight is how many requests may wait for a response at the same time (default: 3 with a password, 32 with a token). When a
+	// password is rotated, Oracle may refuse every request in flight. About five refusals, counted across all processes, lock the
+	// account. An integration that alternates between two accounts can use a higher value, because its rotations do not cause
+	// refusals. Until Oracle has accepted a new credential, the limit starts at one and doubles every two seconds without a response.
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
-	// MaxAge makes the Client read Vault again before the ttl ends (default: no limit). You need it only if people may rotate a
-	// pair twice within an hour, because the ttl considers only scheduled rotations. Tokens do not need it.
+	// MaxAge limits how long a credential is cached, even if its ttl is longer (default: no limit). The ttl allows only for scheduled
+	// rotations. So set MaxAge if operators may rotate a pair of accounts twice within an hour, which would invalidate the cached
+	// password. Tokens do not need it.
 	MaxAge time.Duration
-	// RotationWait is how long requests wait for the next credential after Oracle refused one (default: 10 seconds; negative:
-	// they do not wait). During the rotation of a single account, the old password is already invalid while the engine still
-	// verifies the new one. With tokens, requests wait only while Vault does not answer.
+	// RotationWait is how long requests wait for the next credential after Oracle refused one (default: 10 seconds; negative: they do
+	// not wait). It covers the gap in a single account's rotation when the old password is invalid and Vault does not yet return the
+	// new one. With tokens, the wait ends as soon as Vault answers.
 	RotationWait time.Duration
 	// Watch makes a busy Client reread a password every second, or a token every 15 seconds. The Client can then pause before a
 	// rotation, and soon notices revoked access. Set Watch if several processes use the password of a single account.
@@ -106,8 +108,8 @@ type Client struct {
 	lastGood  string // the path of the last successful request
 }
 
-// A heldCredential is a cached credential with the results of using it. A renewed token reuses the heldCredential of its
-// predecessor, unless that token was refused.
+// A heldCredential is a cached credential with the results of using it. A routine token renewal updates it in place, so the results
+// carry over. The replacement for a refused token gets a new heldCredential.
 type heldCredential struct {
 	Credential
 	readAt          time.Time // when Vault last returned the credential
@@ -119,9 +121,9 @@ type heldCredential struct {
 	unansweredSince time.Time // when inFlight last rose from zero
 	refusedAt       time.Time // when Oracle refused the credential, or zero
 	noReplacement   bool      // Vault had no replacement for the refused credential
-	fresh           bool      // the token replaced a refused one
+	fresh           bool      // this token was fetched because Oracle refused the previous token
 	strikes         int       // number of failed logins since the last successful login
-	suspects        []string  // paths that answered 401 since refusedAt
+	suspects        []string  // paths that answered 401 since refusedAt; blocked if the credential proves valid
 	probe           probeState
 }
 

@@ -16,7 +16,7 @@ type Credential struct {
 	// ServerURL is the pod's URL without a path. RESTAPIURL is the base URL of its REST resources and ends with a slash.
 	ServerURL, RESTAPIURL string
 	Username              string
-	// Password is empty if the credential is a token. BasicAuth returns an error in that case.
+	// Password is empty if the credential is a token. Use the BasicAuth method to get an error instead of an empty password.
 	Password Password
 	// Token is the access token, empty if there is a password. It has the type Password, so that it cannot be printed either.
 	Token Password
@@ -64,9 +64,9 @@ func (c Credential) same(other Credential) bool {
 		c.Username == other.Username && c.Password.Equal(other.Password)
 }
 
-// olderThan reports whether c is an earlier password than other, as a lagging Vault node may return. Both version and time must be
-// lower, because a recreated integration restarts at version 1 and server clocks differ. Tokens are not ordered: each is valid
-// until it expires.
+// olderThan reports whether c is an earlier password than other. A lagging Vault node may return such a password. Both the version
+// and the rotation time must be lower, because neither is reliable alone: a recreated integration restarts at version 1, and server
+// clocks differ. The result is false for tokens, because each is valid until it expires.
 func (c Credential) olderThan(other Credential) bool {
 	return !c.byToken() && c.Version < other.Version && c.LastVaultRotation.Before(other.LastVaultRotation)
 }

@@ -29,7 +29,7 @@
 //   - It limits the requests that wait for an answer (Options.MaxInFlight). The limit is higher with tokens, because the old
 //     token stays valid when the next one is read.
 //   - It sends only one request with a new credential until Oracle has accepted it, or two seconds have passed. This does
-//     not apply to a token that follows an accepted one of the same user.
+//     not apply to a renewed token if Oracle accepted the previous token.
 //   - It waits for the next password during a rotation (Options.RotationWait). For a fresh token it waits only while Vault
 //     does not answer.
 //

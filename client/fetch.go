@@ -38,9 +38,9 @@ func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credentia
 	return got, false, nil
 }
 
-// lacksCredential reports whether err means that the path does not exist, or that the integration has no signer or no password.
-// Vault also answers 400 if the signer does not allow the user, and that error must not cause a fallback to the password. Vault's
-// errors have no code, so only the message tells the cases apart.
+// lacksCredential reports whether err means that the path does not exist, or that the integration has no signer or no password. Only
+// these errors allow a read of Options.Fallback. It has to match the message, because Vault's errors have no code and other errors
+// also have status 400, such as a signer that does not allow the user.
 func lacksCredential(err error) bool {
 	var answer *api.ResponseError
 	if !errors.As(err, &answer) || answer.StatusCode != http.StatusBadRequest {

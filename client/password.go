@@ -9,8 +9,8 @@ const redacted = "[redacted]"
 
 // A Password is a string that package fmt, encoders and loggers cannot print. The zero value is the empty password.
 //
-// The string is stored behind a pointer, because fmt prints unexported struct fields without calling their methods. In that case it
-// prints only an address.
+// The string is stored behind a pointer in case a Password is an unexported field of another struct. Package fmt prints such a field
+// without calling its Format method, and then shows only the pointer's address.
 type Password struct {
 	text *string
 }

@@ -46,7 +46,7 @@ func (c *Client) refresh(ctx context.Context, now time.Time) {
 	c.reading = true
 	switch {
 	case !c.options.Watch:
-		c.readWait = now.Add(2 * readTimeout) // wait for the whole read, which times out earlier
+		c.readWait = now.Add(2 * readTimeout) // longer than a read can take, so requests wait until it ends
 	case c.readErr == nil || now.Sub(c.next) >= slowPoll: // Vault has not failed recently
 		c.readWait = now.Add(vaultWait)
 	default:
@@ -74,8 +74,8 @@ func (c *Client) refusal(now time.Time) error {
 	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.source(), ErrRefused)
 }
 
-// due reports whether to read Vault again. A password is reread after three quarters of c.lifetime(). A token is reread after two
-// thirds, which normally equals its ttl. The caller must hold c.mu.
+// due reports whether to read Vault again. A password is reread after three quarters of c.lifetime(), and a token after two thirds.
+// For a token, that is normally when the ttl from Vault ends. The caller must hold c.mu.
 func (c *Client) due(now time.Time) bool {
 	if !c.usable(now) {
 		return true
@@ -102,7 +102,7 @@ func (c *Client) lifetime() time.Duration {
 	lifetime, watched := c.held.TTL, watchedPassword
 	switch {
 	case c.held.byToken():
-		lifetime += lifetime / 2 // ttl is two thirds of the remaining lifetime
+		lifetime += lifetime / 2 // extend to the token's expiry: Vault's ttl is only two thirds of the time left
 		watched = watchedToken
 	case lifetime == 0:
 		lifetime = defaultTTL
@@ -116,9 +116,9 @@ func (c *Client) lifetime() time.Duration {
 	return lifetime
 }
 
-// minTTL returns min_ttl for the next Vault read, or 0 for the engine's default. It normally asks for half a token's lifetime, as a
-// reserve for outages of Vault or the identity domain. After Oracle refuses a token, it asks for the maximum to force a new token,
-// unless all of the user's tokens are blocked. The caller must hold c.mu.
+// minTTL returns the remaining lifetime to require of the next token (min_ttl), or 0 for the engine's default. It is normally half
+// the full lifetime, as a reserve for outages of Vault or the identity domain. After Oracle refuses a token, it is the maximum,
+// which forces Vault to get a new token. It is 0 while the user's tokens are blocked. The caller must hold c.mu.
 func (c *Client) minTTL(now time.Time) time.Duration {
 	switch {
 	case c.held == nil || !c.held.byToken() || now.Before(c.refused.hold(c.held.Credential)):
@@ -173,7 +173,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values) {
 	case taken && c.usable(now):
 		c.next = time.Time{} // the credential's age determines the next read
 	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noReplacement:
-		c.next = time.Time{} // this read began before Oracle's refusal, so read again now to tell Vault
+		c.next = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault
 	case c.awaitsAnother(now), !c.usable(now) && !c.held.refused():
 		c.next = now.Add(fastPoll)
 	default:
@@ -183,15 +183,16 @@ func (c *Client) read(ctx context.Context, arguments url.Values) {
 	c.broadcast()
 }
 
-// update caches a credential from Vault. It returns false and ignores the credential if that is an older password, or a renewed
-// token that Oracle has already refused. The caller must hold c.mu.
+// update caches a credential from Vault and reports whether it did. It ignores a password that is older than the cached one. It also
+// does not replace a working token with a token that Oracle has refused. The caller must hold c.mu.
 func (c *Client) update(got Credential, began, now time.Time) bool {
 	switch {
 	case c.held != nil && got.olderThan(c.held.Credential):
-		return false // keep the newer password until Oracle refuses it
+		return false // a lagging Vault node returned an earlier password
 	case c.held != nil && got.same(c.held.Credential):
 		c.held.update(got, began, now) // refresh settings such as ttl and timeout
-		// Stop waiting if Vault returned the refused token although the read asked for a new token. A new password may still arrive.
+		// A read after a refusal asks for a new token. If Vault still returns the same token, requests stop waiting for a replacement.
+		// With a password they keep waiting, because a rotation may be about to finish.
 		c.held.noReplacement = c.held.noReplacement || got.byToken() && !began.Before(c.held.refusedAt)
 	case c.held != nil && !c.held.refused() && got.renews(c.held.Credential):
 		if c.refused.contains(got) {
@@ -211,8 +212,8 @@ func (c *Client) replace(got Credential, began, now time.Time) {
 	next := &heldCredential{fresh: c.held.refused() && got.renews(c.held.Credential)}
 	next.update(got, began, now)
 	if c.refused.contains(got) || now.Before(c.refused.hold(got)) {
-		next.refusedAt, next.noReplacement, next.probe = began, true, probeSpent // the refusal is already known, so requests need not wait
-		if next.fresh && c.held.probe < probeRunning {                           // the previous token was never probed, so probe the new token
+		next.refusedAt, next.noReplacement, next.probe = began, true, probeSpent // blocked by an earlier refusal, so requests fail at once
+		if next.fresh && c.held.probe < probeRunning {                           // the earlier 401 is still unexplained, so test this token
 			next.suspects, next.probe = c.held.suspects, probeReady
 		}
 	}

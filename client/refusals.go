@@ -30,7 +30,7 @@ func (r refusals) contains(got Credential) bool {
 	return false
 }
 
-// hold returns the time until which all tokens of the credential's user are blocked, or the zero time if they never were.
+// hold returns when the Client may again send tokens for got.Username. It returns the zero time if no block is recorded.
 func (r refusals) hold(got Credential) time.Time {
 	var last time.Time
 	for _, old := range r {

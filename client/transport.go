@@ -20,8 +20,8 @@ var errSuperseded = errors.New("the credential is no longer the current one")
 
 // RoundTrip implements http.RoundTripper. It replaces the request's Authorization header by the current credential. After a
 // 401 it repeats the request once with another credential. It returns the 401 if Vault serves no other credential within
-// RotationWait, if that credential is for another server, or if the body cannot be sent again (a request without GetBody). A
-// request to any server but the credential's fails, and nothing is sent. A URL without a host stands for that server.
+// RotationWait, if that credential is for another server, or if the body cannot be sent again (a request without GetBody). A URL
+// without a host is sent to Credential.ServerURL. A request for any other server fails without being sent.
 func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	response, used, err := c.firstTry(request)
 	if err != nil {
@@ -46,8 +46,8 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	return c.send(again, fresh, credential)
 }
 
-// successor waits for a replacement of the refused credential, and then calls acquireSlot. If another request gets a 401 with the
-// replacement in the meantime, successor keeps waiting, because this request has not been retried yet.
+// successor returns the credential with which to retry a request after a 401. It waits until Vault has a replacement and MaxInFlight
+// allows another request. If the replacement becomes unusable during that wait, successor waits for the next one.
 func (c *Client) successor(request *http.Request, used *heldCredential) (*heldCredential, Credential, bool) {
 	for {
 		fresh, err := c.current(request.Context(), pathOf(request.URL))
@@ -111,9 +111,9 @@ func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (contex
 	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no answer within the credential's timeout of %s: %w", timeout, context.DeadlineExceeded))
 }
 
-// preventReplay keeps http.Transport from retrying a request with an idempotency key after a broken connection. Oracle is not known
-// to honor the key. Clearing GetBody prevents the retry if there is a body. Otherwise the header name is changed to lower case,
-// because the Transport looks only for the canonical name.
+// preventReplay keeps http.Transport from resending a request after a broken connection. The Transport does that if the request has
+// an idempotency key, but Oracle may ignore the key and process the request twice. For a request with a body, clearing GetBody is
+// enough. For one without, the header name is changed to lower case, which hides it from the Transport.
 func preventReplay(request *http.Request) {
 	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
 		values, found := request.Header[name]

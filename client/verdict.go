@@ -40,7 +40,7 @@ func (c *Client) refuse(held *heldCredential, path string, now time.Time) {
 		}
 		c.refused = c.refused.with(held.Credential, hold)
 		if held == c.held {
-			c.next = time.Time{} // Vault may already have a replacement
+			c.next = time.Time{} // read Vault at once, because it may already have a replacement
 		}
 	}
 	if path != "" && !slices.Contains(held.suspects, path) {
@@ -63,7 +63,7 @@ func (c *Client) applyVerdict(answered bool, now time.Time) {
 func (c *Client) resume(verified bool, now time.Time) {
 	h := c.held
 	if verified && now.Sub(h.refusedAt) > longestHold {
-		h.suspects = nil // recovery took so long that the 401s came from an outage, so do not block these paths
+		h.suspects = nil // after so long a failure, blame the 401s on an outage and do not block their paths
 	}
 	for _, path := range h.suspects {
 		c.paths.hold(path, now)
@@ -75,8 +75,8 @@ func (c *Client) resume(verified bool, now time.Time) {
 	}
 }
 
-// mayProbe reports whether to test the refused credential for a request to path. The path must not have answered 401, and another
-// failed login must not risk locking the account. The caller must hold c.mu.
+// mayProbe reports whether a request to path should trigger a test of the refused credential. It returns false if that path has
+// itself answered 401, or if one more failed login could lock the account. The caller must hold c.mu.
 func (c *Client) mayProbe(path string, now time.Time) bool {
 	h := c.held
 	if !h.refused() || h.probe != probeReady || !c.served(now) {

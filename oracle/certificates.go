@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// An identity domain trusts a certificate only if it is stored as both a partner and a client certificate, and the application
-// refers to it (OCI SDK, identity_domains: OAuthPartnerCertificate, OAuthClientCertificate, App).
+// An identity domain trusts a certificate only if three resources agree. The certificate must exist as an OAuthPartnerCertificate
+// and as an OAuthClientCertificate, and the application's App resource must refer to it (OCI SDK, identity_domains).
 const (
 	partnerCertificates = "/admin/v1/OAuthPartnerCertificates"
 	clientCertificates  = "/admin/v1/OAuthClientCertificates"

@@ -23,7 +23,7 @@ type Directory struct {
 	Login    Login    // for an identity domain the client's id and secret
 }
 
-// A Fact is a boolean that a directory may leave unreported. NotKnown must never be treated as No.
+// A Fact is a directory's answer to a yes-or-no question, or NotKnown if it gave none. NotKnown must never be treated as No.
 type Fact string
 
 // The values of a Fact.
@@ -78,8 +78,8 @@ type Rules struct {
 	Password     *PasswordRules `json:"password,omitempty"`      // nil if no rule is known
 }
 
-// PasswordRules are a directory's requirements for a new password. A zero field imposes no constraint, and numbers count
-// characters. Character sets keep the policy's separating commas, which package generator interprets.
+// PasswordRules are a directory's requirements for a new password. A zero field imposes no constraint, and numbers count characters.
+// Allowed, Forbidden and Required may contain commas. Package generator decides whether those are separators.
 type PasswordRules struct {
 	MinLength        int    `json:"min_length,omitempty"`
 	MaxLength        int    `json:"max_length,omitempty"`

@@ -5,9 +5,9 @@
 // Packages account and rotation decide when to send a request and how to act on the result.
 //
 // Invariant: every request goes through Client.do, on a new connection with TLS 1.2 or later, to an allowed host, before its
-// context's deadline. Redirects are not followed. A request with a password or client secret is a login. It is not retried after a
-// 401, or if it may have arrived without a response, so Survey and LookUp cause at most one failed login. A request that sets a
-// password is never retried.
+// context's deadline. Redirects are not followed. A request with a password or client secret is a login. A login is not retried
+// after a 401, or if it may have reached Oracle but got no response. So Survey and LookUp cause at most one failed login. A request
+// that sets a password is never retried.
 //
 // A missing or malformed attribute from a directory is unknown, not false. Directory tokens are cached in the Client's memory.
 //

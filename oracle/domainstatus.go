@@ -37,8 +37,8 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	return status
 }
 
-// expired reports whether the password has expired. It ignores a false locked.expired attribute, because the domain does not set
-// that attribute until the next login (OCI SDK, ExtUserState).
+// expired reports whether the password has expired. The locked.expired attribute counts only if it is true. After a password
+// expires, that attribute stays false until the user's next login (OCI SDK, ExtUserState).
 func expired(lock, password object) Fact {
 	if lock.fact("expired") == Yes {
 		return Yes
@@ -87,8 +87,9 @@ func rulesFrom(policy object) Rules {
 	return rules
 }
 
-// passwordRulesFrom parses a policy's requirements for new passwords (OCI SDK, identity_domains PasswordPolicy). It omits the
-// dictionary, the forbidden words (they could contain a credential) and the forbidden user attributes (their values are unknown).
+// passwordRulesFrom parses a policy's requirements for new passwords (OCI SDK, identity_domains PasswordPolicy). It skips the
+// dictionary rule. It skips the list of forbidden words, which could contain a credential. It also skips the rule against using a
+// user's attributes in the password, because the engine does not know the values of those attributes.
 func passwordRulesFrom(policy object) PasswordRules {
 	return PasswordRules{
 		MinLength:        charCount(policy, "minLength"),
@@ -121,8 +122,8 @@ func charCount(o object, name string) int {
 	return int(value)
 }
 
-// characterSet returns the distinct characters of a JSON string member, or "" if there are too many. The result is sorted, so it
-// cannot reveal a credential that the server echoed.
+// characterSet returns the distinct characters of a JSON string member, or "" if there are too many. It sorts the characters, which
+// scrambles any credential that the server may have echoed in the string.
 func characterSet(o object, name string) string {
 	set := []rune(o.text(name))
 	slices.Sort(set)

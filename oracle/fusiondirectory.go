@@ -9,7 +9,7 @@ import (
 // fusionUsersPath is where Fusion's users live (Get all users, Common Features REST guide).
 const fusionUsersPath = "/hcmRestApi/scim/Users"
 
-// lookUpFusion asks Fusion SCIM. Its request is a login of the directory's user, which needs the privilege "Use REST
+// lookUpFusion looks up a user through Fusion SCIM. The request logs in as directory.Login, which needs the privilege "Use REST
 // Service - Identity Integration" (Use Cases, Common Features REST guide).
 func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username string) LookUp {
 	var list userList

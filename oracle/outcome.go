@@ -78,8 +78,8 @@ type Answer struct {
 	RetryAfter time.Duration `json:"-"`
 }
 
-// classify returns the outcome of a response, and any message from the parse function. For a truncated body (whole is false), that
-// function is not called and may be nil.
+// classify returns the outcome of a response. If the status does not decide the outcome, it passes a JSON body to parse, which may
+// add a message. If the body is truncated (whole is false), parse is not called and may be nil.
 func classify(
 	status int, header http.Header, body []byte, whole bool, parse func(int, []byte) (Outcome, string),
 ) (Outcome, string) {

@@ -28,7 +28,7 @@ type Plan struct {
 }
 
 // PlanFor returns the plan for a module. If the operator configured a probe (own), only that resource is tried. Otherwise the plan
-// lists documented resources first, and then names that integrators commonly use but most pods answer with 404.
+// starts with the documented resources. It ends with names that integrators commonly use, although most pods lack them.
 func PlanFor(m Module, own string) Plan {
 	if own != "" {
 		return Plan{Module: m, Candidates: []string{own}}
@@ -36,8 +36,8 @@ func PlanFor(m Module, own string) Plan {
 	return Plan{Module: m, Candidates: documentedProbes(m)}
 }
 
-// documentedProbes returns queries that each read one complete row, whose size is limited by maxAnswer. They omit the "fields"
-// parameter, because a pod has been seen to answer it with 500. That pod appeared unreachable although the login worked.
+// documentedProbes returns queries that each read one complete row (up to maxAnswer bytes). They do not shorten the row with the
+// "fields" parameter. One pod answered that parameter with 500, and so appeared unreachable although the login worked.
 func documentedProbes(m Module) []string {
 	var resources []string
 	switch m {

@@ -22,8 +22,8 @@ const (
 	maxEcho = 20 * maxDetail
 )
 
-// redactedDetail replaces a whole message that contains a credential. Masking only the match would let readers guess it from the
-// context.
+// redactedDetail replaces a whole message that contains a credential. If only the credential were masked, a reader could guess it
+// from the surrounding words.
 const redactedDetail = "(not shown, because the answer repeats a credential)"
 
 // sanitize returns a server's message as one printable line, truncated to maxDetail characters. It returns redactedDetail if the

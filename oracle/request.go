@@ -40,7 +40,7 @@ type request struct {
 	parse func(status int, body []byte) (Outcome, string)
 	// override, if not nil, receives the raw response and returns the final outcome.
 	override func(response reply, outcome Outcome) Outcome
-	// yieldsSecret marks a response that holds a secret, so an unrecognized 2xx body is never shown.
+	// yieldsSecret is set if a successful response contains a secret. An unrecognized 2xx body is then left out of messages.
 	yieldsSecret bool
 }
 
@@ -54,7 +54,7 @@ type reply struct {
 
 // A credential authenticates a request. A token takes precedence over the login, and the zero value is anonymous.
 type credential struct {
-	login       Login // if token is set, the login that obtained the token, used only to redact messages
+	login       Login // if token is set, the login is not sent, and is kept only for redaction
 	token       secret.Value
 	newPassword secret.Value // the new password being set, kept for redaction
 	// signed holds the assertions in the request's form, kept for redaction.
@@ -84,7 +84,7 @@ func (c credential) header() string {
 // do sends a request and classifies the response. All requests of this package go through it.
 //
 // It retries transient failures up to endpoint.RetryAttempts times within the deadline of ctx. It never retries a login that may
-// have arrived without a response, because Oracle may have counted it as failed.
+// have reached Oracle but got no response, because Oracle may already have counted a failed login.
 func (c *Client) do(ctx context.Context, endpoint Endpoint, req request) Answer {
 	if !HostAllowed(endpoint.AllowedHosts, endpoint.ServerURL) {
 		return Answer{Outcome: HostNotAllowed, Delivery: NotSent, Detail: "allowed_hosts does not allow this host"}
@@ -169,7 +169,7 @@ func (r request) read(response *http.Response) Answer {
 		answer.Detail = "a redirect, which the engine does not follow"
 	case err != nil && isTimeout(err):
 		answer.Detail = "the answer was not complete in time"
-		if outcome == UnexpectedContent { // other outcomes, notably Refused, follow from the status alone
+		if outcome == UnexpectedContent { // keep an outcome such as Refused, which does not depend on the unread body
 			answer.Outcome = Timeout
 		}
 	case err != nil:

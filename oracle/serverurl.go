@@ -40,7 +40,7 @@ func ParseServerURL(text string) (string, error) {
 	if u.User != nil || (u.Path != "" && u.Path != "/") || u.RawQuery != "" || u.ForceQuery || strings.Contains(text, "#") {
 		return "", ErrServerURLPath
 	}
-	if !isVisibleASCII(u.Hostname()) { // check before lowercasing, which maps İ to i
+	if !isVisibleASCII(u.Hostname()) { // check before lowercasing, which would turn the non-ASCII İ into an ASCII i
 		return "", ErrServerURL
 	}
 	host := strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")

@@ -14,8 +14,8 @@ type SetResult string
 
 // The values of a SetResult.
 const (
-	// SetAccepted is 204, or 200 or 201 with the user's ID. Only a login verifies the new password, because the pod may
-	// authenticate against a different directory.
+	// SetAccepted means that the directory answered 204, or returned the user's ID with 200 or 201. The new password must still be
+	// verified by a login, because the pod may authenticate against a different directory.
 	SetAccepted SetResult = "accepted"
 	// SetPolicy is 400: the password or the request is invalid (Reset User Password, Common Features REST guide). Nothing changed.
 	SetPolicy SetResult = "policy"
@@ -44,8 +44,8 @@ type Setting struct {
 
 // SetPassword changes a user's password in a directory. The userID must be the Status.ID that LookUp returned for username.
 //
-// The change is repeated only if an identity domain rejects the cached token, in which case nothing was set. SetPassword logs in at
-// most once.
+// If an identity domain rejects the cached token, nothing was set, so SetPassword repeats the request with a new token. It never
+// retries otherwise, and logs in at most once.
 func (c *Client) SetPassword(ctx context.Context, directory Directory, userID, username string, password secret.Value) Setting {
 	if reason := settingProblem(directory, userID, username, password); reason != "" {
 		return notSet(LoginUnproved, unsent(reason))
@@ -141,7 +141,7 @@ func domainSetting(login Login, token secret.Value, userID string, password secr
 	}
 }
 
-// setInFusion sets a password through Fusion SCIM. The request is a login of the directory's user.
+// setInFusion sets a password through Fusion SCIM. The request authenticates with directory.Login, and so counts as a login.
 func (c *Client) setInFusion(ctx context.Context, directory Directory, userID string, password secret.Value) Setting {
 	setting := c.set(ctx, directory.Endpoint, fusionSetting(directory.Login, userID, password), userID)
 	setting.Login = loginResultOf(setting.Answer, false)
@@ -180,8 +180,8 @@ func (c *Client) setByToken(
 	return setting
 }
 
-// set sends a password change without retries. If the first attempt had succeeded, Oracle would reject a retry as password reuse,
-// and the change would appear to have failed.
+// set sends a password change without retries. An attempt can change the password even if its response is lost. Oracle would then
+// reject the retry as password reuse, and the change would appear to have failed.
 func (c *Client) set(ctx context.Context, endpoint Endpoint, req request, userID string) Setting {
 	endpoint.RetryAttempts = 0
 	setting := Setting{Result: SetUnknown}

@@ -34,7 +34,7 @@ const (
 	ModuleInError ModuleResult = "error"      // it gave another answer, or none
 )
 
-// A Finding is one module's result. It is stored as JSON, so a new field needs omitempty but no new storage version.
+// A Finding is one module's result. It is stored as JSON. Tag any new field with omitempty; the storage version need not change.
 type Finding struct {
 	Module     Module       `json:"module"`
 	Result     ModuleResult `json:"result"`
@@ -46,14 +46,15 @@ type Finding struct {
 // Findings is the result of a survey.
 type Findings struct {
 	Login LoginResult
-	// LastUnanswered is set if a request got no response after the login was accepted. Oracle may have refused that request.
+	// LastUnanswered is set if the login worked at first, but the last request got no response. Every request logs in again, so Oracle
+	// may have counted the last one as a failed login.
 	LastUnanswered bool
-	// Cause is the answer that ended the survey, or its last answer.
+	// Cause is the answer to the last request. If the survey stopped early, this answer is the reason.
 	Cause   Answer
 	Modules []Finding // in the order of the plans; empty if the survey stopped without an accepted login
 }
 
-// Survey reads one row of each module, one request at a time. It stops at a 401, or when a request may have arrived without a
+// Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
 // response. Until the login is accepted, it also stops at any failure other than 400 or 404.
 func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []Plan) Findings {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)

@@ -50,8 +50,8 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 
 // requestToken logs in with the client credentials grant (RFC 6749, 4.4). The outcome is Rows if a token was issued.
 //
-// The ID and secret are URL-encoded in the header (RFC 6749, 2.3.1). Oracle's examples skip this step, but it does not change
-// Oracle's IDs and secrets, which contain only letters, digits, - and _.
+// The ID and secret are URL-encoded in the header (RFC 6749, 2.3.1), although Oracle's examples send them unencoded. The result is
+// the same, because Oracle's IDs and secrets contain only letters, digits, - and _.
 func (c *Client) requestToken(ctx context.Context, directory Directory) (issuedToken, Answer) {
 	var grant issuedToken
 	answer := c.do(ctx, directory.Endpoint, tokenRequest(directory.Login, &grant))
@@ -152,7 +152,7 @@ func (t *tokens) find(directory Directory) (secret.Value, bool) {
 	return slot.token, true
 }
 
-// findRecent is like find, but also returns a token that was just issued with a short or unknown lifetime.
+// findRecent is like find, but also returns a token issued within the last minute, even if its lifetime is short or unknown.
 func (t *tokens) findRecent(directory Directory) (secret.Value, bool) {
 	if token, found := t.find(directory); found {
 		return token, true
@@ -163,7 +163,8 @@ func (t *tokens) findRecent(directory Directory) (secret.Value, bool) {
 	return slot.token, !slot.token.IsZero() && slot.secret.Equal(directory.Login.Password) && time.Since(slot.issued) < time.Minute
 }
 
-// keep caches a token until shortly before it expires. Only findRecent returns a token whose lifetime is unknown.
+// keep caches a token until shortly before it expires. If the lifetime is unknown, t.find treats the token as already expired, but
+// t.findRecent returns it for a minute.
 func (t *tokens) keep(directory Directory, grant issuedToken) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

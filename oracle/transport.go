@@ -28,8 +28,8 @@ const (
 	maxHeader = 64 << 10
 )
 
-// errTooLate is returned instead of sending a request after its deadline. A suspended process could otherwise resume and send a
-// login that the lockout guard no longer counts.
+// errTooLate is returned instead of sending a request after its deadline. The lockout guard, which counts logins, assumes that none
+// is sent that late. Without this check, a process that was suspended could send one when it resumes.
 var errTooLate = errors.New("the time limit ended before this request was sent")
 
 // transports caches one http.Transport for each distinct ca_cert.
@@ -86,7 +86,7 @@ func newTransport(roots *x509.CertPool) *http.Transport {
 		},
 		TLSClientConfig: &tls.Config{
 			MinVersion: tls.VersionTLS12, RootCAs: roots,
-			// Resuming a session skips certificate verification for as long as the verified certificate is valid.
+			// Cache TLS sessions to make new connections cheaper. A resumed session skips verification until the certificate expires.
 			ClientSessionCache: tls.NewLRUClientSessionCache(maxSessions),
 		},
 		DisableKeepAlives:      true,

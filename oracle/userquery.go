@@ -20,8 +20,8 @@ const acceptSCIM = "application/json"
 
 // filterProblem returns the reason why username cannot be used in a SCIM filter, or "".
 //
-// The filter quotes the name (RFC 7644, 3.4.2.2). A name that ends the quotes could match another user, whose password would then
-// be changed. Such names are therefore rejected rather than escaped.
+// The filter puts the name in quotes (RFC 7644, 3.4.2.2). A name that contains a quote could alter the filter to match another user,
+// whose password would then be changed. Such names are therefore rejected rather than escaped.
 func filterProblem(username string) string {
 	switch {
 	case username == "":
@@ -52,10 +52,10 @@ type userList struct {
 	user  object // the requested user, or nil
 }
 
-// parseUsers returns a parser that stores its result in list. If mustCount is set, it requires totalResults, which RFC 7644, 3.4.2
-// prescribes but Fusion's documented responses lack.
+// parseUsers returns a parser that stores its result in list. If mustCount is set, the response must contain totalResults. RFC 7644,
+// 3.4.2 requires that member, but Fusion's documented responses omit it.
 //
-// The same section allows an empty list to omit Resources.
+// An empty list may omit the Resources member, as the RFC allows.
 func parseUsers(username string, mustCount bool, list *userList) func(int, []byte) (Outcome, string) {
 	return func(status int, body []byte) (Outcome, string) {
 		*list = userList{}

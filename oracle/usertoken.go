@@ -26,10 +26,11 @@ const (
 	assertionProof = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
 )
 
-// assertionBackdate allows for clock skew, because a domain refuses an assertion issued in the future.
+// assertionBackdate is subtracted from an assertion's issue time. If our clock runs ahead, the domain would otherwise refuse the
+// assertion as issued in the future.
 const assertionBackdate = 30 * time.Second
 
-// SigningKey signs assertions. The domain knows its certificate by the alias.
+// A SigningKey signs assertions. Alias is the name under which the identity domain stores the key's certificate.
 type SigningKey struct {
 	Alias   string
 	Private secret.Value // PKCS #8 in Base64
@@ -38,8 +39,8 @@ type SigningKey struct {
 // TokenRequest asks an identity domain for an access token of one of its users.
 type TokenRequest struct {
 	Endpoint Endpoint // the identity domain
-	ClientID string   // the application that is trusted to assert users
-	Scope    string   // identifies the pod
+	ClientID string   // the OAuth application that may request tokens on behalf of users
+	Scope    string   // the OAuth scope, which names the pod that the token is for
 	Audience string   // the aud claim of the assertions
 	Key      SigningKey
 	Username string
@@ -65,8 +66,8 @@ type Refusal string
 // The refusals use the codes of RFC 6749, 5.2. Each is repaired in a different part of Oracle's console.
 const (
 	NotRefused       Refusal = ""
-	ClientRefused    Refusal = "invalid_client" // the application, or the certificate in it
-	AssertionRefused Refusal = "invalid_grant"  // the user, the trusted certificate, the audience, or a clock
+	ClientRefused    Refusal = "invalid_client" // the domain does not accept the application or its certificate
+	AssertionRefused Refusal = "invalid_grant"  // the user, the trusted certificate, the audience or a clock is wrong
 	ScopeRefused     Refusal = "invalid_scope"
 	OtherRefusal     Refusal = "refused" // no known error code
 )
@@ -89,7 +90,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 	var grant issuedToken
 	var last reply
 	once := r.Endpoint
-	once.RetryAttempts = 0 // a domain accepts each assertion only once
+	once.RetryAttempts = 0 // a retry would resend the same assertions, and a domain accepts each only once
 	answer := c.do(ctx, once, request{
 		method: http.MethodPost, place: tokenPath, accept: acceptSCIM,
 		form: url.Values{

@@ -13,7 +13,8 @@ import (
 )
 
 const (
-	// smallBody is the number of bytes read without reserving memory, so that large uploads do not delay short requests.
+	// smallBody is how many bytes of a body may be read without waiting for a share of bufferBudget. Short requests can then proceed
+	// even if large uploads have used up the budget.
 	smallBody = 4 << 10
 	// normalBuffer is how many bytes of a body are buffered, for inspection and for a retry after a 401. The rest is streamed.
 	normalBuffer = 256 << 10
@@ -124,7 +125,7 @@ func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(r, int64(limit)+1))
 }
 
-// open returns the body for one attempt and its length, or -1 if unknown. It replaces the program's SOAP login with the given login.
+// open returns the body for one attempt, with the program's SOAP login replaced by the given login. The length is -1 if unknown.
 func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	r, length, err := b.rewind()
 	if err != nil || b.soap == nil {
@@ -137,7 +138,7 @@ func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	case b.coding == "" && length >= 0:
 		return message.Splice(r, edits), length + int64(message.Growth(edits)), nil
 	}
-	raw := r // the decompressor may leave trailing bytes unread
+	raw := r // kept to forward any trailing bytes that the decompressor leaves unread
 	if r, err = b.coding.Decode(raw); err != nil {
 		return nil, 0, errDamaged
 	}
@@ -174,7 +175,8 @@ func (b *body) failure() error {
 	return errDamaged
 }
 
-// rewind returns the body as the program sent it. It fails if a refused attempt has read beyond head.
+// rewind returns the original body from its start, for a new attempt. It fails if an earlier attempt read beyond the buffer b.head,
+// because those bytes cannot be read again.
 func (b *body) rewind() (io.Reader, int64, error) {
 	if b.whole {
 		return bytes.NewReader(b.head), int64(len(b.head)), nil
@@ -188,7 +190,8 @@ func (b *body) rewind() (io.Reader, int64, error) {
 	return io.MultiReader(bytes.NewReader(b.head), b.tail(b.attempt)), b.upload.length, nil
 }
 
-// tail returns the rest of the body for one attempt. The transport may go on reading after that attempt was refused.
+// tail returns a reader for the unbuffered rest of the body. The reader fails once a newer attempt has started. Otherwise the
+// transport, which may still be sending the old attempt, could consume bytes that the new attempt needs.
 func (b *body) tail(attempt int) readerFunc {
 	return func(p []byte) (int, error) {
 		b.mu.Lock()

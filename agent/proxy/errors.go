@@ -74,11 +74,11 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 	return &statusError{http.StatusBadGateway, Failed, err.Error()}, 0
 }
 
-// fail answers a request with one sentence, as a SOAP fault for a SOAP client.
+// fail sends err to the program as a one-sentence error response. A SOAP client gets it as a SOAP fault.
 func (x *exchange) fail(w http.ResponseWriter, err error) {
 	p, r := x.proxy, x.request
 	if errors.Is(err, context.Canceled) {
-		// A program that closed only its sending side may still be reading. Abort, because returning would send a 200.
+		// Abort, because a plain return would send a 200. A program that closed only its sending side would read that as success.
 		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}

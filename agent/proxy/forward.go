@@ -31,7 +31,8 @@ func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err error) {
 	reverse := x.proxy.reverse
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
-		// Use ctx, because r's context makes ReverseProxy relay 1xx responses. Some programs fail on a second 100 Continue.
+		// Replace r's context with ctx to drop ReverseProxy's hook that relays 1xx responses. The proxy sends its own 100 Continue, and
+		// some programs fail if they also get one from the pod.
 		return x.roundTrip(r.WithContext(context.WithValue(ctx, exchangeKey{}, x)))
 	})
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
@@ -65,15 +66,16 @@ func rewrite(r *httputil.ProxyRequest) {
 			r.Out.Header[name] = values
 		}
 	}
-	// Java asks for an upgrade to h2c in every request, and ReverseProxy would forward that. The proxy's own HTTP server has already
-	// answered the Expect header.
+	// Drop Upgrade, because Java asks for HTTP/2 (h2c) in every request and ReverseProxy would forward that. Drop Expect, because the
+	// proxy's own HTTP server has already answered it.
 	for _, name := range []string{"Authorization", "Upgrade", "Connection", "Expect"} {
 		delete(r.Out.Header, name)
 	}
 	r.Out.Host, r.Out.Body = "", nil // set later by package client and by upstream.RoundTrip
 }
 
-// roundTrip returns the pod's response. A 401 becomes an error, because the pod refused the proxy's login, not the program's.
+// roundTrip returns the pod's response. It turns a 401 into an error, because a forwarded 401 would tell the program that its own
+// login is wrong. The pod only saw the integration's credential.
 func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	var transport http.RoundTripper = x.proxy.client
 	if x.anonymous {

@@ -85,7 +85,7 @@ type exchange struct {
 	body      *body
 	anonymous bool // the request is sent without the credential
 	attempts  int  // attempts by the transport during the current upstream.RoundTrip
-	doubted   bool // the response may mean a failed login
+	doubted   bool // the password is in doubt, because the response looks like a failed login
 	echoed    bool // the response contains the password
 }
 
@@ -124,7 +124,8 @@ func (x *exchange) serve(ctx context.Context, w http.ResponseWriter) (err error)
 // checkTarget returns an error if a request is not meant for the pod, or must not get the credential.
 func (x *exchange) checkTarget() error {
 	r := x.request
-	// Check the request as a POST. CrossOriginProtection allows every GET, but a GET also runs as the integration user.
+	// Present every request to CrossOriginProtection as a POST, because it never rejects a GET. A cross-site GET must be rejected too,
+	// since it would run as the integration user.
 	unsafe := http.Request{Method: http.MethodPost, Host: r.Host, URL: r.URL, Header: r.Header}
 	switch {
 	case r.Method == http.MethodConnect, r.URL.IsAbs():
@@ -141,8 +142,8 @@ func (x *exchange) checkTarget() error {
 	return nil
 }
 
-// isOwnHost reports whether host is an IP address, localhost or the public name. With any other name, a web page could point
-// its own domain at this machine and read the answers.
+// isOwnHost reports whether host is an IP address, localhost or the host of PublicURL. Rejecting other names prevents DNS rebinding,
+// in which a web page points its own domain at this machine to read the responses.
 func (p *Proxy) isOwnHost(host string) bool {
 	name := (&url.URL{Host: host}).Hostname()
 	if _, err := netip.ParseAddr(name); err == nil || name == "" || strings.EqualFold(name, "localhost") {

@@ -91,7 +91,7 @@ func setContent(response *http.Response, content io.Reader, length int64) {
 func peek(response *http.Response, limit int) ([]byte, error) {
 	buffer := bytes.NewBuffer(make([]byte, 0, min(response.ContentLength, int64(limit))+bytes.MinRead))
 	_, err := buffer.ReadFrom(io.LimitReader(response.Body, int64(limit)+1))
-	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body} // the original body repeats a read error
+	response.Body = readCloser{io.MultiReader(bytes.NewReader(buffer.Bytes()), response.Body), response.Body} // response.Body returns any read error again
 	return buffer.Bytes(), err
 }
 

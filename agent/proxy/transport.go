@@ -54,7 +54,8 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 	}
 }
 
-// An upstream is a RoundTripper that attaches the body to an authorized request, editing SOAP logins to match its credential.
+// An upstream is the last RoundTripper before the network. Package client has already set the Authorization header. The upstream
+// adds the request body, and edits any SOAP login in the body to match that header.
 type upstream struct{ transport *http.Transport }
 
 // RoundTrip implements http.RoundTripper. It changes r, which is a copy for this attempt.
@@ -63,7 +64,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	if x == nil {
 		return u.transport.RoundTrip(r)
 	}
-	if !x.anonymous && !x.ticket.leave() { // an anonymous request stays in the queue, because MaxInFlight does not limit it
+	if !x.anonymous && !x.ticket.leave() { // anonymous requests bypass MaxInFlight, so they stay queued to limit their number
 		return nil, errWaitedTooLong
 	}
 	x.attempts, x.doubted = 0, false
@@ -96,7 +97,7 @@ func (x *exchange) setBody(r *http.Request, login message.Login) error {
 	if err != nil {
 		return err
 	}
-	// The server fills in the trailers of the incoming request at the end of its body.
+	// Forward any trailers, which requires chunked encoding (length -1). net/http fills in their values once the body is read.
 	if r.Trailer = x.request.Trailer; r.Trailer != nil {
 		length = -1
 	}
@@ -107,8 +108,8 @@ func (x *exchange) setBody(r *http.Request, login message.Login) error {
 		r.Body, r.TransferEncoding = http.NoBody, []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 	if !x.body.whole {
-		// Let the pod refuse the credential before the body is consumed. After a refusal, the transport skips the body only if
-		// Close is set.
+		// A streamed body can be sent only once, so let the pod refuse the credential before the body is sent. Without Close, the
+		// transport would send the body even after a refusal.
 		r.Header.Set("Expect", "100-continue")
 		r.Close = true
 	}

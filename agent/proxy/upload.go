@@ -94,7 +94,7 @@ func (u *upload) close() {
 	u.closed = true
 }
 
-// discard sends the response, and then reads the rest of the body.
+// discard flushes the response and drains the request body, because many programs read nothing until their upload is complete.
 func (u *upload) discard() {
 	u.close()
 	if !u.complete() && u.controller.Flush() == nil {

@@ -11,8 +11,9 @@ import (
 // Check validates a password from a Vault password policy. It returns an error only if the password breaks the most lenient
 // interpretation of the rules. The error never quotes the password.
 //
-// Check leaves length and character classes to the policy's author. Beyond the rules it requires only Oracle's minimum length, and
-// printable ASCII without spaces, because servers decode other characters in a Basic header differently.
+// Check adds only two requirements to the given rules. The password must have Oracle's minimum length. It must also be printable
+// ASCII without spaces, because servers disagree on how to decode other characters in a Basic header. Any further limits on length
+// and character classes are up to the author of the Vault policy.
 func Check(password secret.Value, rules Rules) error {
 	if violation := rules.lenient().violation(password.Reveal(), rules.words()); violation != "" {
 		return fmt.Errorf("the password %s: change the Vault password policy that password_policy names, or remove it "+
@@ -21,8 +22,8 @@ func Check(password secret.Value, rules Rules) error {
 	return nil
 }
 
-// maxChoices limits how many passwords Choose requests. For example, only one in 230 passwords of length 24 from a 59-character
-// alphabet has no repeated character. Choose still finds such a password 99.98% of the time.
+// maxChoices limits how many passwords Choose requests. It is high because few may qualify. If repeated characters are forbidden,
+// only one in 230 does (length 24, alphabet of 59). Choose then still succeeds 99.98% of the time.
 const maxChoices = 1 << 11
 
 // Choose calls ask, which usually runs a Vault password policy, until a password satisfies the strict interpretation of the rules.
@@ -116,8 +117,8 @@ func (r Rules) contentViolation(password string, words []string) string {
 // A tally holds the character counts of a password.
 type tally struct {
 	kinds     [kinds]int // characters of each kind
-	once      int        // characters that occur once
-	different int        // distinct characters
+	once      int        // characters that occur exactly once: 1 in "aab"
+	different int        // distinct characters: 2 in "aab"
 	most      int        // occurrences of the most frequent character
 	run       int        // length of the longest run of one character
 }

@@ -2,7 +2,8 @@ package generator
 
 import "strings"
 
-// contradiction returns an error if counting shows that no password of this length can satisfy r, which must come from builtIn.
+// contradiction returns an error if the character counts that r requires are impossible with this length and alphabet. The rules
+// must be a result of Rules.builtIn.
 func (r Rules) contradiction(length int, a alphabet) error {
 	for _, k := range everyKind() {
 		if a[k] == "" {

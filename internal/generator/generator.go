@@ -11,12 +11,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxTries limits the random candidates drawn for one password. Four in five candidates satisfy the built-in rules. One in 200 is
-// valid if a 16-character password needs four characters of each kind. Even if only one in 10,000 is valid, just one search in 2e11
-// fails. A failed search for a 64-character password takes about a second.
+// maxTries limits the random candidates drawn for one password. It is high because strict rules reject most candidates. Four in five
+// pass the built-in rules, but only one in 200 has four of each kind in 16 characters. Even at one in 10,000, the chance of reaching
+// the limit is one in 2e11. Reaching it takes about a second for a 64-character password.
 const maxTries = 1 << 18
 
-// maxStrictTries replaces maxTries while a more lenient interpretation of the rules remains to be tried.
+// maxStrictTries limits the candidates for a strict interpretation of the rules, before the search tries a more lenient one.
 const maxStrictTries = maxTries >> 4
 
 // Password generates a password. It fails if the rules contradict each other or the random source fails.
@@ -73,8 +73,8 @@ func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (se
 // maxPicks limits the attempts to draw an unused character. If only one of 88 is unused, the chance of missing it is below 1e-300.
 const maxPicks = 1 << 16
 
-// next draws the next character of a password. If repeats are forbidden, it skips characters that are already used. Otherwise almost
-// every long candidate would be discarded for a repeat. The distribution stays uniform.
+// next draws the next character of a password. If repeats are forbidden, it skips characters that are already used, because almost
+// every long candidate would otherwise contain a repeat. All valid passwords remain equally likely.
 func (r Rules) next(source io.ByteReader, from string, before []byte) (byte, error) {
 	for range maxPicks {
 		char, err := pick(source, from)

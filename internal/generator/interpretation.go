@@ -6,13 +6,14 @@ import "strings"
 //
 //   - In a list such as "#,@", the comma may be a member or only a separator.
 //   - Repeated characters may or may not have to be adjacent.
-//   - "Unique" may mean characters that occur once, or distinct characters.
+//   - "Unique" may count characters that occur exactly once (1 in "aab"), or distinct characters (2 in "aab").
 //   - The difference from the previous password may count new characters, or changed positions.
 //
 // A generated password satisfies all interpretations if possible, and otherwise the lenient ones. A password from a Vault policy is
 // rejected only if it is invalid under every interpretation. If Oracle then refuses it, the caller draws another.
 
-// interpretations returns the variants of r in the order to try them: strict, with lenient counts, and fully lenient.
+// interpretations returns the variants of r in the order to try them. The first is strict. The second relaxes MinUnique, MaxRepeated
+// and MinNew. The third also relaxes the character lists.
 func (r Rules) interpretations() []Rules {
 	strict, lenient := r.strict(), r.lenient()
 	all := []Rules{strict}
@@ -27,8 +28,8 @@ func (r Rules) interpretations() []Rules {
 	return all
 }
 
-// strict returns rules that satisfy every interpretation. If a comma would be both required and forbidden, it is treated as a
-// separator, since the domain could otherwise accept no password.
+// strict returns rules that accept a password only if every interpretation does. As an exception, a comma that would be both
+// required and forbidden is read as a list separator, because no password could satisfy both rules.
 func (r Rules) strict() Rules {
 	r.Required = unseparated(r.Required, " ")
 	switch {

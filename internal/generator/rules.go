@@ -14,7 +14,7 @@ import (
 // a random password satisfies them.
 type Rules struct {
 	Length   int      // 16 to 64 characters; used only by the Password function
-	Username string   // must not contain the password or occur in it, ignoring case
+	Username string   // neither the user name nor the password may contain the other, ignoring case
 	Names    []string // personal names and disallowedSubstrings, which must not occur, ignoring case
 
 	MinLength        int    // minLength
@@ -26,7 +26,7 @@ type Rules struct {
 	MaxSpecial       int    // maxSpecialChars
 	MinAlphas        int    // minAlphas: letters
 	MinAlphanumerics int    // minAlphaNumerals: letters and digits
-	MinUnique        int    // minUniqueChars: characters that occur once (strict), or distinct characters (lenient)
+	MinUnique        int    // minUniqueChars: "aab" has one unique character (strict) or two (lenient)
 	MaxRepeated      int    // maxRepeatedChars: occurrences of one character in total (strict), or in a row (lenient)
 	StartsWithLetter bool   // startsWithAlphabet
 	Allowed          string // allowedChars: no other character may occur

@@ -15,8 +15,8 @@ const redacted = "[redacted]"
 
 // Value is a secret string. Its zero value is the empty secret.
 //
-// The string is stored behind a pointer, because fmt prints unexported struct fields without calling their methods. In that case it
-// prints only an address.
+// The string is stored behind a pointer in case a Value is an unexported field of another struct. Package fmt prints such a field
+// without calling its Format method, and then shows only the pointer's address.
 type Value struct {
 	text *string
 }

@@ -77,7 +77,8 @@ func (c Coding) Encode(r io.Reader) io.Reader {
 	return f
 }
 
-// Verify returns a reader that passes r through unchanged. If r cannot be decompressed, the reader fails before the last byte.
+// Verify returns a reader that passes r through unchanged while checking that it can be decompressed. If it cannot, the reader fails
+// before the last byte, so that the receiver never gets the complete damaged body.
 func (c Coding) Verify(r io.Reader) io.Reader {
 	if c == "" {
 		return r

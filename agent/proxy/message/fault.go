@@ -30,8 +30,8 @@ var (
 	invalidLogin = regexp.MustCompile(`validateLoginReturn[^>]*>\s*false`)
 )
 
-// MayRefuseLogin reports whether the beginning of the response to s suggests a failed login. SOAP services report a failed login as
-// a fault. Oracle does not document the fault's wording for a login in the SOAP body, so the match is loose.
+// MayRefuseLogin reports whether a response looks like a SOAP fault for a failed login. The beginning of the body is enough. The
+// match is loose, because Oracle does not document the fault's wording for a login in the SOAP body.
 func (s *SOAP) MayRefuseLogin(status int, response []byte) bool {
 	if status != http.StatusInternalServerError {
 		return s.BodyLogin && invalidLogin.Match(response)

@@ -76,7 +76,8 @@ func (t *jsonTokenizer) write(p []byte, last bool) error {
 	return nil
 }
 
-// endPending handles the buffered beginning of a string. The rest of the string is copied.
+// endPending stops buffering the current string. It rewrites a buffered link, or records a buffered member name for isLink. The rest
+// of the string will be copied unchanged.
 func (t *jsonTokenizer) endPending() {
 	switch t.state {
 	case inLink:

@@ -33,7 +33,7 @@ type SOAP struct {
 	Logins []Login
 	// BodyLogin reports whether the operation has the login among its parameters.
 	BodyLogin bool
-	// NeedsPassword reports whether Oracle documents no way to call the operation with a token.
+	// NeedsPassword reports whether the operation requires a password, because Oracle documents no way to call it with a token.
 	NeedsPassword bool
 
 	root    part
@@ -87,8 +87,8 @@ func mayHideLogin(service Service, header http.Header, head []byte, err error) b
 		(bytes.Contains(text, []byte("UsernameToken")) || service.isPublisher() || service.isAnalytics())
 }
 
-// Edits returns the edits that remove the program's logins from the header, and put login into the body. An empty login leaves
-// the parameters empty.
+// Edits returns the edits that remove the program's logins from the SOAP header, and write the given login into the operation's user
+// name and password parameters. A zero Login clears those parameters.
 func (s *SOAP) Edits(login Login) []Edit {
 	values := map[field]string{usernameField: login.Username, passwordField: login.Password.Reveal()}
 	var edits []Edit
@@ -212,7 +212,8 @@ func (in *inspection) addLogin(username, password *element) {
 	in.Logins = append(in.Logins, Login{strings.TrimSpace(in.doc.value(username)), secret.New(in.doc.value(password))})
 }
 
-// plainText reads an element of a login. It fails if the value is stored elsewhere, or if other elements can refer to it.
+// plainText reads a user name or password element. It fails if the element has children, refers to another element (href, ref), or
+// has an id by which other elements could refer to it.
 func (in *inspection) plainText(e *element) error {
 	err := errors.New("its login is a reference instead of text")
 	if slices.ContainsFunc(e.Attr, func(a xml.Attr) bool { return slices.Contains([]string{"href", "ref", "id"}, a.Name.Local) }) {

@@ -56,7 +56,7 @@ func charsetOf(raw []byte, label string) (encoding.Encoding, error) {
 		label = string(declared[1])
 	}
 	label = strings.ToLower(label)
-	if label == "" || strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7") { // .NET declares UTF-16 and sends UTF-8
+	if label == "" || strings.HasPrefix(label, "utf") && !strings.HasSuffix(label, "7") { // .NET labels UTF-8 as UTF-16; real UTF-16 was detected above
 		return nil, nil
 	}
 	if charset, _ := ianaindex.IANA.Encoding(label); charset != nil {
