@@ -11,7 +11,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	var work sync.WaitGroup
 	defer work.Wait()
 	var session *link
-	stop := func() {} // stops the current Vault session; at shutdown, ctx stops it instead
+	stop := func() {} // stops the current Vault session when a reload replaces it
 	for ctx.Err() == nil {
 		g := a.current()
 		if session != g.link {

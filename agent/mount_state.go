@@ -14,7 +14,7 @@ import (
 type mountState struct {
 	mount estate.Mount
 	fault engine.Kind // why the last poll failed, or empty
-	sweep engine.Kind // why the last successful poll could not start a sweep, or empty
+	sweep engine.Kind // why the sweep could not be started, in the last poll that read a report; empty if it was started
 	busy  bool        // a poll is running
 }
 
@@ -48,7 +48,7 @@ func statesFor(before []mountState, mounts []string) []mountState {
 		kept := mountState{mount: estate.Mount{Path: path, Fault: "the mount has not been read yet"}}
 		if i := slices.IndexFunc(before, func(m mountState) bool { return m.mount.Path == path }); i >= 0 {
 			kept = before[i]
-			kept.busy = false // a poll that began before the reload is discarded, so it will not clear this flag
+			kept.busy = false // a finished poll normally clears this flag, but the reload discards all running polls
 		}
 		all = append(all, kept)
 	}

@@ -9,7 +9,7 @@ import (
 
 // pager collects the pages of a report. It is immutable, so adding a page returns an updated copy.
 type pager struct {
-	since string // the revision whose later changes are requested, or empty for a full report
+	since string // request only the changes after this revision; empty for a full report
 	pages []estate.Report
 }
 

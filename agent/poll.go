@@ -21,7 +21,7 @@ const (
 	requestTimeout = time.Minute
 
 	// loginGrace is the time that a new session gets to log in to Vault. During that time a denied poll is retried, with delays from
-	// minRetryDelay to maxRetryDelay. Until the session has a token, polls fail locally and put no load on Vault.
+	// minRetryDelay to maxRetryDelay. Fast retries are cheap, because a poll without a token fails before it sends a request to Vault.
 	loginGrace    = 10 * time.Second
 	minRetryDelay = 100 * time.Millisecond
 	maxRetryDelay = time.Second

@@ -14,7 +14,7 @@ import (
 // generation is one loaded configuration with its connection.
 type generation struct {
 	config    config.Config
-	certStamp string // result of certStamp when the connection was made
+	certStamp string // sizes and modification times of the TLS files when the connection was made
 	link      *link
 	replaced  chan struct{} // closed when a reload replaces this generation
 }

@@ -3,7 +3,8 @@ package agent
 import "time"
 
 const (
-	// The agent is unhealthy if its loop stalls for healthyTicks intervals. healthyGrace adds time for a busy or resumed machine.
+	// The agent is unhealthy if its loop stalls for longer than healthyTicks polling intervals plus healthyGrace. The grace period
+	// allows for a machine that is overloaded or was suspended.
 	healthyTicks = 3
 	healthyGrace = 30 * time.Second
 
@@ -18,8 +19,8 @@ func healthy(ticked time.Time, interval time.Duration, now time.Time) bool {
 	return now.Sub(ticked) <= healthyTicks*interval+healthyGrace
 }
 
-// nextTick returns the time of the next tick, skipping any that were missed. Ticks come at whole intervals after the first tick,
-// delayed by phase*jitter of an interval. The phase is between 0 and 1.
+// nextTick returns the next polling time, skipping any that were missed. Polling times are one interval apart. They are all shifted
+// by phase*jitter*interval, so that agents that start together do not poll together. The phase is between 0 and 1.
 func nextTick(first time.Time, interval time.Duration, phase float64, now time.Time) time.Time {
 	interval = max(interval, shortestInterval)
 	start := first.Add(time.Duration(phase * jitter * float64(interval)))

@@ -15,7 +15,8 @@ type Fault struct {
 	Key   string // such as receivers[0].url; empty if the fault concerns the whole file
 	Text  string // what is wrong, and what to do
 
-	// secondary marks a fault that may follow from another in the same section, such as a key that is missing because of a typo.
+	// secondary marks a fault that may be a side effect of another fault in the same section. For example, a misspelled key is reported
+	// as unknown, and also makes a required key appear to be missing.
 	secondary bool
 }
 

@@ -17,9 +17,9 @@ import (
 // maxSize limits the configuration file's size in bytes. It is enough for hundreds of receivers.
 const maxSize = 256 << 10
 
-// Load reads the configuration from the file at path, which may be empty. Missing keys come from the environment, then from the
-// defaults. The error lists every Fault. Load does not open the files that the configuration names, because a token file may be
-// created after the agent starts.
+// Load reads the configuration from the file at path. An empty path means that there is no file. Missing keys come from the
+// environment, then from the defaults. The error lists every Fault. Load does not open the files that the configuration names,
+// because a token file may be created after the agent starts.
 func Load(path string, environ func(string) string) (Config, error) {
 	var text []byte
 	if path != "" {
@@ -99,7 +99,8 @@ func (c *Config) readFile(text []byte) []Fault {
 
 var yamlLine = regexp.MustCompile(`^yaml: line ([0-9]+): `)
 
-// notYAML converts a parser error to a Fault. It hides the name of an unknown anchor, which may be a secret that begins with "*".
+// notYAML converts a parser error to a Fault. YAML reads a value that begins with "*" as a reference to an anchor, and the parser's
+// "unknown anchor" error quotes that value. The Fault omits the value, because it may be a secret.
 func notYAML(file string, text []byte, err error) Fault {
 	message, place := strings.TrimPrefix(err.Error(), "yaml: "), file
 	if found := yamlLine.FindStringSubmatch(err.Error()); found != nil {

@@ -69,7 +69,7 @@ func (p *Proxy) setDefaults() { p.Listen = DefaultProxyListen }
 // Check returns an error that lists every fault of the proxy's settings.
 func (p Proxy) Check() error { return invalid(p.faults("")...) }
 
-// integrationName matches valid integration names. Other names could address a different Vault path.
+// integrationName matches valid integration names. The name becomes part of a Vault path, so a name such as "../x" must not pass.
 var integrationName = regexp.MustCompile(`^\w[\w.-]*$`)
 
 func (p Proxy) faults(section string) []Fault {

@@ -10,7 +10,7 @@ import (
 	_ "time/tzdata" // a container may have no time zones of its own, and quiet hours need them
 )
 
-// QuietHours is a daily period in which a receiver gets only critical messages. If To is before From, it ends on the next day.
+// QuietHours is a daily period in which a receiver gets only critical messages. If To is before From, the period spans midnight.
 type QuietHours struct {
 	From     TimeOfDay `yaml:"from"`
 	To       TimeOfDay `yaml:"to"`

@@ -32,7 +32,7 @@ func (c Config) Validate() error {
 	return invalid(append(faults, without(ofFiles, faults)...)...)
 }
 
-// without returns the faults, except those whose key already has a known fault.
+// without returns the first list, minus the faults whose key also appears in the second list.
 func without(faults, known []Fault) []Fault {
 	return slices.DeleteFunc(faults, func(f Fault) bool {
 		return slices.ContainsFunc(known, func(k Fault) bool { return k.Key == f.Key })
@@ -61,7 +61,7 @@ func (c Config) fileProblem(key, path string) string {
 			return "has no PEM certificate: name the file with the authority of the server's certificate"
 		}
 	case "vault.auth.client_key":
-		certificate, _ := readRegular(c.Vault.Auth.ClientCert) // problems are reported under client_cert
+		certificate, _ := readRegular(c.Vault.Auth.ClientCert) // an unreadable certificate is reported when client_cert is checked
 		if _, err := tls.X509KeyPair(pemText(certificate), pemText(content)); err != nil && certificate != nil {
 			return "is not the key of vault.auth.client_cert, or one of the two files is not PEM: name a matching certificate and key"
 		}

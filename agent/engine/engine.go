@@ -42,7 +42,7 @@ func New(vault Vault) *Engine { return &Engine{vault: vault} }
 
 // SweepRequest holds the parameters of a sweep.
 type SweepRequest struct {
-	Wait   time.Duration // how long the response may wait for the sweep, in whole seconds up to 10
+	Wait   time.Duration // how long the engine may wait for the sweep to finish before responding; whole seconds, at most 10
 	DryRun bool          // only list the work that is due
 	Limit  int           // the maximum number of integrations, or 0 for no limit
 }

@@ -17,7 +17,7 @@ import (
 // PageSize is the largest number of statuses in a page of the report. It is the engine's default, and yields about 1 MB.
 const PageSize = 500
 
-// smallestPage is the smallest page size to try. If such a page fails, its size is not the cause.
+// smallestPage is the page size at which Report stops retrying. A page this small cannot be too large for Vault's audit log.
 const smallestPage = 4
 
 // IsLast reports whether page is the last page of a report.
@@ -67,8 +67,8 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 	return report, nil
 }
 
-// isUnaudited reports whether Vault may have withheld a response because it could not be audited. Vault then responds only with
-// "internal error", and logs the cause.
+// isUnaudited reports whether err may mean that Vault could not write the response to its audit log. This is only a guess, because
+// Vault tells the client nothing but "internal error" in that case.
 func isUnaudited(err error) bool {
 	var response *api.ResponseError
 	return errors.As(err, &response) && response.StatusCode == http.StatusInternalServerError && strings.EqualFold(login.ResponseText(response), "internal error")

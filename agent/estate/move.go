@@ -22,7 +22,7 @@ type Token struct {
 // Usage describes the reads of an integration's password.
 type Usage struct {
 	Since      *time.Time `json:"since"`                // when the plugin process started counting reads
-	ReadsSince *time.Time `json:"password_reads_since"` // like Since, but survives restarts; nil with older engines
+	ReadsSince *time.Time `json:"password_reads_since"` // when read tracking began; not reset by a restart; nil with older engines
 	LastRead   *time.Time `json:"password_last_read_time"`
 	Readers    []Reader   `json:"password_readers"` // the latest first, at most 20
 }

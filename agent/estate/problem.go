@@ -52,7 +52,8 @@ func (p Problem) Owners() []string {
 	return slices.Compact(owners)
 }
 
-// SameMessage reports whether all affected integrations have the same message. Many messages contain a user name or a time.
+// SameMessage reports whether all affected integrations have the same message. Messages about one problem can differ, because they
+// may contain a user name or a time.
 func (p Problem) SameMessage() bool {
 	return !slices.ContainsFunc(p, func(s Status) bool { return s.Message != p[0].Message })
 }

@@ -13,7 +13,7 @@ import (
 type Report struct {
 	Generated   time.Time
 	Revision    string // identifies this state; the next poll sends the first page's Revision as "since"
-	Full        bool   // the report replaces all earlier data, even if "since" was sent
+	Full        bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
 	Counts      map[account.State]int
 	Statuses    []Status // ordered by name
 	More        bool     // the page is full, so another page may follow

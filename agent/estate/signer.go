@@ -52,8 +52,8 @@ func (s Signer) CertificateEnds() *time.Time {
 	return nil
 }
 
-// CertificateDue returns the time from which to warn that the current certificate expires, or nil if there is none. It uses the
-// engine's rule, so that the engine and the agent start warning together.
+// CertificateDue returns when warnings about the current certificate's expiry should start, or nil if the signer has no current
+// certificate. It uses the engine's rule, so that the engine and the agent start warning together.
 func (s Signer) CertificateDue() *time.Time {
 	ends := s.CertificateEnds()
 	if ends == nil {
@@ -68,7 +68,8 @@ func (s Signer) CertificateDue() *time.Time {
 
 // States that the agent derives from the expiry of a signer's certificate.
 const (
-	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring) // the identity domain does not trust the next certificate yet
+	// SignerCertificateExpiring means that the certificate expires soon, and the identity domain does not trust its replacement yet.
+	SignerCertificateExpiring = account.SignerState(account.ReasonCertificateExpiring)
 	SignerCertificateExpired  = account.SignerState(account.ReasonCertificateExpired)
 )
 
@@ -138,7 +139,7 @@ func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	return all
 }
 
-// FaultySigner returns the name of the integration's signer if only the signer causes its problem. Otherwise it returns "".
+// FaultySigner returns the signer's name if the signer is the only cause of the integration's problem. Otherwise it returns "".
 func (s Status) FaultySigner() string {
 	if s.Token == nil || s.Reason != s.Token.Reason && s.Reason != account.ReasonTokenTrouble {
 		return ""

@@ -58,7 +58,7 @@ type Status struct {
 	Token  *Token         `json:"token"`  // nil if the integration has no signer
 	Usage  Usage          `json:"usage"`
 
-	Invalidated bool `json:"password_invalidated"` // the removed password no longer works in Oracle
+	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
 
 	// Raw is the engine's raw JSON. The agent's JSON outputs use it, so they include fields added by a newer engine.
 	Raw json.RawMessage `json:"-"`

@@ -25,7 +25,7 @@ const (
 	PasswordTooOld   Reason = "password_too_old"  // a password was older than password_max_age
 	RotationOverdue  Reason = "rotation_overdue"  // a scheduled rotation was late by more than rotationGrace
 	RecordIncomplete Reason = "record_incomplete" // the audit record does not cover the whole period
-	AgeAssumed       Reason = "age_assumed"       // a password was stored without password_set_time
+	AgeAssumed       Reason = "age_assumed"       // a password's real age is unknown, because it was stored without password_set_time
 	WithinPolicy     Reason = "within_policy"     // every password was replaced in time
 	NoLimit          Reason = "no_limit"          // the policy limits neither age nor rotation
 	NoPassword       Reason = "no_password"       // the integration used only tokens
@@ -75,7 +75,7 @@ func judgeAge(s *account.PasswordFacts, end time.Time) Reason {
 	case s.MaxAgeSeconds == 0:
 		return NoLimit
 	case end.Sub(s.SetTime) > time.Duration(s.MaxAgeSeconds)*time.Second:
-		return PasswordTooOld // even if the age is only assumed, because the real age can only be greater
+		return PasswordTooOld // also correct if the age is an estimate: the password is at least that old
 	case assumed(s):
 		return AgeAssumed
 	}

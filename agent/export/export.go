@@ -110,7 +110,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	if err != nil {
 		return Summary{}, nil, err
 	}
-	now := mount.Generated.Add(time.Second) // the engine's times are rounded down to seconds
+	now := mount.Generated.Add(time.Second) // add a second, because the engine rounds Generated down to whole seconds
 	period := Period{cmp.Or(x.Period.From, page.CompleteSince), clock.Earlier(cmp.Or(x.Period.To, now), now)}
 	if !period.From.Before(period.To) {
 		return Summary{}, nil, fmt.Errorf("the period from %s to %s is empty: correct --from or --to", clock.Stamp(period.From), clock.Stamp(period.To))
@@ -123,7 +123,8 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	inventory := newInventory(period, s.CompleteSince, schedules)
 	for {
 		for _, e := range page.Events {
-			if e.Time.Before(now) { // skip events newer than mount.Statuses, which they could contradict
+			// The inventory combines events with mount.Statuses. Skip events that happened after those statuses were read.
+			if e.Time.Before(now) {
 				inventory.add(e)
 			}
 			if e.Mount = mount.Path; period.contains(e.Time) {

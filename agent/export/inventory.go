@@ -68,9 +68,10 @@ type timeline struct {
 	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
 	scheduleStart time.Time
 
-	// An operator or a directory may supply or correct the age of a password long after it was stored.
+	// The next two fields allow a password's age to be checked in hindsight. An operator or a directory may supply or correct the age
+	// long after the password was stored.
 	set      time.Time // when the password was really set, or zero if that is not known yet
-	earliest time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
+	earliest time.Time // the earliest value of t.set that satisfies all age limits so far; zero if there was no limit
 }
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
@@ -132,8 +133,8 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
-// learnAge records when the password was really set, if s says so, and checks that time against the age limits that applied
-// earlier. It returns s with the real time, if known.
+// learnAge saves s.SetTime as the time when the password was set, unless s.SetTime is only an estimate. Once the real time is known,
+// learnAge checks whether the password broke an earlier age limit, and puts the real time into the returned copy of s.
 func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
 	if s.SetTime.IsZero() {
 		return &s
@@ -188,7 +189,8 @@ func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time
 		return
 	}
 	reason := judgeAge(s, end)
-	if reason == AgeAssumed || reason == WithinPolicy { // provisional: learnAge or endPassword may record a worse reason later
+	// Count the password as compliant for now. learnAge or endPassword corrects this if its age proves too high or stays unknown.
+	if reason == AgeAssumed || reason == WithinPolicy {
 		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
 	}
 	t.Reason = graver(t.Reason, reason)
@@ -199,7 +201,7 @@ func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time
 	switch since := clock.Later(s.SetTime, t.current); {
 	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
 		t.Reason = graver(t.Reason, RotationOverdue)
-	case overdue(t.schedule, t.scheduleStart, since, end): // a rotation may have happened before the audit record began
+	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it
 		t.Reason = graver(t.Reason, RecordIncomplete)
 	case t.schedule != account.RotationSchedule{}:
 		t.Reason = graver(t.Reason, WithinPolicy)
@@ -273,7 +275,8 @@ func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 	}
 	u.PasswordSet, u.MaxAgeDays = a.Set, a.Rules.MaxAge/int64(account.Day/time.Second)
 	state.SetTime, state.SetSource = a.Set, a.Source
-	if a.Standby != nil { // use the older of the pair's passwords; if either age is assumed, so is the result
+	// Judge a pair by its older password. The pair's age counts as an estimate if the age of either password is an estimate.
+	if a.Standby != nil {
 		u.StandbyUsername, state.SetTime = a.Standby.Username, clock.Earlier(a.Set, a.Standby.Set)
 		if !assumed(state) {
 			state.SetSource = a.Standby.Source

@@ -19,7 +19,7 @@ type table[Row any] struct {
 	rows      int
 }
 
-// newTable writes the CSV header, and starts a JSON array with the given member name in an object that is already open.
+// newTable writes the CSV header and opens a JSON array under the given key. The caller must have opened the enclosing JSON object.
 func newTable[Row any](csv, json *bufio.Writer, member string) *table[Row] {
 	var header []string
 	for field := range reflect.TypeFor[Row]().Fields() {

@@ -54,8 +54,9 @@ func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind 
 	return kinds
 }
 
-// rotationsSince counts the rotations after the cutoff. The count restarts whenever a person stores a password. A pair rotates its
-// accounts in turn, so a count of two means that both passwords are new. Gaps in the history can only lower the count.
+// rotationsSince counts the rotations after the cutoff. If a person has stored a password since then, only later rotations count. A
+// pair rotates its accounts in turn, so a count of two means that both passwords are new. If events are missing from the history,
+// the count may be too low, but never too high.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
 	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) {
 		return 0

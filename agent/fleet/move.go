@@ -13,7 +13,7 @@ import (
 type Move struct {
 	Mount string `json:"-"`
 	Name  string `json:"-"`
-	ID    string `json:"id"` // changes when moves/NAME is rewritten; Run sends it so that only the confirmed version is applied
+	ID    string `json:"id"` // identifies this version of moves/NAME, so that Run fails if the entry changes after it was read
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
 }

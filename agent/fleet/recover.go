@@ -12,7 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// CheckOnePod returns an error if the integrations are on several pods, so that a pattern cannot reach production by accident.
+// CheckOnePod returns an error if the integrations are on several pods. This stops a name pattern that was meant for a test pod from
+// also selecting integrations on a production pod.
 func CheckOnePod(selected []estate.Status) error {
 	for _, s := range selected {
 		if first := podOf(selected[0].ServerURL); podOf(s.ServerURL) != first {
@@ -22,7 +23,8 @@ func CheckOnePod(selected []estate.Status) error {
 	return nil
 }
 
-// CheckSigners returns a task for each signer of the selected integrations. The task tests whether its identity domain trusts it.
+// CheckSigners returns a task for each signer of the selected integrations. The task tests whether the identity domain trusts that
+// signer.
 func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
@@ -56,7 +58,8 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	if err != nil {
 		return Failure(err)
 	}
-	settings.SelfManaged = false // the user cannot change its own password, because the refresh overwrote the old password
+	// To change its own password, an Oracle user needs the current one. After a pod refresh, Vault may no longer know it.
+	settings.SelfManaged = false
 	if advice := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
 	}
@@ -68,7 +71,8 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
 	if s.Invalidated && result.Outcome.Succeeded() {
-		s.Invalidated = false // invalidate again, because the refresh copied a password from the source pod
+		// The pod refresh gave this user a working password again. Clear the flag, so that Retire invalidates that password too.
+		s.Invalidated = false
 		result = result.and(Retire(r.Engine, RetireOptions{Force: true, Invalidate: true})(ctx, s, dryRun))
 	}
 	if dryRun || !result.Outcome.Succeeded() {
@@ -80,7 +84,8 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 // verifyAccess fails if the user lacks access despite its new password. That can happen because a pod refresh also replaces roles.
 func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
 	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
-	if err == nil && lacksAccess(s) && s.Version == selected.Version && !s.Held { // access may have been repaired since the last check
+	// If no rotation ran just now, the status may be outdated. Check again, in case someone has restored the user's access.
+	if err == nil && lacksAccess(s) && s.Version == selected.Version && !s.Held {
 		s, _, err = r.Engine.Check(ctx, s.Mount, s.Name)
 	}
 	switch {

@@ -26,7 +26,8 @@ func Release(e *engine.Engine, countReset bool) Action {
 		var warnings []string
 		for _, side := range heldSides(s) {
 			if accountOn(side, s).Refused > accountOn(side, selected).Refused {
-				continue // Oracle refused another login since this command started, for example in ReleaseDirectories
+				// Do not risk a lockout: Oracle already refused a login to this account during this command, perhaps in ReleaseDirectories.
+				continue
 			}
 			var more []string
 			s, more, err = writeForStatus(ctx, e, s, "reconcile", engine.Fields{"action": "release", "account": side, "count_reset": countReset})

@@ -69,7 +69,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	case rotationOpen(s) && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
 	case rotationOpen(s):
-		// Resume the rotation through reconcile/. If it has just finished, a write to rotate/ would start a second rotation.
+		// Resume through reconcile/, not rotate/. The rotation may have finished in the meantime, and rotate/ would then start another.
 		side, _ := rotatingAccount(s)
 		if s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side}); result.Outcome != Done {
 			return result

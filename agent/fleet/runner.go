@@ -27,8 +27,8 @@ type Limits struct {
 	PerPod int `json:"max_concurrent_checks_per_host"`
 }
 
-// ReadLimits returns the lowest limits that the mounts have configured, and at most 8 tasks in total and 4 for each pod. It ignores
-// a mount whose configuration cannot be read, because the caller's Vault policy may not allow that read.
+// ReadLimits returns the lowest concurrency limits that any of the mounts has configured, capped at 8 tasks in total and 4 per pod.
+// It ignores a mount whose configuration cannot be read, because the caller's Vault policy may not allow that read.
 func ReadLimits(ctx context.Context, e *engine.Engine, mounts []string) Limits {
 	limits := Limits{Total: 8, PerPod: 4}
 	for _, mount := range mounts {
@@ -76,8 +76,8 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	return results
 }
 
-// The delay after a rate limit doubles from firstBackoff to lastBackoff. The delays add up to more than a minute, which is the
-// longest period over which an identity domain counts requests.
+// The delay after a rate limit doubles from firstBackoff to lastBackoff. An identity domain's rate limit resets within a minute, so
+// the delays add up to more than a minute.
 const (
 	firstBackoff = 2 * time.Second
 	lastBackoff  = 32 * time.Second

@@ -188,7 +188,8 @@ func (s *sheet) checkShape(cells []string, broken, width int) error {
 	for !hasText(s.header[named-1]) {
 		named--
 	}
-	// A note in an unnamed column is harmless if the row is exactly as wide as the header.
+	// Text beyond the last named column suggests that an unquoted separator has shifted the cells. Accept such text as a mere note only
+	// if the row has exactly as many cells as the header.
 	if len(cells) > width || len(cells) != s.width && slices.ContainsFunc(cells[min(named, len(cells)):], hasText) {
 		return fmt.Errorf("%s: the row has more cells than the header: enclose values that contain the separator in quotes", columnName(named))
 	}

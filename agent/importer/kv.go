@@ -50,7 +50,8 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	if err != nil {
 		return Source{}, err
 	}
-	// The root path may itself be a secret. Importing a single secret needs no list permission, so discard a failure to list it.
+	// The root path may be a single secret rather than a folder. If so, drop any error that r.list recorded in r.source.Users, because
+	// importing a single secret does not require permission to list.
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.entries == 0 {
 			r.source.Users = nil
@@ -200,7 +201,8 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	r.source.Users = append(r.source.Users, user)
 }
 
-// exactNumber matches integers that survive KV version 2 unchanged. It uses float64, which rounds long numbers and turns 1.50 into 1.5.
+// exactNumber matches integers that KV version 2 returns exactly as they were written. KV stores numbers as float64, which rounds
+// long numbers and turns 1.50 into 1.5.
 var exactNumber = regexp.MustCompile(`^\d{1,15}$`)
 
 // kvText returns a JSON value as text, and reports whether the conversion is exact.

@@ -32,7 +32,8 @@ type target struct {
 	lists    map[string][]string   // the names in a folder, or nil if it cannot be listed
 }
 
-// An entry holds the allowlists of the mount's config, a directory or a signer. For a policy, only err is used.
+// An entry holds the allowlists read from one Vault path: the mount's config, a directory or a signer. A policy has no allowlists,
+// so its entry only records whether the read failed.
 type entry struct {
 	Hosts        []string             `json:"allowed_hosts"`
 	Kind         oracle.DirectoryKind `json:"type"`
@@ -90,7 +91,7 @@ func newTarget(e Engine, mount estate.Mount) *target {
 	for _, status := range mount.Statuses {
 		t.names[status.Name] = true
 		t.accounts[account.IDOf(status.Username, status.ServerURL)] = status.Name
-		// A rotation exchanges the accounts of a pair, so an imported user may be the standby by now.
+		// Record the standby account too. Rotations swap a pair's accounts, so a user from an earlier import may now be the standby.
 		var pair struct{ Standby *struct{ Username string } }
 		if json.Unmarshal(status.Raw, &pair) == nil && pair.Standby != nil {
 			t.accounts[account.IDOf(pair.Standby.Username, status.ServerURL)] = status.Name
@@ -115,8 +116,8 @@ func (t *target) plan(ctx context.Context, u User) fleet.Result {
 	return fleet.Resultf(fleet.Planned, "would be verified at %s and stored", oracle.Host(u.serverURL()))
 }
 
-// checkPermitted returns an error if the mount would refuse the user's pod, policy, directory or signer. Unlike the engine's errors,
-// it quotes no value. An entry that cannot be read is left for the engine to check.
+// checkPermitted returns an error if the mount would refuse the user's pod, policy, directory or signer. The engine makes the same
+// checks, but its errors quote values, which may be misplaced passwords. A check is skipped if its settings cannot be read.
 func (t *target) checkPermitted(ctx context.Context, u User) error {
 	if config := t.entry(ctx, "config"); config.err == nil && !oracle.HostAllowed(config.Hosts, u.serverURL()) {
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: correct it, or ask an administrator to add it")
@@ -154,8 +155,8 @@ func (e entry) serves(name, username, serverURL string) error {
 	}.Serves(name, username, serverURL)
 }
 
-// lacks reports whether name is known to be missing from folder. It lists the folder, because reading the entry would put the name,
-// which may be a misplaced password, into Vault's audit log.
+// lacks reports whether the Vault folder is known to have no entry with this name. The name may be a misplaced password, and reading
+// the entry would put the name into Vault's audit log, so lacks lists the folder instead.
 func (t *target) lacks(ctx context.Context, folder, name string) bool {
 	names, found := t.lists[folder]
 	if !found {
@@ -178,7 +179,7 @@ func (t *target) entry(ctx context.Context, path string) entry {
 	return e
 }
 
-// adviceToSkipLogin is the last sentence of the engine's error for an unreachable pod. It does not apply to an import.
+// adviceToSkipLogin ends the engine's error for an unreachable pod. An import has no such option, so it replaces this sentence.
 const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
 
 func (t *target) create(ctx context.Context, u User) fleet.Result {

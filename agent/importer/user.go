@@ -45,7 +45,7 @@ type User struct {
 	values  map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
 	places  map[string]string       // the column or key that each field was read from
 	namedBy string                  // the field that the name came from; empty if it came from a secret's path
-	aligned bool                    // the password's cell looks like a password, so the columns are probably not swapped
+	aligned bool                    // the cells seem to be in the right columns, because the password cell looks like a password
 }
 
 // A cell is a value with the name of its column or key.
@@ -222,7 +222,8 @@ func (u User) request() engine.Fields {
 	return body
 }
 
-// label returns the name to show before Oracle has accepted the user, or "" if the name might be a password in the wrong column.
+// label returns the integration's name for display, or "" if the name might be a password from the wrong column. Use it until a
+// successful login to Oracle has shown that the columns are right.
 func (u User) label() string {
 	origin := u.get(u.namedBy)
 	doubtful := len(origin) >= minPassword && !resemblesUsername(origin) || !u.aligned && resemblesWeakPassword(origin)
@@ -235,7 +236,7 @@ func (u User) label() string {
 // failedLabel is like label, but for a user whose import failed. Swapped columns are a likely cause of failure, so failedLabel also
 // returns "" unless the password cell looks like a password.
 func (u User) failedLabel() string {
-	if !u.aligned || u.namedBy == "" { // for a KV secret, the caller shows the path, which is easier to find
+	if !u.aligned || u.namedBy == "" { // if the name came from a KV path, the caller shows that path instead
 		return ""
 	}
 	return u.label()

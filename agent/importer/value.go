@@ -32,7 +32,8 @@ func parseName(text string) (string, error) {
 // parseTitle converts a name as people write it, such as "GL Zürich", to GL-Zurich.
 func parseTitle(text string) (string, error) {
 	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return fold(word) == "" })
-	if len(words) > 1 { // do not clean up a single word: with punctuation, it is probably a misplaced password
+	// A single word with punctuation is probably a misplaced password. Leave it unchanged, so that parseName rejects it.
+	if len(words) > 1 {
 		for i, word := range words {
 			words[i] = slug(word)
 		}
@@ -62,7 +63,8 @@ func parseUsername(text string) (string, error) {
 	return norm.NFC.String(text), nil
 }
 
-// checkPassword returns a valid password unchanged. It rejects the same typing mistakes as the engine, so a dry run shows them.
+// checkPassword returns a valid password unchanged. It repeats the engine's checks for typing mistakes, so that a dry run can report
+// those mistakes too.
 func checkPassword(text string) (string, error) {
 	switch {
 	case strings.ContainsFunc(text, isInvisible):

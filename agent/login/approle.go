@@ -72,7 +72,8 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	return a.unwrapped, nil
 }
 
-// unwrapFailure returns the error for a wrapping token that yielded no secret ID. A token that was already used may be stolen.
+// unwrapFailure returns the error for a wrapping token that yielded no secret ID. Such a token works only once, so if it was already
+// used, someone else may have stolen the secret ID.
 func (a *approleLogin) unwrapFailure(err error) error {
 	if unavailable := Unavailable(err); unavailable != nil {
 		return unavailable

@@ -14,8 +14,8 @@ const (
 	maxRefusedWait   = 10 * time.Minute
 	// jitter is the random fraction of a delay. It keeps agents from retrying at the same time.
 	jitter = 0.25
-	// minTokenLife is how long a token must last for the next login to happen without a backoff. Without this limit, a TTL of one
-	// second would make the agent log in every second.
+	// minTokenLife keeps a very short TTL from causing a login every second. If a token lasts less than minTokenLife, the agent backs
+	// off before it logs in again.
 	minTokenLife = 5 * time.Second
 )
 

@@ -60,7 +60,7 @@ func newClient(cfg config.Vault, openBao bool, wrap func(http.RoundTripper) http
 	// Wrap the transport last, because api.NewClient requires an *http.Transport.
 	settings.HttpClient.Transport = limitedTransport{next: wrapped(transport, wrap), limit: maxResponseBytes}
 	client.ClearToken()
-	client.SetWrappingLookupFunc(func(string, string) string { return "" }) // VAULT_WRAP_TTL would wrap every answer
+	client.SetWrappingLookupFunc(func(string, string) string { return "" }) // ignore VAULT_WRAP_TTL, which would wrap every response
 	if cfg.Namespace != "" {
 		client.SetNamespace(cfg.Namespace)
 	}

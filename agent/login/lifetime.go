@@ -15,12 +15,12 @@ const (
 
 // When to renew, replace or look up a token, as fractions of its remaining TTL.
 const (
-	// Renewal leaves at least a third of the TTL, to survive an outage of Vault.
+	// The agent renews a token while at least a third of its TTL is left, so that there is time to retry if Vault is down.
 	renewFrom, renewTo = 0.5, 2.0 / 3
 	// A new login costs more than a renewal, so it is put off until closer to the expiry.
 	logInFrom, logInTo = 0.8, 0.9
-	// Vault Agent renews a token at two thirds of its TTL. Repeated lookups at half of the remaining TTL find the new expiry time
-	// before the outdated time raises an alert.
+	// If another program such as Vault Agent renews the token, only a lookup reveals the new expiry time. Repeating the lookup whenever
+	// half of the remaining TTL has passed finds that time before monitoring reports the token as about to expire.
 	lookupAt = 0.5
 )
 

@@ -25,9 +25,10 @@ const (
 	resetDelay = lockoutReset + time.Minute
 	// maxRefusals is how many secret IDs the agent tries in a row. It is below lockoutThreshold, to leave attempts for other clients.
 	maxRefusals = 3
-	// sameSecretDelay is the wait before a refused secret ID is sent again. It keeps up to four agents with the same outdated ID from
-	// locking their role. A lock takes five refusals, so one agent must be refused twice, at least sameSecretDelay apart. One of the
-	// four gaps between the refusals is then at least resetDelay, which resets Vault's count.
+	// sameSecretDelay is the wait before a refused secret ID is sent again. It lets up to four agents share an outdated secret ID
+	// without locking their role. Each agent is refused at most once per sameSecretDelay, which is four times resetDelay. However the
+	// four refusals are spaced, they leave a pause of at least resetDelay. Vault resets its count during that pause, so the count never
+	// reaches five.
 	sameSecretDelay = (lockoutThreshold - 1) * resetDelay
 )
 
@@ -65,7 +66,7 @@ func shortHash(hash [sha256.Size]byte) string { return hex.EncodeToString(hash[:
 // the role.
 type ledger struct {
 	file     string   // optional
-	inMemory refusals // used if file is empty
+	inMemory refusals // used instead of the file if no path is set
 }
 
 // read returns the stored refusals. A missing or unreadable file counts as no refusals.

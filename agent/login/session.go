@@ -20,7 +20,7 @@ import (
 // Session is a login to Vault. Login and Run must be called from one goroutine; the other methods are safe for concurrent use.
 //
 // Logins, renewals and lookups use authClient, which has its own connections. Each login closes those connections first, so that a
-// new TLS handshake presents the newest client certificate. Renewals reuse the login's connection, and so its certificate.
+// new TLS handshake presents the newest client certificate. Renewals reuse that connection, so they present the same certificate.
 type Session struct {
 	log         hclog.Logger
 	method      method
@@ -30,7 +30,7 @@ type Session struct {
 	rejected    chan struct{} // signals a 403; several signals are merged
 	lastRelogin time.Time     // when the agent last logged in again because Vault denied a token lookup
 	refused     ledger        // refused logins that count towards locking the AppRole role
-	envNote     string        // added to login failures; see useOpenBao
+	envNote     string        // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
 
 	mu      sync.Mutex
 	token   *token

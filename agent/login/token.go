@@ -33,7 +33,7 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 	case err == nil:
 	case token.IsZero() && Unavailable(err) == nil && errors.As(err, &response):
 		return nil, t.command.missing(err)
-	case token.IsZero() || !lookupDenied(err): // a token that only lacks permission for lookup-self skips this case and is accepted
+	case token.IsZero() || !lookupDenied(err): // fail, unless the token merely lacks the permission to look itself up
 		return nil, err
 	}
 	return &api.Secret{Auth: &api.SecretAuth{

@@ -8,7 +8,8 @@ import (
 const (
 	// pollEvery is how often credential files are checked for changes. It limits how long a replaced token stays in use.
 	pollEvery = 5 * time.Second
-	// minLookupInterval is the minimum time between token lookups. Without it, a missing policy would cause a lookup at every poll.
+	// minLookupInterval is the minimum time between token lookups. A 403 triggers a lookup, so without this limit a token that lacks a
+	// permission would be looked up at every poll.
 	minLookupInterval = time.Minute
 	// minReloginInterval is the minimum time between logins when Vault denies both a request and the token's lookup. The token may have
 	// expired, but a missing policy is far more likely, and a new login would not fix that.
@@ -163,7 +164,8 @@ func (w *watcher) handleDenial(ctx context.Context) endReason {
 	return ""
 }
 
-// handleDeniedLookup decides whether to log in again after Vault denied lookup-self. A login may not help, so it is rate-limited.
+// handleDeniedLookup decides whether to log in again after Vault denied lookup-self. The token may only lack a permission, which a
+// new login would not fix, so such logins are rate-limited.
 func (w *watcher) handleDeniedLookup(now time.Time) endReason {
 	if w.method.external || now.Sub(w.lastRelogin) < minReloginInterval {
 		return ""

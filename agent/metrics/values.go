@@ -10,7 +10,7 @@ import (
 )
 
 // sweepLag returns how late the most overdue check or rotation is. The lag is unknown before the first report. While the mount is
-// down, the age of the last report is added, because a frozen value would look healthy during the whole outage.
+// down, sweepLag adds the time since the last report. Otherwise the lag would stay at its last value and look healthy.
 func sweepLag(mount estate.Mount, now time.Time) (lag time.Duration, known bool) {
 	if mount.Revision == "" {
 		return 0, false

@@ -28,7 +28,8 @@ func (p *planner) openEntry(i Incident, base string) Entry {
 		e.Since = p.now
 	}
 	e.Resolved, e.Repeats, e.Group, e.Own, e.Members, e.Day = false, 0, "", false, nil, ""
-	if was := before.alert(); before.hasOwnAlert() && was.Kind == receiver.Trouble && was != e.alert() { // a new severity ends the previous alert
+	// Alertmanager treats each severity as a separate alert. If the severity has changed, end the alert with the old severity.
+	if was := before.alert(); before.hasOwnAlert() && was.Kind == receiver.Trouble && was != e.alert() {
 		e.Ended = before.withEnding(was, p.now)
 	}
 	e.Ended = e.recentlyEnded(p.now, e.alert())
@@ -111,7 +112,7 @@ func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 	}
 	for _, member := range left {
 		i, known := p.current[member]
-		if !known { // for example, the member's pod is unreachable at the moment
+		if !known { // no current data, for example because the pod is unreachable; use the member's last recorded state
 			last := p.ledger.Entries[member]
 			i = Incident{Key: member, Name: last.Name, State: last.State, About: last.About}
 		}
@@ -169,8 +170,9 @@ func (p *planner) resolvedText(key string, e Entry) string {
 
 func (e Entry) reminderID() string { return fmt.Sprintf("%s/r%d", e.ID, e.Repeats) }
 
-// baseID returns the prefix of an incident's message IDs. An integration's prefix contains the engine's event number, so that two
-// agents produce the same ID. It also contains the start time, because a recreated integration reuses event numbers.
+// baseID returns the prefix of an incident's message IDs. For an integration, the prefix contains the engine's event number, so that
+// two agents give the same incident the same ID. The prefix also contains the incident's start time, because event numbers start
+// over when an integration is deleted and created again.
 func baseID(i Incident, now time.Time) string {
 	switch {
 	case i.Event == "":

@@ -14,7 +14,7 @@ import (
 // sendTimeout limits one delivery. Receivers have shorter timeouts of their own.
 const sendTimeout = 40 * time.Second
 
-// Run sends notifications until ctx ends. It then waits for its goroutines, except for a disk write that hangs.
+// Run sends notifications until ctx ends. It then waits for its goroutines, but gives the last disk write at most storeTimeout.
 func (n *Notifier) Run(ctx context.Context) {
 	writing, stopWriting := context.WithCancel(context.WithoutCancel(ctx))
 	written := make(chan struct{})

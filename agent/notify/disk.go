@@ -162,7 +162,7 @@ func load(disk Disk) (state State, warning string, mustRename bool) {
 		what, err, name), false
 }
 
-// preservingDisk is a Disk that renames an unreadable file before overwriting it.
+// preservingDisk is a Disk that renames an unreadable state file before the first write, so that the file is not overwritten.
 type preservingDisk struct {
 	Disk
 	mustRename bool

@@ -16,7 +16,8 @@ func (p *planner) stillDue(key, day string) bool {
 	return found && p.seen.Expiries[at].day() == day
 }
 
-// expiries adds one reminder for each expiry date and threshold. If several thresholds have passed, only the latest gets a reminder.
+// expiries adds a reminder for each password that has reached a new threshold, such as 14 or 7 days before its expiry. A password
+// that has passed several thresholds at once gets only one reminder.
 func (p *planner) expiries() {
 	if p.quiet || severityRank(account.SeverityWarning) < severityRank(p.to.MinSeverity) {
 		return
@@ -49,14 +50,15 @@ func (p *planner) postponed(due Expiring) bool {
 	critical := func(severity account.Severity, state string) bool {
 		return severity == account.SeverityCritical && state != string(account.StateExpiring)
 	}
-	e := p.ledger.Entries[due.Key] // check the ledger too: the receiver may not have been told yet that an incident ended
+	e := p.ledger.Entries[due.Key] // a critical incident also counts if it has ended but the receiver has not been told yet
 	return troubled && critical(i.Severity, i.State) || !e.Resolved && critical(e.Severity, e.State) || covered && due.Threshold > urgentDays
 }
 
-// urgentDays is how many days before an expiry reminders are sent even if the pod is unreachable.
+// urgentDays is the number of days left at which an expiry becomes urgent. Its reminder is then sent even if the pod is unreachable.
 const urgentDays = 3
 
-// announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert shows the expiry date.
+// announcedToday reports whether the integration got its own alert in the last 24 hours. Such an alert already shows the expiry
+// date, so an expiry reminder would be redundant.
 func (p *planner) announcedToday(key string) bool {
 	e, known := p.ledger.Entries[key]
 	return known && e.hasOwnAlert() && e.Group == "" && e.Day == "" && elapsed(e.Changed, p.now) < account.Day

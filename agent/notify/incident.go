@@ -52,7 +52,8 @@ func (i Incident) fingerprint() string {
 	return i.State + "/" + i.Reason + "/" + string(i.Severity)
 }
 
-// hasExpiryReminders reports whether expiry reminders replace the periodic reminders for this incident.
+// hasExpiryReminders reports whether the incident is a non-critical password expiry. Such an incident is repeated on fixed days
+// before the expiry (see Thresholds), and not at the receiver's repeat_interval.
 func (i Incident) hasExpiryReminders() bool {
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil
 }
@@ -77,8 +78,9 @@ type Findings struct {
 	Expiries  []Expiring // sorted by key
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// Covered maps the key of an integration, directory or signer to the key of the host or signer incident that hides its real state.
-	// An earlier incident of a covered key stays open.
+	// Covered lists the integrations, directories and signers whose state is unknown because of a wider incident: an unreachable host
+	// or a failing signer. It maps the key of each to the key of that wider incident. Any incident that they already had stays open
+	// while they are covered.
 	Covered map[string]string
 	// Unread is the set of mounts that have not been read yet. Their incidents stay open.
 	Unread map[string]bool

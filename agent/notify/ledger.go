@@ -40,19 +40,19 @@ type Entry struct {
 	Resolved    bool             `json:"over,omitempty"`
 	// About is stored for the resolved message, because the integration may have been deleted by then.
 	About receiver.About `json:"about,omitzero"`
-	// Gone is when the incident disappeared. It is set only while the resolved message is delayed.
+	// Gone is when the problem disappeared. It is set only while the message that resolves the incident is being held back.
 	Gone time.Time `json:"gone,omitzero"`
-	// Flaps counts how often in a row the same incident was announced again within a day.
+	// Flaps counts consecutive recurrences of the incident, each within a day of the previous announcement.
 	Flaps int `json:"flaps,omitempty"`
 	// Recent holds the time at which each fingerprint was announced during the last day. It is used to suppress flapping.
 	Recent map[string]time.Time `json:"recent,omitempty"`
-	// Group is the key of the group in whose message this incident was announced. The group also shares one resolved message.
+	// Group is the key of the incident's group, if it has one. A group's members are announced together and resolved together.
 	Group string `json:"group,omitempty"`
-	// Own means that this group member also had its own message, so it needs its own resolved message.
+	// Own means that this group member was also announced individually, so it must also be resolved individually.
 	Own bool `json:"own,omitempty"`
 	// Members are the keys of the initial members of a group of similar incidents.
 	Members []string `json:"members,omitempty"`
-	// Day is the expiry date, if an expiry reminder opened the entry.
+	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
 	Day string `json:"day,omitempty"`
 	// Ended lists recently ended alerts, which are resent in case the receiver missed them.
 	Ended []Ending `json:"ended,omitempty"`
@@ -95,7 +95,7 @@ type Reminded struct {
 	Mount     string `json:"mount"`
 }
 
-// resolvedFingerprint is the key in Entry.Recent for a resolved message.
+// resolvedFingerprint is the key under which Entry.Recent records when the incident was last reported as resolved.
 const resolvedFingerprint = "over"
 
 // clone returns a copy whose maps the caller may modify. Entries and Expiries are not nil.
@@ -149,7 +149,8 @@ func (e Entry) inCooldown(fingerprint string, severity account.Severity, now tim
 	return sent && elapsed(at, now) < wait
 }
 
-// withNewID assigns the ID for a new message. A reused base gets a suffix, because receivers may drop duplicate IDs.
+// withNewID returns e with an ID for a new message. If the previous ID had the same base, the new ID gets a counter as a suffix,
+// because receivers may drop a message whose ID they have already seen.
 func (e Entry) withNewID(base string) Entry {
 	if e.Base != base {
 		e.Base, e.Turn, e.ID = base, 0, base

@@ -205,7 +205,8 @@ func sharedAbout(members []Member) receiver.About {
 	return receiver.About{Owner: members[0].Owner}
 }
 
-// problemName returns a problem's name for message titles. It uses the state, or the reason where the state would mislead.
+// problemName returns a problem's name for message titles. That is normally the state. If the state is ok, or the integration is
+// disabled in Vault, the state would mislead, so the name comes from the reason.
 func problemName(state, reason string) string {
 	switch {
 	case reason == string(account.ReasonDisabled):

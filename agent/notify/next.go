@@ -12,7 +12,8 @@ import (
 )
 
 const (
-	// Cooldown is the minimum time between identical messages about one incident. Critical incidents are never delayed for longer.
+	// Cooldown is the minimum time between identical messages about one incident. For a flapping incident that is not critical, the
+	// longer FlapCooldown applies instead.
 	Cooldown = 15 * time.Minute
 
 	// FlapThreshold is the number of recurrences, each within a day of the last, at which an incident counts as flapping.

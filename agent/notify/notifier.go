@@ -180,7 +180,8 @@ func (n *Notifier) Look(now time.Time) {
 	}
 }
 
-// updateFor plans the messages for one receiver. It does not need n.mu, because only its caller, Notifier.Look, changes ledgers.
+// updateFor plans the messages for one receiver. It can run without n.mu: only Notifier.Look changes ledgers, and calls of Look
+// never overlap.
 func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) update {
 	box, known := state.Receivers[to.Settings.Name]
 	s := update{name: to.Settings.Name}

@@ -11,8 +11,8 @@ import (
 
 const (
 	// firstWait and maxWait bound the backoff of a failed message. The values avoid overloading a struggling receiver, yet resume
-	// delivery within minutes of an outage. A failure also delays the receiver's other messages, by firstWait or by Retry-After (at
-	// most maxWait).
+	// delivery within minutes after an outage. A failure also pauses all other messages to that receiver. The pause lasts about
+	// firstWait, but a Retry-After header can extend it up to maxWait.
 	firstWait = 5 * time.Second
 	maxWait   = 5 * time.Minute
 	// maxFailures is the number of failures at which the backoff reaches maxWait.
@@ -31,8 +31,8 @@ const (
 //
 // Each message has its own backoff, because a receiver may reject one message and accept all others.
 type queue struct {
-	nextSend  time.Time        // earliest time to send any message
-	nextRetry time.Time        // earliest time to retry any message; limits requests to a receiver that is down
+	nextSend  time.Time        // no message, whether new or retried, is sent before this time
+	nextRetry time.Time        // an additional wait for retries only; limits requests to a receiver that is down
 	logged    bool             // a failure has been logged since the last success
 	retries   map[string]retry // failed messages, by ID
 }
@@ -41,8 +41,8 @@ type queue struct {
 type retry struct {
 	failures int       // consecutive transient failures; 0 after a permanent refusal
 	until    time.Time // earliest time of the next attempt
-	// A successful delivery of another message normally cancels this message's delay. keepDelay prevents that. It is set once the delay
-	// has been cancelled before, or if the receiver sent Retry-After.
+	// keepDelay makes this message wait out its full backoff. Without it, the message is retried as soon as another message gets
+	// through. It is set after one such early retry, or if the receiver sent Retry-After.
 	keepDelay bool
 	logged    bool
 }
@@ -124,8 +124,8 @@ func (q queue) after(id string, err error, now time.Time, random float64) (next 
 	return next, shouldLog
 }
 
-// leastFailures returns the lowest failure count among messages with transient failures. A high value means that the receiver is
-// down, and not that it rejects a single message.
+// leastFailures returns the lowest failure count among messages with transient failures. If even the lowest count is high, all of
+// these messages keep failing, so the receiver is probably down.
 func (q queue) leastFailures() int {
 	least := maxFailures
 	for _, r := range q.retries {

@@ -11,11 +11,12 @@ import (
 // refreshBatchSize limits how many incidents are resent in one request. A new message waits for at most one such request.
 const refreshBatchSize = 200
 
-// maxMisses limits consecutive failures while a refused batch is resent one by one. Beyond it, the rest waits for the next round.
+// maxMisses limits consecutive failures while the incidents of a refused batch are resent one by one. After more failures than this,
+// the batch's remaining incidents are skipped until the next round.
 const maxMisses = 10
 
-// refresh tracks the periodic resending of open incidents to one receiver. Each round resends all of them in batches. A round
-// continues after a failure, because the receiver resolves every incident that is not resent.
+// refresh tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
+// batch fails, the other batches are still sent, because the receiver would otherwise treat their incidents as resolved.
 type refresh struct {
 	to     receiver.Refresher // nil if the receiver needs no refresh
 	name   string

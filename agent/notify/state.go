@@ -14,8 +14,8 @@ import (
 // schema identifies the file format. Files with another schema are not read.
 const schema = "oracle-financials.notify/v1"
 
-// MaxPending limits the pending messages of one receiver. Beyond it the oldest are dropped, critical ones last. Resolved messages
-// are never dropped, because their alerts would stay open forever.
+// MaxPending limits the pending messages of one receiver. Over the limit, the oldest non-critical messages are dropped first, then
+// critical ones. Messages that resolve an alert are never dropped, because the alert would stay open forever.
 const MaxPending = 20_000
 
 // State is the stored data of all receivers. Its maps and slices are never modified once they are shared.

@@ -15,7 +15,7 @@ const (
 	// storeDelay lets one disk write record several deliveries. After a crash during the delay, the delivered messages are sent again
 	// with the same IDs.
 	storeDelay = 250 * time.Millisecond
-	// storeDelayFactor extends storeDelay to this multiple of the last write's duration, so that a large state is written less often.
+	// storeDelayFactor makes slow writes less frequent. A delayed write waits at least this many times as long as the last write took.
 	storeDelayFactor = 4
 )
 

@@ -33,7 +33,8 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, er
 		}
 		read = append(read, page)
 		rows += len(page.Statuses)
-		// After a full page, keep reading even if rows has reached the total. Deletions between requests can lower the total.
+		// The row count alone cannot show that the report is complete, because deleting an integration that was already read lowers the
+		// total. So also require that the page is not full.
 		if len(page.Statuses) == 0 || engine.IsLast(page) && rows >= total(page) {
 			return read, nil
 		}

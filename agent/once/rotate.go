@@ -90,7 +90,8 @@ func outcome(before, now estate.Status) Outcome {
 		return Running
 	case account.PhaseIdle:
 	}
-	resumed := before.Phase != account.PhaseIdle && before.Phase != "" // a resumed rotation may already have increased Version
+	// A rotation that was already running may have raised Version earlier. It counts as successful if it ended without an error.
+	resumed := before.Phase != account.PhaseIdle && before.Phase != ""
 	if now.Version > before.Version || promoted(before, now) || resumed && now.RotationError == "" {
 		return Rotated
 	}

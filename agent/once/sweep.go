@@ -72,7 +72,8 @@ func whyUnfinished(ctx context.Context, started bool, err error) string {
 	return err.Error()
 }
 
-// sameSweep reports whether two responses describe the same sweep. Results only accumulate, so a missing result means a new sweep.
+// sameSweep reports whether two responses describe the same sweep. A sweep never drops a result, so if the later response lacks a
+// result from the earlier response, a new sweep has started.
 func sameSweep(before, now estate.Progress) bool {
 	for _, result := range before.Results {
 		if !slices.ContainsFunc(now.Results, func(r estate.SweepResult) bool { return r.Name == result.Name }) {

@@ -46,7 +46,8 @@ func (e Estate) Write(w io.Writer, f Format, style Style) error {
 // ExitCode returns the exit code for the worst severity.
 func (e Estate) ExitCode() int { return codeOf(e.severity()) }
 
-// severity returns the worst severity. If a request failed, ok and warning become unknown, since a missing status may be critical.
+// severity returns the worst severity. If a request failed, it returns "unknown" in place of "ok" or "warning", because the status
+// that could not be read may be critical.
 func (e Estate) severity() account.Severity {
 	worst := estate.Worst(e.Statuses)
 	if len(e.Faults) > 0 && worst != account.SeverityCritical {

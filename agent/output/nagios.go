@@ -27,7 +27,7 @@ const (
 const (
 	outputBytes   = 8000
 	headlineBytes = 1000
-	perfDataBytes = 5000 // a separate limit, so that a long headline cannot displace data and leave gaps in graphs
+	perfDataBytes = 5000 // reserved for performance data, so that a long headline cannot crowd it out and leave gaps in graphs
 	lineBytes     = 600  // for each line of the long text
 )
 
@@ -51,7 +51,7 @@ func (e Estate) nagios(w io.Writer, more []string) error {
 	return err
 }
 
-// longText joins as many lines as fit in room, a size in bytes. If it omits lines, it ends with their number.
+// longText joins as many lines as fit into the given number of bytes. If some do not fit, the text ends with "and N more".
 func longText(lines []string, room int) string {
 	const rest = "and %d more: run oracle-financials-agent status to see all\n"
 	var text strings.Builder

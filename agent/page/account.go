@@ -21,7 +21,7 @@ type accountCard struct {
 	Checklist  []checkItem
 	Modules    []moduleLine
 	Excess     []string
-	ExcessRead bool // whether Excess is known, that is, a check has probed the unselected modules
+	ExcessRead bool // Excess is valid: a check has tested access to the modules that the integration does not use
 	View       []fact
 	Facts      []fact // set only for a standby account
 }

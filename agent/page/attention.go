@@ -69,7 +69,7 @@ func itemOf(s estate.Snapshot, p estate.Problem, q query, now time.Time) item {
 // Count returns the number of affected integrations.
 func (i item) Count() int { return 1 + len(i.Others) + i.OthersMore }
 
-// LastOther returns the last index of Others.
+// LastOther returns the last index of Others, so that the template can omit the comma after the last name.
 func (i item) LastOther() int { return len(i.Others) - 1 }
 
 func hostOf(serverURL string) string {

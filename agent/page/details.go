@@ -15,7 +15,7 @@ type details struct {
 	PasswordSet *time.Time        `json:"password_set_time"`
 	SetBy       string            `json:"password_set_source"`
 	HeldSince   *time.Time        `json:"held_since"`
-	Excess      *[]string         `json:"excess_modules"` // nil if no check has probed the modules that are not selected
+	Excess      *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if no check has tested that
 	Checklist   map[string]string `json:"checklist"`
 	View        map[string]any    `json:"directory_view"`
 	Usage       *usage            `json:"usage"`

@@ -11,7 +11,7 @@ import (
 type indexView struct {
 	Frame       frame
 	Headline    string
-	Subline     string // empty if Next is shown instead
+	Subline     string // the text below the headline; if empty, the next password expiry is shown there
 	Next        *line  // the integration whose password expires next
 	Tallies     []tally
 	Notes       []note
@@ -25,7 +25,7 @@ type indexView struct {
 	Directories []directoryLine
 	Signers     []signerLine
 	Mounts      []mountLine
-	Example     bool // show how to add the first integration
+	Example     bool // show an example of how to add the first integration
 	Now         moment
 }
 

@@ -83,7 +83,8 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	return v
 }
 
-// The history shows the newest recentEvents events and collapses the rest, unless that would hide fewMore events or fewer.
+// The history shows the newest events, up to recentEvents, and collapses the older ones. If the older events number at most fewMore,
+// collapsing them is not worthwhile, and all events are shown.
 const (
 	recentEvents = 20
 	fewMore      = 5

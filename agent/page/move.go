@@ -58,7 +58,7 @@ type readerLine struct {
 type readerID struct{ name, entity string }
 
 const (
-	// soonEnd is how long before password logins end the page starts to warn. The Prometheus alerts use the same period.
+	// soonEnd is how far in advance the page warns of the deadline for password logins. The Prometheus alerts use the same period.
 	soonEnd = 60 * account.Day
 	// The index lists at most maxReaders password readers. Only openReaders of them are visible until the list is expanded.
 	openReaders, maxReaders = 8, 200

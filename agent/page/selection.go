@@ -91,7 +91,7 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	if r.Token != nil {
 		fields = append(fields, r.Token.Signer)
 	}
-	if q.Step != "" { // password readers are shown, and so searched, only in the migration view
+	if q.Step != "" { // search the password's readers only in the migration view, because other views do not show them
 		for _, reader := range r.Usage.RecentReaders(now) {
 			fields = append(fields, reader.Name, reader.Entity)
 		}

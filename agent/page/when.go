@@ -16,7 +16,7 @@ type moment struct {
 	Past     bool
 }
 
-// momentOf formats at. It returns the zero moment if at is nil or zero.
+// momentOf formats a time for the templates. It returns the zero moment if the time is nil or zero.
 func momentOf(at *time.Time, now time.Time) moment {
 	if at == nil || at.IsZero() {
 		return moment{}
@@ -30,7 +30,7 @@ func momentOf(at *time.Time, now time.Time) moment {
 
 func momentAt(at, now time.Time) moment { return momentOf(&at, now) }
 
-// short formats at briefly. It omits the year of a near date, and the time of day of a distant one.
+// short formats a time briefly. It shows the time of day only within a week of now, and the year only for distant dates.
 func short(at, now time.Time) string {
 	switch {
 	case at.Format(time.DateOnly) == now.Format(time.DateOnly):
@@ -43,7 +43,7 @@ func short(at, now time.Time) string {
 	return at.Format("2 Jan 2006")
 }
 
-// relative formats at relative to now, such as "in 3 days" or "5 minutes ago".
+// relative describes how far a time is from now, such as "in 3 days" or "5 minutes ago".
 func relative(at, now time.Time) string {
 	away := at.Sub(now)
 	words := span(away.Abs())

@@ -20,7 +20,8 @@ const (
 	refreshEvery = 2 * time.Minute
 	// firesFor is how long an alert fires without a refresh. It is long enough to restart or replace the agent.
 	firesFor = 5 * refreshEvery
-	// oneTimeFiresFor is the lifetime of alerts that are never resent. It is below Alertmanager's default repeat interval of 4h.
+	// oneTimeFiresFor is the lifetime of alerts that the agent sends only once. By default, Alertmanager notifies people again after 4
+	// hours, so these alerts must end sooner.
 	oneTimeFiresFor = time.Hour
 )
 
@@ -140,8 +141,8 @@ func alerts(m Message, before account.Severity, now time.Time) []alert {
 	return out
 }
 
-// endOf returns an alert's end time. It prefers the fixed m.Time to the current time. An end time that advanced with every resend
-// would always lie in the future for an Alertmanager with a slow clock.
+// endOf returns an alert's end time. It prefers m.Time, which stays the same when the message is resent. If every resend carried the
+// current time, an Alertmanager with a slow clock would always see an end in the future, and would keep the alert firing.
 func endOf(m Message, now time.Time) time.Time {
 	if m.Time.IsZero() || m.Time.After(now) {
 		return now

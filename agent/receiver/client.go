@@ -10,9 +10,10 @@ import (
 )
 
 const (
-	// timeout limits one request. It is long, because some receivers create a ticket before answering, and a retry would duplicate it.
+	// timeout limits one request. It is long, because some receivers create a ticket before they answer. Timing out too early would
+	// cause a retry, and so a second ticket.
 	timeout = 30 * time.Second
-	// idleTimeout is short, because most messages are sent alone.
+	// idleTimeout is short, because messages are usually too far apart to reuse a connection.
 	idleTimeout = 30 * time.Second
 	// idleConnections is 1, because each receiver has one sending goroutine.
 	idleConnections = 1

@@ -17,7 +17,8 @@ const (
 	labelDescription = "Description"
 )
 
-// key returns the label as a field name. It avoids "description", which holds the message's text in Alertmanager.
+// key converts the label to a field name. The description gets the name "integration_description", because Alertmanager alerts
+// already use "description" for the message's text.
 func (f fact) key() string {
 	if f.label == labelDescription {
 		return "integration_description"

@@ -84,7 +84,8 @@ type Receiver interface {
 	Send(ctx context.Context, m Message) error
 }
 
-// EndsFor is how long resolved messages are resent to a Refresher. A restart or a slow clock can make it miss the first delivery.
+// EndsFor is how long the end of a problem keeps being resent to a Refresher. The Refresher can miss the first message if it
+// restarts or its clock is slow.
 const EndsFor = 15 * time.Minute
 
 // Refresher is a receiver that resolves a problem unless the problem is resent regularly. Only Trouble, Reminder and Resolved

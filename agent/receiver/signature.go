@@ -18,8 +18,8 @@ const (
 	minSecret = 24
 )
 
-// signingSecrets parses a file with one secret on each line. A line that is valid base64 but lacks the whsec_ prefix yields two
-// keys: the text and its decoded bytes. Receivers that use a Standard Webhooks library decode the secret even without the prefix.
+// signingSecrets parses a file with one secret on each line. A line that is valid base64 but lacks the whsec_ prefix is ambiguous:
+// Standard Webhooks libraries decode it, while other receivers may use it as plain text. Such a line therefore yields both keys.
 func signingSecrets(file secret.Value) ([]secret.Value, error) {
 	var secrets []secret.Value
 	for line := range strings.Lines(file.Reveal()) {

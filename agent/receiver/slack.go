@@ -72,7 +72,7 @@ func encodeSlack(m Message, _ secret.Value, _ time.Time) (payload, error) {
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// slackPlain returns a plain_text object. Text from users needs it, because Slack's mrkdwn format cannot escape *, _, ~ and `.
+// slackPlain returns a plain_text object. Use it for text from users, because Slack's mrkdwn format cannot escape *, _, ~ and `.
 func slackPlain(text string, limit int) *slackTextObject {
 	return &slackTextObject{Type: "plain_text", Text: slackEscaped(text, limit), Emoji: new(false)}
 }

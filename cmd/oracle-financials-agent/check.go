@@ -55,7 +55,8 @@ The time limit is 15 minutes, or the value of --timeout.`,
 	return cmd
 }
 
-// checkTargets returns the integrations to check. For exact names it skips the report, so the token needs no access to that path.
+// checkTargets returns the integrations to check. If the selection has only exact names, checkTargets does not read the mount's
+// report, so the command also works with a Vault token that may not read reports.
 func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection) (output.Estate, error) {
 	if !selection.OnlyNames() {
 		return c.readSelected(ctx, selection)

@@ -22,7 +22,8 @@ func (s *settings) confirmFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&s.yes, "yes", "y", false, "do not ask for confirmation")
 }
 
-// confirm asks a question on the terminal, unless --yes or --dry-run is set. Errors use verb as in "nothing was rotated".
+// confirm asks a question on the terminal, unless --yes or --dry-run is set. The verb argument, such as "rotated", completes the
+// error message "nothing was ...".
 func (s *settings) confirm(ctx context.Context, question, verb string) error {
 	if s.yes || s.dryRun {
 		return nil
@@ -53,7 +54,7 @@ func (c *connection) confirmRotations(ctx context.Context, t targets, before, qu
 		err = c.confirm(ctx, question+" "+t.String()+"?", "rotated")
 	}
 	if err == nil && !c.dryRun {
-		if before == "now" { // print the cutoff before rotating, so that the user has it even if the process is killed
+		if before == "now" { // the user needs the cutoff to resume this run, so print it now in case the process is killed
 			c.warn("To continue this run later without rotating anything twice, use --before %s", cutoff.UTC().Format(time.RFC3339))
 		}
 		fleet.WaitPast(ctx, cutoff, t.vaultTime())

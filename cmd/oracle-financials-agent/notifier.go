@@ -24,7 +24,7 @@ type notifyingAgent struct {
 	log      hclog.Logger
 
 	mu      sync.Mutex
-	targets []notify.To // kept across reloads if their settings are unchanged, because a receiver may have state
+	targets []notify.To // the current receivers; a reload reuses those with unchanged settings, so that they keep their state
 }
 
 func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, error) {
@@ -36,7 +36,7 @@ func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, 
 	}
 	a.notifier, err = notify.New(notify.Options{
 		Source: daemon.Snapshot, Disk: diskOf(loaded.StateDir), Log: log, Link: a.link,
-		Every: min(notify.LookEvery, loaded.Interval), // the statuses change only once per interval
+		Every: min(notify.LookEvery, loaded.Interval), // look for new notifications at least once per polling interval
 	}, to)
 	return a, err
 }

@@ -143,7 +143,7 @@ func openProxies(
 	counts, opened := metrics.NewProxyRequests(), map[metrics.ProxyName][]metrics.Proxy{}
 	for _, p := range configured {
 		for _, result := range proxy.Results() {
-			counts.WithLabelValues(p.Mount, p.Name, string(result)) // exports 0, so that Prometheus sees the first increase
+			counts.WithLabelValues(p.Mount, p.Name, string(result)) // start the counter at 0, or Prometheus would miss its first increase
 		}
 		counted := func(result proxy.Result) { counts.WithLabelValues(p.Mount, p.Name, string(result)).Inc() }
 		server, err := proxy.Open(ctx, p, vault, log.Named("proxy"), counted)

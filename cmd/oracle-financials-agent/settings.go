@@ -36,7 +36,8 @@ type settings struct {
 	dryRun    bool
 }
 
-// localFlag is the annotation of a flag that does not override the configuration key of the same name.
+// localFlag annotates a flag that applies only to its own command. For example, "proxy --listen" must not override the configuration
+// key "listen".
 const localFlag = "of command"
 
 // configFlags maps flags to the configuration keys that they override.

@@ -22,7 +22,8 @@ func buildVersion() output.Version {
 	v := output.Version{Name: program, Version: version, Commit: commit, BuildTime: buildTime, Go: runtime.Version()}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-			v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1) // rewrite Go's pseudo-version as the plugin does
+			// Go labels an untagged build with the prefix v0.0.0-. Replace it as the Vault plugin does, so that both report the same version.
+			v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
 		}
 		for _, setting := range info.Settings {
 			switch {
