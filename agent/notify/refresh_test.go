@@ -149,3 +149,23 @@ func TestWhatStandsGoesInFewLettersAndNewsBetweenThem(t *testing.T) {
 		s.stop()
 	})
 }
+
+// After a change of severity, an incident has both an ended and an open alert.
+func TestRefusedIncidentWithTwoAlertsIsNotResentInALoop(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		from, r := &source{}, &lapsing{heard: map[string]time.Time{}, slow: time.Second}
+		from.set(one("a", limited, 2))
+		s := run(t, &fakeDisk{}, from, to("am", r))
+		after(time.Minute)
+		from.set(one("a", locked, 3))
+		after(2 * time.Minute)
+		r.mu.Lock()
+		r.letters, r.refuse = 0, func(receiver.Message) error { return errForGood }
+		r.mu.Unlock()
+		after(10 * time.Minute)
+		if s.stop(); r.letters == 0 || r.letters > 6 {
+			t.Errorf("%d requests in five rounds", r.letters)
+		}
+	})
+}
