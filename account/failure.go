@@ -15,7 +15,7 @@ const (
 	TooManyCandidates Failure = "too_many_candidates"  // too many requests to set a password got no answer
 	GeneratorFailed   Failure = "generator_failed"     // no password could be generated
 	DirectorySilent   Failure = "directory_unanswered" // the directory did not answer
-	DirectoryRefused  Failure = "directory_refused"    // 401 or 403: the login that sets the password is not allowed to
+	DirectoryRefused  Failure = "directory_refused"    // 401 or 403: Oracle refused the user or client that sets the password
 	DirectoryForbids  Failure = "directory_forbids"    // the directory does not allow this user or host
 	NoSuchUser        Failure = "no_such_user"         // the directory does not know the user
 	PolicyRefused     Failure = "policy_refused"       // Oracle's password rules refused the generated password

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// This file handles refusals of a correct password, which occur just after a lock ends or during a fault of the environment.
+// This file handles correct passwords that Oracle refuses, either just after an account lockout or during an outage of the pod.
 
 // longestLock is an identity domain's maximum lock duration (OCI SDK, PasswordPolicy lockoutDuration: 5 to 1440 minutes). It is
 // assumed if the domain's policy cannot be read.

@@ -141,7 +141,7 @@ func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
 	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
 	l.Charges = append(l.Charges, charge)
 	l.Ping = l.Ping || state == ChargeUnanswered
-	if !charge.Other { // the stored password has now been tried
+	if !charge.Other { // this login used the stored password, so its one extra attempt is spent
 		l.NewPassword, l.Lifted = false, time.Time{}
 	}
 	return l

@@ -265,7 +265,7 @@ func reasonOf(o oracle.Outcome) Reason {
 		return ReasonNoOracleAPI
 	case oracle.HostNotAllowed:
 		return ReasonHostNotAllowed
-	case oracle.UnexpectedContent, oracle.Rows, oracle.NoRows, oracle.Refused, oracle.Forbidden:
+	case oracle.UnexpectedContent, oracle.OK, oracle.NoRows, oracle.Refused, oracle.Forbidden:
 	}
 	return ReasonUnexpected
 }

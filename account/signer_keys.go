@@ -250,7 +250,7 @@ func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now ti
 	next.Throttled, next.NeedsUser, next.NextTrial = answer.Outcome == oracle.Throttled, false, time.Time{}
 	next.State, next.Refusal, next.Detail = SignerOK, refusal, ""
 	switch {
-	case answer.Outcome == oracle.Rows:
+	case answer.Outcome == oracle.OK:
 		next.LastSuccess = now
 	case refusal != oracle.NotRefused:
 		next.State, next.Detail = SignerRefused, AnswerText(answer)

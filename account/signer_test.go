@@ -85,9 +85,9 @@ func TestHowASignerIs(t *testing.T) {
 		state   account.SignerState
 		worth   bool
 	}{
-		"a token":                       {account.SignerHealth{}, "", oracle.Answer{Outcome: oracle.Rows}, hour, account.SignerOK, true},
-		"another one a minute later":    {well, "", oracle.Answer{Outcome: oracle.Rows}, accounttest.Start.Add(time.Minute), account.SignerOK, false},
-		"another one an hour later":     {well, "", oracle.Answer{Outcome: oracle.Rows}, hour, account.SignerOK, true},
+		"a token":                       {account.SignerHealth{}, "", oracle.Answer{Outcome: oracle.OK}, hour, account.SignerOK, true},
+		"another one a minute later":    {well, "", oracle.Answer{Outcome: oracle.OK}, accounttest.Start.Add(time.Minute), account.SignerOK, false},
+		"another one an hour later":     {well, "", oracle.Answer{Outcome: oracle.OK}, hour, account.SignerOK, true},
 		"all refused":                   {well, oracle.AssertionRefused, refused, hour.Add(account.Day), account.SignerRefused, true},
 		"the application refused":       {well, oracle.ClientRefused, refused, hour, account.SignerRefused, true},
 		"the scope refused":             {well, oracle.ScopeRefused, refused, hour, account.SignerRefused, true},

@@ -18,7 +18,7 @@ type KeyResult struct {
 // next key got a token, it becomes current. A failure of the next key affects the signer's health only if there is no current key.
 func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Signer, bool) {
 	next, waits := s.Key(KeyNext)
-	promoted := waits && results[next.Alias].Answer.Outcome == oracle.Rows
+	promoted := waits && results[next.Alias].Answer.Outcome == oracle.OK
 	if promoted {
 		s = s.Promoted(next.Alias, now)
 	}
@@ -40,7 +40,7 @@ func (s Signer) AfterTrial(results map[string]KeyResult, now time.Time) Signer {
 	s, _ = s.AfterRequests(results, now)
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {
-		if result, asked := results[k.Alias]; asked && result.Answer.Outcome != oracle.Rows {
+		if result, asked := results[k.Alias]; asked && result.Answer.Outcome != oracle.OK {
 			s.Keys[i].Tried, s.Keys[i].TrialError = now, AnswerText(result.Answer)
 		}
 	}

@@ -33,10 +33,10 @@ func TestAnswers(t *testing.T) {
 		want    oracle.Answer // of the detail, some words
 		logins  int
 	}{
-		"200 with rows":  {pod: simulated(), want: answer(oracle.Rows, 200, ""), logins: 1},
+		"200 with rows":  {pod: simulated(), want: answer(oracle.OK, 200, ""), logins: 1},
 		"200 with none":  {pod: prepared(access(oraclesim.AccessNoData)), want: answer(oracle.NoRows, 200, ""), logins: 1},
-		"200 in ADF":     {pod: serving(body(200, adf, envelope)), want: answer(oracle.Rows, 200, ""), logins: 1},
-		"200 as charset": {pod: serving(body(200, "application/json; charset=utf-8", envelope)), want: answer(oracle.Rows, 200, ""), logins: 1},
+		"200 in ADF":     {pod: serving(body(200, adf, envelope)), want: answer(oracle.OK, 200, ""), logins: 1},
+		"200 as charset": {pod: serving(body(200, "application/json; charset=utf-8", envelope)), want: answer(oracle.OK, 200, ""), logins: 1},
 		"200 sign-in page": {
 			pod: fault(oraclesim.FaultSSOPage), want: answer(oracle.UnexpectedContent, 200, `"Sign In"`), logins: 1,
 		},
@@ -136,7 +136,7 @@ func TestAnswers(t *testing.T) {
 			want: answer(oracle.UnexpectedContent, 200, "larger than 1 MiB"), logins: 1,
 		},
 		"a body of exactly one MiB": {
-			pod: serving(body(200, "application/json", padded(oracle.MaxAnswer))), want: answer(oracle.Rows, 200, ""), logins: 1,
+			pod: serving(body(200, "application/json", padded(oracle.MaxAnswer))), want: answer(oracle.OK, 200, ""), logins: 1,
 		},
 		"a body of one MiB and a byte": {
 			pod: serving(body(200, "application/json", padded(oracle.MaxAnswer+1))), want: answer(oracle.UnexpectedContent, 200, "larger than 1 MiB"), logins: 1,

@@ -72,7 +72,7 @@ func TestRootsAreNotShared(t *testing.T) {
 	client := newClient(t)
 	for range 2 { // the second time from the transports that are kept
 		for _, p := range []pod{a, b} {
-			if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.Rows {
+			if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 				t.Fatalf("answer = %+v", got)
 			}
 		}

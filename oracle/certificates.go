@@ -28,14 +28,14 @@ type Certificate struct {
 }
 
 // ImportCertificate makes a domain trust a certificate. It never logs in, and returns false if no token is cached or the domain
-// rejects the token. It is idempotent, so it can be repeated after a crash. The outcome Rows means that all steps succeeded.
+// rejects the token. It is idempotent, so it can be repeated after a crash. The outcome OK means that all steps succeeded.
 func (c *Client) ImportCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
 	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		for _, place := range []struct{ path, schema string }{{partnerCertificates, partnerCertificateSchema}, {clientCertificates, clientCertificateSchema}} {
 			answer := c.change(ctx, directory.Endpoint, auth, http.MethodPost, place.path, map[string]any{
 				"schemas": []string{place.schema}, "certificateAlias": certificate.Alias, "x509Base64Certificate": certificate.DER,
 			})
-			if answer.Outcome != Rows {
+			if answer.Outcome != OK {
 				return answer
 			}
 		}
@@ -54,14 +54,14 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 		})
 		// It is not a failure if the application is gone or does not refer to the certificate (RFC 7644, 3.12: noTarget).
 		if answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest {
-			answer = Answer{Outcome: Rows, Delivery: Answered}
+			answer = Answer{Outcome: OK, Delivery: Answered}
 		}
 		for _, place := range []string{clientCertificates, partnerCertificates} {
 			id, removal := c.findOne(ctx, directory.Endpoint, auth, place, "certificateAlias", certificate.Alias)
-			if removal.Outcome == Rows {
+			if removal.Outcome == OK {
 				removal = c.change(ctx, directory.Endpoint, auth, http.MethodDelete, place+"/"+id, nil)
 			}
-			if answer.Outcome == Rows && removal.Outcome != NoRows {
+			if answer.Outcome == OK && removal.Outcome != NoRows {
 				answer = removal
 			}
 		}
@@ -91,7 +91,7 @@ func (c *Client) patchApplication(ctx context.Context, endpoint Endpoint, auth c
 	if answer.Outcome == NoRows {
 		return Answer{Outcome: NotFound, Delivery: Answered, Detail: "the domain has no application with this client id"}
 	}
-	if answer.Outcome != Rows {
+	if answer.Outcome != OK {
 		return answer
 	}
 	return c.change(ctx, endpoint, auth, http.MethodPatch, applications+"/"+id, map[string]any{
@@ -122,7 +122,7 @@ func (c *Client) findOne(ctx context.Context, endpoint Endpoint, auth credential
 			if id == "" {
 				return UnexpectedContent, ""
 			}
-			return Rows, ""
+			return OK, ""
 		},
 	})
 	return id, answer
@@ -141,7 +141,7 @@ func (c *Client) change(ctx context.Context, endpoint Endpoint, auth credential,
 	req.override = func(response reply, outcome Outcome) Outcome {
 		if response.status < http.StatusMultipleChoices || method == http.MethodPost && response.status == http.StatusConflict ||
 			method == http.MethodDelete && response.status == http.StatusNotFound {
-			return Rows
+			return OK
 		}
 		return outcome
 	}

@@ -71,7 +71,7 @@ func TestConnections(t *testing.T) {
 		"a port that nobody listens on": {pod: nobody, want: notSent(oracle.NoConnection, "refused")},
 		"a connection dropped before TLS, once": {
 			pod:  fault(oraclesim.Fault{Kind: "drop", Count: again - 1}),
-			want: oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}, logins: 1,
+			want: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, logins: 1,
 		},
 		"a connection dropped before TLS, too often": {
 			pod: fault(oraclesim.Fault{Kind: "drop", Count: again}), want: notSent(oracle.NoConnection, anything),
@@ -282,7 +282,7 @@ func TestALaterConnectionResumesTheSessionOfAnEarlierOne(t *testing.T) {
 	})
 	client := newClient(t)
 	for range 3 {
-		if answer := ask(t.Context(), client, p.endpoint, login()); answer.Outcome != oracle.Rows {
+		if answer := ask(t.Context(), client, p.endpoint, login()); answer.Outcome != oracle.OK {
 			t.Fatalf("the answer is %+v", answer)
 		}
 	}

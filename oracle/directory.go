@@ -105,13 +105,13 @@ type PasswordRules struct {
 type LookUp struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if no login was needed.
 	Login LoginResult
-	// Answer is the response that ended the lookup. Its outcome is Rows if the user was found, and NoRows if there is no such user.
+	// Answer is the response that ended the lookup. Its outcome is OK if the user was found, and NoRows if there is no such user.
 	Answer Answer
 	Status UserStatus
 }
 
 // Answered reports whether the directory either returned the user or said that there is none.
-func (l LookUp) Answered() bool { return l.Answer.Outcome == Rows || l.Answer.Outcome == NoRows }
+func (l LookUp) Answered() bool { return l.Answer.Outcome == OK || l.Answer.Outcome == NoRows }
 
 // LookUp queries a directory for a user, with at most one login. A Fusion SCIM request is itself a login. An identity domain needs a
 // login only if no token is cached. LookUp sends nothing if the name could alter the SCIM filter and match another user.

@@ -194,7 +194,7 @@ func TestSimulatedFailures(t *testing.T) {
 			if look.Login != test.login || look.Answer.Outcome != test.outcome || look.Answer.Delivery != test.delivery || asks(p) != test.asks {
 				t.Errorf("%s, %+v after %q", look.Login, look.Answer, asks(p))
 			}
-			if found := look.Status.Found == oracle.Yes; found != (test.outcome == oracle.Rows) || (!found && !cmp.Equal(look.Status, oracle.UserStatus{})) {
+			if found := look.Status.Found == oracle.Yes; found != (test.outcome == oracle.OK) || (!found && !cmp.Equal(look.Status, oracle.UserStatus{})) {
 				t.Errorf("view = %+v", look.Status)
 			}
 		})
@@ -273,7 +273,7 @@ func TestSimulatedViews(t *testing.T) {
 				t.Helper()
 				refuse(t, p, 1)
 				p.sim.Pod().AdvanceClock(time.Hour)
-				if got := ask(within(t, patience), newClient(t), p.endpoint, login()); got.Outcome != oracle.Rows {
+				if got := ask(within(t, patience), newClient(t), p.endpoint, login()); got.Outcome != oracle.OK {
 					t.Fatalf("the right password: %+v", got)
 				}
 			},

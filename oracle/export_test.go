@@ -56,7 +56,7 @@ func ReadDomainUsers(value Said, login Login, token, username string) (Answer, U
 	var list userList
 	auth := credential{login: login, token: secret.New(token)}
 	answer := value.readBy(request{auth: auth, parse: parseUsers(username, true, &list)})
-	if answer.Outcome != Rows {
+	if answer.Outcome != OK {
 		return answer, UserStatus{}
 	}
 	return answer, statusFromDomain(list.user, auth)

@@ -25,7 +25,7 @@ func (c *Client) lookUpFusion(ctx context.Context, directory Directory, username
 func (list userList) fromFusion(answer Answer, auth credential) LookUp {
 	look := LookUp{Login: loginResultOf(answer, list.valid), Answer: answer}
 	switch answer.Outcome {
-	case Rows:
+	case OK:
 		look.Status = statusFromFusion(list.user, auth)
 	case NoRows:
 		look.Status = UserStatus{Found: No}

@@ -31,7 +31,7 @@ func TestFusionAnswers(t *testing.T) {
 	as := func(l oracle.LoginResult, a oracle.Answer, v oracle.UserStatus) oracle.LookUp {
 		return oracle.LookUp{Login: l, Answer: a, Status: v}
 	}
-	rows, none := answered(oracle.Rows, 200, ""), answered(oracle.NoRows, 200, "")
+	rows, none := answered(oracle.OK, 200, ""), answered(oracle.NoRows, 200, "")
 	odd := func(words string) oracle.Answer { return answered(oracle.UnexpectedContent, 200, words) }
 	user := func(members string) http.HandlerFunc {
 		return body(200, "application/json", list(`{"userName":"`+someone+`"`+members+`}`))
@@ -141,7 +141,7 @@ func after(seconds string, status int) http.HandlerFunc {
 func TestNamesOfOtherAlphabets(t *testing.T) {
 	t.Parallel()
 	for answer, want := range map[string]oracle.Outcome{
-		"kim": oracle.Rows, "KIM": oracle.Rows, "\u212aim": oracle.UnexpectedContent, "kim ": oracle.UnexpectedContent, "": oracle.UnexpectedContent,
+		"kim": oracle.OK, "KIM": oracle.OK, "\u212aim": oracle.UnexpectedContent, "kim ": oracle.UnexpectedContent, "": oracle.UnexpectedContent,
 	} {
 		p := startServer(t, body(200, "application/json", list(`{"userName":"`+answer+`"}`)))
 		if look := newClient(t).LookUp(within(t, patience), fusionAt(p), "kim"); look.Answer.Outcome != want {
@@ -149,7 +149,7 @@ func TestNamesOfOtherAlphabets(t *testing.T) {
 		}
 	}
 	p := startServer(t, body(200, "application/json", list(`{"userName":"ZOË"}`)))
-	if look := newClient(t).LookUp(within(t, patience), fusionAt(p), "zoë"); look.Answer.Outcome != oracle.Rows {
+	if look := newClient(t).LookUp(within(t, patience), fusionAt(p), "zoë"); look.Answer.Outcome != oracle.OK {
 		t.Errorf("ZOË: %+v", look)
 	}
 }

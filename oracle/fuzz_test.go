@@ -44,7 +44,7 @@ func FuzzUsers(f *testing.F) {
 		}
 		switch fusion.Status.Found {
 		case oracle.No:
-			if answer.Outcome == oracle.Rows {
+			if answer.Outcome == oracle.OK {
 				t.Error("a user for the one and none for the other")
 			}
 		case oracle.Yes, oracle.NotKnown:
@@ -75,7 +75,7 @@ func wantTrue(t *testing.T, status int, contentType string, body []byte, usernam
 			t.Errorf("nobody found in %q", body)
 		}
 		return
-	case oracle.Rows:
+	case oracle.OK:
 		if !told || len(resources) != 1 || view.Found != oracle.Yes {
 			t.Fatalf("found in %q", body)
 		}
@@ -155,7 +155,7 @@ func FuzzToken(f *testing.F) {
 			Error string  `json:"error"`
 		}
 		_ = json.Unmarshal(body, &said)
-		if (token != "") != (answer.Outcome == oracle.Rows) || answer.Outcome == oracle.NoRows {
+		if (token != "") != (answer.Outcome == oracle.OK) || answer.Outcome == oracle.NoRows {
 			t.Errorf("token %q with %s", token, answer.Outcome)
 		}
 		if token != "" && (status != 200 || len(token) > oracle.MaxToken || strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r >= 0x7f })) {
@@ -259,7 +259,7 @@ func FuzzAnswer(f *testing.F) {
 		if fixed, ok := outcomeOf(status); ok && answer.Outcome != fixed {
 			t.Errorf("outcome of %d = %s", status, answer.Outcome)
 		}
-		rows := answer.Outcome == oracle.Rows || answer.Outcome == oracle.NoRows
+		rows := answer.Outcome == oracle.OK || answer.Outcome == oracle.NoRows
 		switch count, envelope := itemsOf(contentType, body); {
 		case rows && (!envelope || status != http.StatusOK):
 			t.Errorf("outcome %s of %d %q with %q", answer.Outcome, status, contentType, body)
@@ -376,7 +376,7 @@ func wantResult(t *testing.T, said oracle.Said, got oracle.Setting) {
 	if !slices.Contains(allowed, got.Result) {
 		t.Errorf("%s by %d in %q with %q, want %s", got.Result, said.Status, said.ContentType, said.Body, allowed)
 	}
-	if (got.Result == oracle.SetAccepted) != (got.Answer.Outcome == oracle.Rows) || got.Answer.Outcome == oracle.NoRows {
+	if (got.Result == oracle.SetAccepted) != (got.Answer.Outcome == oracle.OK) || got.Answer.Outcome == oracle.NoRows {
 		t.Errorf("%s with the outcome %s", got.Result, got.Answer.Outcome)
 	}
 	if got.Login == oracle.LoginAccepted && !confirmed && said.Status != 403 {

@@ -55,7 +55,7 @@ func (c *Client) queryDomain(ctx context.Context, endpoint Endpoint, auth creden
 	})
 	look := LookUp{Login: LoginUnproved, Answer: answer}
 	switch answer.Outcome {
-	case Rows:
+	case OK:
 		look.Status = statusFromDomain(list.user, auth)
 		policy := list.user.object(passwordState).object("applicablePasswordPolicy")
 		look.Status.Rules = c.queryPolicy(ctx, endpoint, auth, identifier(policy, "value", auth))
@@ -81,7 +81,7 @@ func (c *Client) queryPolicy(ctx context.Context, endpoint Endpoint, auth creden
 				return UnexpectedContent, ""
 			}
 			rules = rulesFrom(policy)
-			return Rows, ""
+			return OK, ""
 		},
 	})
 	return rules

@@ -90,7 +90,7 @@ func TestDomainFacts(t *testing.T) {
 			test.want.Found = oracle.Yes
 			p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser(test.members, test.state, test.password)))}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
-			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.Rows, 200, ""), Status: test.want})
+			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: test.want})
 			if got := asked(p); got != "token Basic, Users Bearer" {
 				t.Errorf("asked %s", got)
 			}
@@ -167,7 +167,7 @@ func TestDomainPolicies(t *testing.T) {
 			p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser("", "", test.state))), policy: test.policy}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 			wantLookUp(t, got, oracle.LookUp{
-				Login: oracle.LoginAccepted, Answer: answered(oracle.Rows, 200, ""), Status: oracle.UserStatus{Found: oracle.Yes, Rules: test.want},
+				Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: oracle.UserStatus{Found: oracle.Yes, Rules: test.want},
 			})
 			want := "token Basic, Users Bearer"
 			if test.asked != "" {
@@ -186,7 +186,7 @@ func TestDomainAnswers(t *testing.T) {
 	t.Parallel()
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
 	known := domainUser(`,"active":true`, "", "")
-	rows, none := answered(oracle.Rows, 200, ""), answered(oracle.NoRows, 200, "")
+	rows, none := answered(oracle.OK, 200, ""), answered(oracle.NoRows, 200, "")
 	odd := func(words string) oracle.Answer { return answered(oracle.UnexpectedContent, 200, words) }
 	tests := map[string]struct {
 		users http.HandlerFunc

@@ -83,7 +83,7 @@ func TestModulesAreNamed(t *testing.T) {
 
 func TestOutcomes(t *testing.T) {
 	t.Parallel()
-	verifies := map[oracle.Outcome]bool{oracle.Rows: true, oracle.NoRows: true, oracle.Forbidden: true}
+	verifies := map[oracle.Outcome]bool{oracle.OK: true, oracle.NoRows: true, oracle.Forbidden: true}
 	seen := map[oracle.Outcome]bool{}
 	for _, o := range oracle.Outcomes() {
 		if seen[o] {

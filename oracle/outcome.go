@@ -13,8 +13,8 @@ type Outcome string
 
 // The outcomes of a request.
 const (
-	// Rows means success: a probe returned at least one row, a lookup found the user, a token was issued, or a change was accepted.
-	Rows Outcome = "rows"
+	// OK means success: a probe returned at least one row, a lookup found the user, a token was issued, or a change was accepted.
+	OK Outcome = "rows"
 	// NoRows is 200 with an empty collection. For a probe, the login works but a data-security policy may be missing (Access
 	// Governance integration reference). For a lookup, the user does not exist.
 	NoRows Outcome = "no_rows"
@@ -47,13 +47,13 @@ const (
 // Outcomes lists every outcome.
 func Outcomes() []Outcome {
 	return []Outcome{
-		Rows, NoRows, Refused, Forbidden, NotFound, Throttled, Unavailable,
+		OK, NoRows, Refused, Forbidden, NotFound, Throttled, Unavailable,
 		UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed,
 	}
 }
 
 // ProvesLogin reports whether Oracle authenticated the request.
-func (o Outcome) ProvesLogin() bool { return o == Rows || o == NoRows || o == Forbidden }
+func (o Outcome) ProvesLogin() bool { return o == OK || o == NoRows || o == Forbidden }
 
 // Delivery records whether a request reached Oracle. The lockout guard needs it to count logins.
 type Delivery string
@@ -112,7 +112,7 @@ func parseCollection(status int, body []byte) (Outcome, string) {
 	case len(items) == 0:
 		return NoRows, ""
 	}
-	return Rows, ""
+	return OK, ""
 }
 
 func isJSON(header http.Header) bool {

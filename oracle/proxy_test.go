@@ -53,7 +53,7 @@ func TestProxyFromTheEnvironment(t *testing.T) {
 		logins  int
 	}{
 		"it connects": {
-			want: oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}, asked: 1, logins: 1,
+			want: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, asked: 1, logins: 1,
 		},
 		"it wants another login": {
 			reply: "HTTP/1.1 407 Proxy Authentication Required\r\n\r\n",
@@ -73,7 +73,7 @@ func TestProxyFromTheEnvironment(t *testing.T) {
 		},
 		"it is not for this host": {
 			noProxy: "127.0.0.1", host: "127.0.0.1",
-			want: oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}, logins: 1,
+			want: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, logins: 1,
 		},
 	}
 	for name, test := range tests {

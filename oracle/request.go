@@ -164,7 +164,7 @@ func (r request) read(response *http.Response) Answer {
 	}
 	answer := Answer{Outcome: outcome, Delivery: Answered, HTTPStatus: status}
 	switch {
-	case outcome == Rows || outcome == NoRows:
+	case outcome == OK || outcome == NoRows:
 	case status >= 300 && status < 400:
 		answer.Detail = "a redirect, which the engine does not follow"
 	case err != nil && isTimeout(err):

@@ -31,7 +31,7 @@ func TestNoHiddenResend(t *testing.T) {
 		body(200, "application/json", envelope)(w, r)
 	})
 	client := newClient(t)
-	if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.Rows {
+	if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 		t.Fatalf("first answer = %+v", got)
 	}
 	wantAnswer(t, ask(within(t, patience), client, p.endpoint, login()),
@@ -56,7 +56,7 @@ func TestEachRequestHasItsOwnConnection(t *testing.T) {
 	client := newClient(t)
 	const n = 3
 	for range n {
-		if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.Rows {
+		if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 			t.Fatalf("answer = %+v", got)
 		}
 	}

@@ -37,7 +37,7 @@ func SetResults() []SetResult {
 type Setting struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if a cached token was used.
 	Login LoginResult
-	// Answer is the response that determined Result. Its outcome is Rows on success. Its Detail never contains a secret.
+	// Answer is the response that determined Result. Its outcome is OK on success. Its Detail never contains a secret.
 	Answer Answer
 	Result SetResult
 }
@@ -198,14 +198,14 @@ func (r request) withSetResult(userID string, result *SetResult) request {
 	r.override = func(response reply, outcome Outcome) Outcome {
 		*result = response.setting(outcome)
 		if *result == SetAccepted {
-			return Rows
+			return OK
 		}
 		return outcome
 	}
 	return r
 }
 
-// parseSetting returns a parser that yields Rows if the response contains userID. Both kinds of directory return the changed
+// parseSetting returns a parser that yields OK if the response contains userID. Both kinds of directory return the changed
 // resource (RFC 7644, 3.5; RFC 7643, 3.1).
 func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 	return func(status int, body []byte) (Outcome, string) {
@@ -214,7 +214,7 @@ func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 		case status != http.StatusOK && status != http.StatusCreated:
 			return UnexpectedContent, ""
 		case sameUser(id, userID):
-			return Rows, ""
+			return OK, ""
 		case id != "":
 			return UnexpectedContent, anotherUser
 		}
@@ -228,7 +228,7 @@ func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 // 408 may only mean that the response was late. A 401 is trusted even in HTML, because identity domains always send it as HTML.
 func (r reply) setting(outcome Outcome) SetResult {
 	switch {
-	case outcome == Rows, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:
+	case outcome == OK, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:
 		return SetAccepted
 	case outcome == Refused || outcome == Forbidden:
 		return SetDenied

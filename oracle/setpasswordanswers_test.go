@@ -52,7 +52,7 @@ func TestSettingAnswers(t *testing.T) {
 	const (
 		accepted, refused, unproved      = oracle.LoginAccepted, oracle.LoginRefused, oracle.LoginUnproved
 		set, policy, denied, not, unsure = oracle.SetAccepted, oracle.SetPolicy, oracle.SetDenied, oracle.SetNotDone, oracle.SetUnknown
-		rows, odd                        = oracle.Rows, oracle.UnexpectedContent
+		rows, odd                        = oracle.OK, oracle.UnexpectedContent
 		whole                            = `{"id":"` + guid + `","userName":"` + someone + `","title":"Clerk","active":true}`
 		adf, problem                     = "application/vnd.oracle.adf.error+json", "application/scim+json"
 		page                             = "<!DOCTYPE html><title>Blocked</title>"

@@ -86,7 +86,7 @@ func TestSettingsThatLogIn(t *testing.T) {
 					t.Fatalf("setting = %+v", got)
 				}
 				answer := ask(within(t, patience), newClient(t), p.endpoint, oracle.Login{Username: user, Password: secret.New(word)})
-				if answer.Outcome != oracle.Rows {
+				if answer.Outcome != oracle.OK {
 					t.Errorf("login: %+v", answer)
 				}
 			})

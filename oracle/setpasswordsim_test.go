@@ -121,7 +121,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 	at := func(f oraclesim.Fault) []oraclesim.Fault { f.Path = usersPlace + "/"; return []oraclesim.Fault{f} }
 	const rotated = "scim:" + rotator
 	var (
-		set       = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.Rows, 200}
+		set       = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
 		policy    = end{oracle.SetPolicy, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
 		forbidden = end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}
 		refused   = end{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
@@ -227,7 +227,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 	}
 	const changed = "domain:" + clientID
 	var (
-		set    = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.Rows, 200}
+		set    = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
 		policy = end{oracle.SetPolicy, oracle.LoginAccepted, oracle.UnexpectedContent, 400}
 		lost   = end{oracle.SetUnknown, oracle.LoginAccepted, oracle.NoConnection, 0}
 		page   = end{oracle.SetUnknown, oracle.LoginAccepted, oracle.UnexpectedContent, 200}

@@ -148,7 +148,7 @@ func (s *survey) skip(plans []Plan) {
 
 func resultOf(answer Answer) ModuleResult {
 	switch answer.Outcome {
-	case Rows:
+	case OK:
 		return Accessible
 	case NoRows:
 		return Empty

@@ -237,7 +237,7 @@ func BenchmarkSurvey(b *testing.B) {
 	endpoint := endpointAt(server.URL, certificateOf(server))
 	b.ReportAllocs()
 	for b.Loop() {
-		if answer := ask(b.Context(), client, endpoint, login()); answer.Outcome != oracle.Rows {
+		if answer := ask(b.Context(), client, endpoint, login()); answer.Outcome != oracle.OK {
 			b.Fatalf("the answer is %+v", answer)
 		}
 	}

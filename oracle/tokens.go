@@ -41,14 +41,14 @@ func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential,
 		return credential{login: directory.Login, token: token}, LoginUnproved, Answer{}
 	}
 	grant, answer := c.requestToken(ctx, directory)
-	if answer.Outcome != Rows {
+	if answer.Outcome != OK {
 		return credential{}, tokenLoginResult(answer), answer
 	}
 	c.tokens.keep(directory, grant)
 	return credential{login: directory.Login, token: grant.token}, LoginAccepted, answer
 }
 
-// requestToken logs in with the client credentials grant (RFC 6749, 4.4). The outcome is Rows if a token was issued.
+// requestToken logs in with the client credentials grant (RFC 6749, 4.4). The outcome is OK if a token was issued.
 //
 // The ID and secret are URL-encoded in the header (RFC 6749, 2.3.1), although Oracle's examples send them unencoded. The result is
 // the same, because Oracle's IDs and secrets contain only letters, digits, - and _.
@@ -84,7 +84,7 @@ func parseToken(status int, body []byte) (issuedToken, Outcome) {
 	if kind != "" && !strings.EqualFold(kind, "Bearer") { // only bearer tokens are supported
 		return issuedToken{}, UnexpectedContent
 	}
-	return issuedToken{token: secret.New(token), life: grantedLife(value, token, time.Now())}, Rows
+	return issuedToken{token: secret.New(token), life: grantedLife(value, token, time.Now())}, OK
 }
 
 // grantedLife returns a token's lifetime from expires_in, or else from its own claims if it is a JWT, or else 0.

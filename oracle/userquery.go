@@ -79,7 +79,7 @@ func parseUsers(username string, mustCount bool, list *userList) func(int, []byt
 			return UnexpectedContent, anotherUser
 		}
 		list.user = user
-		return Rows, ""
+		return OK, ""
 	}
 }
 

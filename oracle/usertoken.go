@@ -63,7 +63,7 @@ func (t UserToken) Left(now time.Time) time.Duration {
 // A Refusal is the reason why an identity domain refused a token request. It is always one of the constants below.
 type Refusal string
 
-// The refusals use the codes of RFC 6749, 5.2. Each is repaired in a different part of Oracle's console.
+// The refusals use the codes of RFC 6749, 5.2. Each code points to a different setting in Oracle's console.
 const (
 	NotRefused       Refusal = ""
 	ClientRefused    Refusal = "invalid_client" // the domain does not accept the application or its certificate
@@ -107,7 +107,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 			return outcome
 		},
 	})
-	if answer.Outcome == Rows {
+	if answer.Outcome == OK {
 		life := min(cmp.Or(grant.life, r.Life), maxTokenLife)
 		return UserToken{Token: grant.token, Expires: began.Add(life), Life: life}, NotRefused, answer
 	}

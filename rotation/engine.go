@@ -168,7 +168,7 @@ func (e *Engine) Resume(ctx context.Context, owner account.Owner, o RotateOption
 	return e.runDetached(ctx, func(ctx context.Context) (Outcome, error) { return e.rotator.Resume(ctx, owner, o) })
 }
 
-// rotateWait is how long an API request waits for its rotation. The request needs its remaining time to read the status.
+// rotateWait is how long an API request waits for its rotation. It is shorter than the request's timeout.
 const rotateWait = 40 * time.Second
 
 // RotateNow starts a requested rotation and waits up to rotateWait for the result.

@@ -279,7 +279,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	return r.stillUnverified(ctx, cred, outcome)
 }
 
-// stillUnverified stores that Oracle confirmed the change, but that no login has verified it yet.
+// stillUnverified records that Oracle confirmed the change, but that no login has verified it yet.
 func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	outcome.Error = account.NotProved
 	now := clock.Now()

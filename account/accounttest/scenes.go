@@ -189,7 +189,7 @@ var (
 
 // LookUpOf is a directory that answers so.
 func LookUpOf(v oracle.UserStatus) oracle.LookUp {
-	return oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
+	return oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
 }
 
 // SeeUnder is See under another policy.

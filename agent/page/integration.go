@@ -98,7 +98,7 @@ func (v integrationView) Recent() []eventLine {
 	return v.History[:recentEvents]
 }
 
-// Older returns the collapsed events.
+// Older returns the events that the page hides until the reader expands the list.
 func (v integrationView) Older() []eventLine { return v.History[len(v.Recent()):] }
 
 // Oldest returns the earliest event, or the zero value if there is none.

@@ -18,7 +18,8 @@ const (
 	rotationTimeout = 4 * time.Minute
 	// stopGrace is how long Stop lets running logins finish. The lockout guard has to count a canceled login as possibly failed.
 	stopGrace = 600 * time.Millisecond
-	// cancelGrace is how long Stop lets canceled logins store their result. A login without a result blocks others until its deadline.
+	// cancelGrace is how long Stop lets canceled logins store their result. Otherwise the next process would have to wait for
+	// the deadline of those logins before it may log in.
 	cancelGrace = 300 * time.Millisecond
 )
 

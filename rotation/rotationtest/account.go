@@ -136,7 +136,7 @@ func (n Network) Deliver(a *ModelAccount, password string, by account.Initiator)
 		return Refusal, n == StopsAfter
 	}
 	f = Accepted
-	f.Cause = oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}
+	f.Cause = oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}
 	return f, n == StopsAfter
 }
 

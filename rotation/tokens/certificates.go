@@ -28,7 +28,7 @@ func (m *Manager) importKey(ctx context.Context, name string, now time.Time) err
 		return nil
 	}
 	answer := m.withDirectoryToken(ctx, signer, key, m.oracle.ImportCertificate)
-	done := answer.Outcome == oracle.Rows
+	done := answer.Outcome == oracle.OK
 	if !done && interrupted(ctx) {
 		return nil
 	}
@@ -65,7 +65,7 @@ func (m *Manager) removeCertificates(ctx context.Context, signer store.SignerEnt
 	for _, key := range signer.Keys {
 		if asks {
 			answer := m.removeCertificate(limited, signer, key)
-			if answer.Outcome == oracle.Rows {
+			if answer.Outcome == oracle.OK {
 				continue
 			}
 			result.Why = account.AnswerText(answer)
@@ -95,7 +95,7 @@ func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEnt
 	if answer, done := do(ctx, directory, certificate); done {
 		return answer
 	}
-	if answer := m.directories.LogIn(ctx, signer.Signer.Directory); answer.Outcome != oracle.Rows && answer.Outcome != oracle.NoRows {
+	if answer := m.directories.LogIn(ctx, signer.Signer.Directory); answer.Outcome != oracle.OK && answer.Outcome != oracle.NoRows {
 		return answer
 	}
 	answer, _ := do(ctx, directory, certificate)

@@ -122,7 +122,7 @@ func (c pacedClient) token(ctx context.Context, request oracle.TokenRequest) (or
 		}
 		token, refusal, answer := c.client.UserToken(ctx, request)
 		c.pacer.observe(answer, time.Now())
-		if answer.Outcome == oracle.Rows {
+		if answer.Outcome == oracle.OK {
 			return token, nil
 		}
 		if answer.Outcome == oracle.Throttled {

@@ -123,7 +123,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 		removed := false
 		if signer.Signer.Directory != "" {
 			answer := m.removeCertificate(ctx, signer, k)
-			if removed = answer.Outcome == oracle.Rows; !removed {
+			if removed = answer.Outcome == oracle.OK; !removed {
 				failures[k.Alias] = account.DirectoryFailure(signer.Signer.Directory, answer)
 				m.vault.Logger().Warn("the certificate of a retired key could not be removed from the identity domain, and is tried again", "signer", name, "alias", k.Alias, "error", account.AnswerText(answer))
 			}
@@ -193,7 +193,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 		return result, fmt.Errorf("try the signer's keys: %w", err)
 	}
 	for _, key := range signer.Keys {
-		if r, asked := trial.results[key.Alias]; asked && r.Answer.Outcome != oracle.Rows {
+		if r, asked := trial.results[key.Alias]; asked && r.Answer.Outcome != oracle.OK {
 			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
 		}
 	}

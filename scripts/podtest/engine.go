@@ -130,5 +130,5 @@ func askDomainEngine(ctx context.Context, s *session) finding {
 	if len(unknownFacts) > 0 {
 		said += "; not known: " + strings.Join(unknownFacts, ", ")
 	}
-	return judge(look.Answer.Outcome == oracle.Rows && len(unknownFacts) == 0, said, nil)
+	return judge(look.Answer.Outcome == oracle.OK && len(unknownFacts) == 0, said, nil)
 }

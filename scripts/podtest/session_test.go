@@ -72,10 +72,10 @@ func TestChargedFirst(t *testing.T) {
 		answer oracle.Answer
 		over   bool
 	}{
-		"accepted":    {oracle.LoginAccepted, oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered}, false},
+		"accepted":    {oracle.LoginAccepted, oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered}, false},
 		"unproved":    {oracle.LoginUnproved, oracle.Answer{Outcome: oracle.NotFound, Delivery: oracle.Answered}, false},
 		"refused":     {oracle.LoginRefused, oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered}, true},
-		"unanswered":  {oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered}, true},
+		"unanswered":  {oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered}, true},
 		"not sent":    {oracle.LoginUnproved, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent}, true},
 		"throttled":   {oracle.LoginUnproved, oracle.Answer{Outcome: oracle.Throttled, Delivery: oracle.Answered}, true},
 		"unavailable": {oracle.LoginUnproved, oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered}, true},

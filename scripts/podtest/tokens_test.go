@@ -51,7 +51,7 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 			ClientID: signer, Scope: sim.Pod().Domain.FusionScope(), Audience: "https://identity.oraclecloud.com/",
 			Key: oracle.SigningKey{Alias: signer, Private: secret.New(private)}, Username: username, Life: time.Hour,
 		})
-		if answer.Outcome != oracle.Rows {
+		if answer.Outcome != oracle.OK {
 			t.Fatalf("the domain gives no token: %+v", answer)
 		}
 		return token.Token.Reveal()

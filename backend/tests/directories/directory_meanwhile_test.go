@@ -41,7 +41,7 @@ func (p *toldPod) LookUp(context.Context, oracle.Directory, string) oracle.LookU
 	if silent {
 		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent}}
 	}
-	return oracle.LookUp{Login: oracle.LoginAccepted, Status: view, Answer: oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}}
+	return oracle.LookUp{Login: oracle.LoginAccepted, Status: view, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}}
 }
 
 func (p *toldPod) tell(change func(*toldPod)) {

@@ -35,7 +35,7 @@ func (d *limitedDomain) UserToken(_ context.Context, r oracle.TokenRequest) (ora
 		return oracle.UserToken{}, oracle.NotRefused, oracle.Answer{Outcome: oracle.Throttled, HTTPStatus: 429}
 	}
 	d.issued = append(d.issued, time.Now())
-	return oracle.UserToken{Token: secret.New(r.Username), Expires: time.Now().Add(r.Life), Life: r.Life}, oracle.NotRefused, oracle.Answer{Outcome: oracle.Rows}
+	return oracle.UserToken{Token: secret.New(r.Username), Expires: time.Now().Add(r.Life), Life: r.Life}, oracle.NotRefused, oracle.Answer{Outcome: oracle.OK}
 }
 
 // readAsAdvised reads a token within a deadline, and after each error waits as long as it says. It returns the number of reads.

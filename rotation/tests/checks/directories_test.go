@@ -93,7 +93,7 @@ func TestADirectoryIsAskedBeforeTheLogin(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				f := rotationtest.Accepted
-				f.Cause = oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}
+				f.Cause = oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}
 				b := newBench(t, newDirectory(tt.view), &fakePod{findings: []oracle.Findings{f}}, recentBehind("gl"))
 				decision, err := b.check(t, "gl", tt.by)
 				if err != nil || decision.Denial != tt.denial {

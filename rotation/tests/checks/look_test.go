@@ -14,7 +14,7 @@ import (
 
 var acceptedAnswered = func() oracle.Findings {
 	f := rotationtest.Accepted
-	f.Cause = oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}
+	f.Cause = oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}
 	return f
 }()
 

@@ -129,7 +129,7 @@ func (m *model) look(context.Context) (rotation.Seen, bool) {
 
 func (m *model) LookUpByToken(ctx context.Context, _ oracle.Directory, _ string) (oracle.LookUp, bool) {
 	view, answered := m.look(ctx)
-	outcome := oracle.Rows
+	outcome := oracle.OK
 	if !answered {
 		outcome = oracle.Unavailable
 	}

@@ -129,7 +129,7 @@ func (p *process) permitted(userID, username string, password secret.Value) {
 func settingOf(a setAnswer) oracle.Setting {
 	switch a.result {
 	case oracle.SetAccepted:
-		return oracle.Setting{Login: oracle.LoginAccepted, Result: a.result, Answer: oracle.Answer{Outcome: oracle.Rows, Delivery: oracle.Answered, HTTPStatus: 200}}
+		return oracle.Setting{Login: oracle.LoginAccepted, Result: a.result, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}}
 	case oracle.SetPolicy:
 		return oracle.Setting{Login: oracle.LoginAccepted, Result: a.result, Answer: oracle.Answer{Outcome: oracle.UnexpectedContent, Delivery: oracle.Answered, HTTPStatus: 400, Detail: "too short"}}
 	case oracle.SetDenied:
