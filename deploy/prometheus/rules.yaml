@@ -485,7 +485,7 @@ groups:
         annotations:
           summary: "{{ $labels.mount }}: applications get no tokens from the signer {{ $labels.signer }}"
           description: >-
-            The identity domain is unreachable, or does not trust the signer {{ $labels.signer }} yet. Applications lose access when
+            The identity domain is unreachable, or does not trust the signer {{ $labels.signer }} yet, or the signer is disabled. Applications lose access when
             their current tokens expire.
             Start with: vault read {{ $labels.mount }}/signers/{{ $labels.signer }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
@@ -526,7 +526,7 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerCertificateExpiring.md
 
       - alert: OracleFinancialsTokenRefused
-        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed|signer_disabled"}) == 1
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason=~"token_refused|token_denied|not_signed"}) == 1
         for: 0m
         labels:
           severity: critical
@@ -534,7 +534,7 @@ groups:
           summary: "{{ $labels.mount }}/{{ $labels.name }}: there is no token that Oracle accepts"
           description: >-
             {{ $labels.name }} gets no token, or the pod rejects the token. Applications that read its tokens have no
-            access. The signer works for other users, unless it was disabled.
+            access. The signer works for other users.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
 

@@ -15,7 +15,7 @@ tests:
           - exp_labels: {mount: m, signer: fin, severity: critical}
             exp_annotations:
               summary: "m: applications get no tokens from the signer fin"
-              description: "The identity domain is unreachable, or does not trust the signer fin yet. Applications lose access when their current tokens expire. Start with: vault read m/signers/fin"
+              description: "The identity domain is unreachable, or does not trust the signer fin yet, or the signer is disabled. Applications lose access when their current tokens expire. Start with: vault read m/signers/fin"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsSignerFailing.md
       - eval_time: 1m
         alertname: OracleFinancialsSignerFailing

@@ -186,7 +186,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/ap-prod: there is no token that Oracle accepts"
-              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users, unless it was disabled. Start with: vault read oracle-financials/status/ap-prod"
+              description: "ap-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/ap-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
           - exp_labels:
               job: agent
@@ -195,7 +195,7 @@ tests:
               severity: critical
             exp_annotations:
               summary: "oracle-financials/gl-prod: there is no token that Oracle accepts"
-              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users, unless it was disabled. Start with: vault read oracle-financials/status/gl-prod"
+              description: "gl-prod gets no token, or the pod rejects the token. Applications that read its tokens have no access. The signer works for other users. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsTokenRefused.md
       - eval_time: 30m
         alertname: OracleFinancialsTokenRefused

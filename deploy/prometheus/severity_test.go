@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -29,7 +30,7 @@ func (mounts) Stored() bool                          { return true }
 
 // mountWith returns a mount with two integrations that have the same verdict and signer. The time of promtool starts in 1970.
 func mountWith(path string, reason account.Reason, severity account.Severity, signer account.SignerState) estate.Mount {
-	mount := estate.Mount{Path: path, Up: true, Signers: []estate.Signer{{Name: "fin", State: signer}}}
+	mount := estate.Mount{Path: path, Up: true, Signers: []estate.Signer{{Name: "fin", State: signer, Disabled: reason == account.ReasonSignerDisabled}}}
 	past, expiry := time.Unix(1, 0), time.Unix(0, 0).Add(100*account.Day)
 	if reason == account.ReasonPastExpiry {
 		expiry = past
@@ -79,7 +80,8 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 			signers = account.SignerStates()
 		}
 		count := 2
-		if state, _ := reason.ShownAs(); state == account.StateUnreachable || reason == account.ReasonPasswordsEnded || reason == account.ReasonCertificateExpired {
+		if state, _ := reason.ShownAs(); state == account.StateUnreachable ||
+			slices.Contains([]account.Reason{account.ReasonPasswordsEnded, account.ReasonCertificateExpired, account.ReasonSignerDisabled}, reason) {
 			count = 1
 		}
 		for _, severity := range reason.Severities() {
