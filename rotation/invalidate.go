@@ -72,11 +72,11 @@ func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential) (Outc
 	cred.PasswordRules = account.PasswordRules(seen.Status)
 	password, err := r.source.Draw(ctx, cred, cred.Current.Username)
 	if err != nil {
-		return Outcome{Error: account.GeneratorFailed, Detail: err.Error(), Fault: err}, nil
+		return Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil //nolint:nilerr // the outcome reports it
 	}
 	switch setting, err := r.directories.setPassword(ctx, r.setter, cred.Integration, seen.Status.ID, password); {
 	case err != nil:
-		return Outcome{Error: account.NotDone, Detail: err.Error(), Fault: err}, nil
+		return Outcome{Error: account.NotDone, Detail: err.Error()}, nil //nolint:nilerr // the outcome reports it
 	case setting.Result != oracle.SetAccepted:
 		return Outcome{Error: account.NotDone, Detail: account.AnswerText(setting.Answer)}, nil
 	}

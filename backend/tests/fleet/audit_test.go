@@ -197,14 +197,14 @@ func TestClockJumpDoesNotEraseTheRecord(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
 		m.Passes(30 * account.Day)
-		m.Happens(1)
+		m.Happens(2) // the entry itself holds only the last event
 		m.End()
 		time.Sleep(1000 * account.Day)
 		m.Restart()
 		m.Passes(2 * time.Hour)
 		m.Read("audit")
 		m.Ok(write, "config", fields{"audit_retention": "3650d"})
-		if events := fmt.Sprint(auditEvents(m, nil)); !strings.Contains(events, "[description]") {
+		if events := fmt.Sprint(auditEvents(m, nil)); strings.Count(events, "[description]") != 2 {
 			t.Errorf("the event is gone: %s", events)
 		}
 	})
