@@ -167,7 +167,7 @@ func KeptUntil(candidates []Candidate) (last, full time.Time) {
 		last = clock.Later(last, c.until())
 	}
 	if extra := len(candidates) - maxCandidates; extra >= 0 {
-		full = slices.SortedFunc(slices.Values(candidates), func(a, b Candidate) int { return a.until().Compare(b.until()) })[extra].until()
+		full = candidates[extra].until() // the oldest come first
 	}
 	return last, full
 }
