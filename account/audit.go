@@ -1,6 +1,7 @@
 package account
 
 import (
+	"cmp"
 	"slices"
 	"time"
 )
@@ -113,13 +114,17 @@ type RolesChange struct {
 
 // Roles holds the last known roles of an integration's users, and their last change.
 type Roles struct {
-	ByUser     map[ID][]string `json:"by_user,omitempty"` // the IDs omit the host, so they stay valid if the pod's URL changes
+	ByUser     map[ID][]string `json:"by_user,omitempty"`   // the IDs omit the host, so they stay valid if the pod's URL changes
+	Directory  string          `json:"directory,omitempty"` // the ID of the directory that reported the roles
 	LastChange *RolesChange    `json:"last_change,omitempty"`
 }
 
 // Observed updates r with the roles that the directory last reported, and lists the changes. A user's initial roles are not listed.
 func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
-	next.LastChange = r.LastChange
+	next.LastChange, next.Directory = r.LastChange, cmp.Or(s.Integration.DirectoryID, r.Directory)
+	if next.Directory != r.Directory {
+		r.ByUser = nil // another directory may be on another pod
+	}
 	for user := &s; user != nil; user = user.Standby {
 		id := IDOf(user.Integration.Username, "")
 		roles, known := r.ByUser[id]

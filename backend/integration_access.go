@@ -29,7 +29,7 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 		m.Entry.NoPassword, m.RemovesPassword, m.NewPassword = true, true, false
 		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
-		if old.Standby != nil && old.Standby.KnownUser {
+		if old.Standby != nil {
 			m.Entry.RetiredStandby = old.Standby.Username
 		}
 	}

@@ -224,6 +224,9 @@ func mergeModules(f fields, m *rotation.IntegrationChange) error {
 func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	_, untilSent := f["paused_until"]
 	_, reasonSent := f["pause_reason"]
+	if f.has("disabled") && !untilSent && !reasonSent {
+		return nil // clearing an expired pause would count as a second change for store.OnlyDisables
+	}
 	set(f, "paused_until", &m.Entry.PausedUntil, time.Time{})
 	set(f, "pause_reason", &m.Entry.PauseReason, "")
 	emptied := (untilSent && m.Entry.PausedUntil.IsZero()) || (reasonSent && m.Entry.PauseReason == "" && !untilSent)

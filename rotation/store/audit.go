@@ -247,6 +247,16 @@ func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time
 		return time.Time{}, err
 	}
 	since := cmp.Or(entry.Since, s.started)
+	if entry.Since.IsZero() { // an earlier process may have recorded events without storing its start
+		ids, err := s.auditIDs(ctx, AuditQuery{To: since})
+		if err != nil {
+			return time.Time{}, err
+		}
+		if len(ids) > 0 {
+			first, _ := time.Parse(auditIDLayout, ids[0][:min(len(ids[0]), len(auditIDLayout))])
+			since = cmp.Or(first, since)
+		}
+	}
 	since = clock.Later(since, clock.Earlier(since.Add(step), s.auditCutoff()))
 	if since.Equal(entry.Since) {
 		return since, nil

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
 // changeEvents returns the audit events for the differences between two versions of an entry. For a new entry, existed is false.
@@ -106,8 +107,14 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	}
 	for _, login := range cached.Entry.Logins() {
 		set, byDirectory := user.PasswordSet()
-		if byDirectory {
+		// During a rotation, the directory already shows the date of the new password.
+		if progress := cached.Entry.Rotation.progress(); user.Standby == nil && !progress.Served && !progress.SetBefore.IsZero() {
+			set, byDirectory = progress.SetBefore, true
+		}
+		if byDirectory && !set.After(user.Integration.BecameCurrent.Add(clock.MaxStep)) {
 			login.PasswordSetSource = SetByDirectory
+		} else { // a later date belongs to another password
+			set = login.PasswordSetTime
 		}
 		if facts.SetTime.IsZero() || set.Before(facts.SetTime) {
 			facts.SetTime = set

@@ -154,6 +154,8 @@ func TestAuditIsKeptByAge(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		start := time.Now()
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Passes(time.Minute)
+		m.Restart()
 		m.Passes(300 * account.Day)
 		m.Happens(150)
 		m.Restart()
@@ -206,6 +208,29 @@ func TestClockJumpDoesNotEraseTheRecord(t *testing.T) {
 		m.Ok(write, "config", fields{"audit_retention": "3650d"})
 		if events := fmt.Sprint(auditEvents(m, nil)); strings.Count(events, "[description]") != 2 {
 			t.Errorf("the event is gone: %s", events)
+		}
+	})
+}
+
+func TestEventHasTheAgeOfTheReplacedPassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		m.Ok(write, "directories/d", m.Domain(nil))
+		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+		adopt := func() {
+			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "By-Hand-1234"))
+			m.Ok(write, "reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
+		}
+		for i, replace := range []func(){m.Rotates, m.Rotates, adopt} {
+			m.Passes(80 * account.Day)
+			m.Checks()
+			replace()
+			events := auditEvents(m, nil)
+			before := events[len(events)-1]["before"].(fields)
+			if before["password_set_time"].(string) > mounttest.Stamped(time.Now().Add(-79*account.Day)) || before["password_set_source"] == "assumed" {
+				t.Errorf("replacement %d, on %s: %v", i, time.Now(), before)
+			}
 		}
 	})
 }

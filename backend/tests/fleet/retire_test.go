@@ -25,6 +25,8 @@ func newSignedPair(t *testing.T) *mounttest.Mount {
 func TestDisablingWorksForAnEntryThatBreaksARule(t *testing.T) {
 	t.Parallel()
 	m := newSignedPair(t)
+	m.Ok(patch, "integrations/gl", fields{"paused_until": mounttest.Stamped(time.Now().Add(time.Hour)), "pause_reason": "update"})
+	m.Later(2 * time.Hour)
 	m.Ok(write, "config", fields{"allowed_hosts": "other.example.com"})
 	m.Ok(patch, "signers/fin", fields{"disabled": true})
 	m.RefusedAs(usererror.Disabled, read, "token/gl", nil)
