@@ -263,6 +263,7 @@ func TestOneRotationAtATime(t *testing.T) {
 			done <- err
 		}()
 		time.Sleep(10 * time.Second)
+		synctest.Wait()
 		if !p.rotator.Running(p.owner()) {
 			t.Error("it does not say that it runs")
 		}
