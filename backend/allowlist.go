@@ -65,7 +65,8 @@ func (a allowlist) merge(f fields) (warnings []string, err error) {
 
 func matchesAll(pattern string) bool { return strings.Trim(pattern, "*") == "" }
 
-// matchesMostUsers reports whether a pattern has a wildcard and at most one letter or digit before its mail domain.
+// matchesMostUsers reports whether a user name pattern is as broad as "a*" or "*@example.com": the part before any "@" has a wildcard and
+// at most one letter or digit.
 func matchesMostUsers(pattern string) bool {
 	local, _, _ := strings.Cut(pattern, "@")
 	return strings.Contains(local, "*") && len(strings.Trim(local, "*._-")) < 2

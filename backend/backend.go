@@ -14,7 +14,7 @@ import (
 // operationPrefix begins the name of each operation in Vault's OpenAPI document.
 const operationPrefix = "oracle-financials"
 
-// The first segments of the paths.
+// These constants are the first segments of the API's paths, such as "creds" in creds/NAME.
 const (
 	nounPolicies     = "policies"
 	nounDirectories  = "directories"
@@ -49,7 +49,8 @@ type Options struct {
 	Version Version
 	// Oracle sends the requests to Oracle. If nil, the real HTTP client is used.
 	Oracle rotation.Oracle
-	// Jitter returns the factor for a retry's delay, from rotation.MinRetryJitter to MaxRetryJitter. If nil, it is random.
+	// Jitter returns the factor by which a retry's delay is multiplied, between rotation.MinRetryJitter and rotation.MaxRetryJitter. If
+	// Jitter is nil, the factor is random.
 	Jitter func() float64
 	// OnError, if not nil, is called with the context and error of each failed request. Vault's responses have no field for a
 	// usererror.Code, so tests read the code here.
@@ -64,7 +65,7 @@ type Version struct {
 // backend handles Vault's requests for one mount.
 type backend struct {
 	*framework.Backend
-	local   *framework.Backend // the same paths without a connection to Vault: see frameworkFor
+	local   *framework.Backend // serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby
 	engine  *rotation.Engine
 	cache   *store.Cache
 	readers store.DailyReaders

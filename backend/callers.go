@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// callerName returns the display name of the request's token, followed by the entity's role if it has one. The role tells callers
-// apart, because all tokens from an AppRole mount have the display name "approle".
+// callerName returns the display name of the caller's Vault token, followed by the role with which the caller logged in, if known. The role
+// is needed to tell callers apart, because all Vault tokens from an AppRole mount have the display name "approle".
 func callerName(system logical.SystemView, req *logical.Request) string {
 	if req.EntityID == "" {
 		return req.DisplayName
@@ -25,9 +25,9 @@ func callerName(system logical.SystemView, req *logical.Request) string {
 	return req.DisplayName
 }
 
-// recordReader records who reads a password. A standby node cannot write storage, so it returns ErrReadOnly for a client's first
-// read of the day. Vault then forwards that read to the active node, which records it. The standby serves all later reads itself,
-// including a retry after forwarding has failed.
+// recordReader records who reads a password. A Vault standby node cannot write storage, so there recordReader returns ErrReadOnly for a
+// client's first read of the day. Vault then forwards the read to the active node, which records the reader. The standby node serves the
+// client's later reads itself, even if the forwarding failed.
 func (b *backend) recordReader(req request, entry store.IntegrationEntry) error {
 	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string { return callerName(b.System(), req.Request) })
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {

@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// rotationSchema describes the result of rotationFields. Vault Agent and consul-template treat a secret without a lease as rotating
-// only if it has both fields, and they fail if ttl is a string.
+// rotationSchema returns the schema of the response fields rotation_period and ttl. Vault Agent and consul-template need both fields to
+// recognize that a secret without a lease rotates. The fields are integers, because those tools fail if ttl is a string.
 func rotationSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
 		"rotation_period": {Type: framework.TypeInt64, Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password. Absent if the engine cannot rotate it."},
@@ -18,10 +18,9 @@ func rotationSchema() map[string]*framework.FieldSchema {
 	}
 }
 
-// rotationFields returns ttl and rotation_period, which tell an application when to read its credential again. Vault Secrets
-// Operator stops polling after one response without these fields. They are therefore present even without a schedule, since an
-// operator may rotate by hand. The period is computed from the time of the last rotation, so it stays constant between rotations,
-// even while automated rotation is disabled.
+// rotationFields returns ttl and rotation_period, which tell an application when to read its credential again. It returns both fields even
+// if no rotation is scheduled. Otherwise Vault Secrets Operator would stop polling, and would miss a manual rotation. The period is
+// computed from the time of the last rotation, so it stays constant between rotations, even while automated rotation is disabled.
 func rotationFields(p account.Policy, b account.RotationBasis, now time.Time) map[string]any {
 	ttl := account.MinCredentialTTL
 	if next := p.NextRotation(b, now); !next.IsZero() {

@@ -9,7 +9,8 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// cutOffAnswer returns a warning about the entries whose hosts are not in allowed_hosts, or nil if there are none.
+// cutOffAnswer returns a response that warns about the integrations, directories and signers whose hosts are not in allowed_hosts. It
+// returns nil if all hosts are allowed.
 func cutOffAnswer(cache *store.Cache) *logical.Response {
 	names := cache.CutOff()
 	var cut []string
@@ -25,7 +26,7 @@ func cutOffAnswer(cache *store.Cache) *logical.Response {
 		", so the engine neither checks nor rotates them, and requests no tokens there: a write replaces the whole list, so send every host that you use"})
 }
 
-// signerWarnings returns warnings about the integrations that a signer's allowlists exclude.
+// signerWarnings returns warnings about integrations that use the named signer although its allowed_* fields exclude them.
 func signerWarnings(cache *store.Cache, name string) []string {
 	var warnings, cut, withPassword, pairs []string
 	for _, integration := range cache.UsersOfSigner(name) {

@@ -42,8 +42,8 @@ func mergeDirectory(old store.DirectoryEntry, found bool, f fields, now time.Tim
 	return m, nil
 }
 
-// mergeDirectoryAge updates password_set_time of a fusion directory. If the request repeats the stored time, the field counts as
-// omitted, because the client has only written back what it read.
+// mergeDirectoryAge updates password_set_time of a directory of type fusion. It ignores a time in the request that equals the stored time,
+// because the client has then only written back what it read.
 func mergeDirectoryAge(m *rotation.DirectoryChange, old store.DirectoryEntry, f fields, now time.Time) error {
 	stated := get(f, "password_set_time", time.Time{})
 	switch m.Entry.PasswordSetTime = old.PasswordSet(); {

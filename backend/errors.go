@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
-// errorResponse converts err to the response for Vault's client. A logical.CodedError is never wrapped, because errors cross the
-// plugin boundary by their concrete type (vault/sdk plugin/pb/translation.go).
+// errorResponse converts err to the response for Vault's client. Do not wrap the returned logical.CodedError: the SDK passes its HTTP
+// status on to Vault only if the error has exactly that type (vault/sdk plugin/pb/translation.go).
 func errorResponse(err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
@@ -22,7 +22,7 @@ func errorResponse(err error) (*logical.Response, error) {
 		return logical.ErrorResponse(user.Text), nil
 	case errors.As(err, &user):
 		return nil, logical.CodedError(user.Code.Status(), user.Text)
-	case errors.As(err, new(tokens.PacedError)): // Vault's clients retry a 503
+	case errors.As(err, new(tokens.PacedError)): // token requests are being rate-limited; Vault's clients retry a 503
 		return nil, logical.CodedError(http.StatusServiceUnavailable, err.Error())
 	case tokens.IsNoToken(err): // Vault uses 502 for the failure of an upstream service
 		return nil, logical.CodedError(http.StatusBadGateway, err.Error())
@@ -30,7 +30,8 @@ func errorResponse(err error) (*logical.Response, error) {
 		return nil, logical.CodedError(http.StatusServiceUnavailable,
 			"the engine could not finish in time: read the path to see what was stored, then try again")
 	case strings.Contains(err.Error(), logical.ErrReadOnly.Error()):
-		// Over gRPC only the text of a storage error survives. Vault forwards the request on this error.
+		// The text is compared because a storage error loses its type over gRPC. ErrReadOnly makes Vault forward the request to the active
+		// node.
 		return nil, logical.ErrReadOnly
 	case store.StorageFailed(err):
 		return nil, logical.CodedError(http.StatusInternalServerError, err.Error()+": look for the cause in Vault's log, then send the request again")

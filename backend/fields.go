@@ -22,7 +22,7 @@ var aliases = map[string]string{
 	"oracle-financials-retry-attempts": "retry_attempts",
 }
 
-// fields are the values of a request, typed by the path's schema. A nil value is JSON's null.
+// fields holds the values of a request, converted to the types in the path's schema. A nil value stands for JSON's null.
 type fields map[string]any
 
 // readFields converts the request's values to the types in schema. If strict is set, unknown fields are an error. Errors never
@@ -77,7 +77,7 @@ func unknownField(schema map[string]*framework.FieldSchema, name string) error {
 	return usererror.New(usererror.UnknownField, "unknown field; this path accepts %s", strings.Join(known, ", "))
 }
 
-// similar reports whether two field names differ at most by dashes for underscores and by one extra, missing or wrong letter.
+// similar reports whether name may be a typo of candidate: it has at most one extra, missing or wrong letter. A "-" counts as "_".
 func similar(name, candidate string) bool {
 	name = strings.ReplaceAll(name, "-", "_")
 	if name == candidate {

@@ -14,8 +14,8 @@ func otherAccount(m *rotation.IntegrationChange, old store.IntegrationEntry) boo
 	return m.Entry.ServerURL != old.ServerURL || m.Entry.Username != old.Username
 }
 
-// keepPasswords carries the last working password of each account over to the new entry. It keeps none if the user, the server or
-// ca_cert changes: an operator who may write but not read could otherwise have the password sent to their own server.
+// keepPasswords copies the last working password of each account to the new entry. It drops that password if the write changes the user,
+// the server or ca_cert. Otherwise an operator who may not read passwords could make the engine send them to a server of their own.
 func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, now time.Time) {
 	trusted := m.Entry.CACert == old.CACert
 	m.Entry.PasswordsEntry = store.KeptPasswords(old.PasswordsEntry, m.Entry.PasswordsEntry,
@@ -39,7 +39,8 @@ func keepPasswords(m *rotation.IntegrationChange, old store.IntegrationEntry, no
 	}
 }
 
-// checkPhase refuses changes that could discard the valid password while a rotation is unfinished.
+// checkPhase applies only while a rotation is unfinished. It refuses changes that could discard the valid password, and lets other changes
+// be stored without a login.
 func checkPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error {
 	if old.Rotation.Phase() == account.PhaseIdle {
 		return nil

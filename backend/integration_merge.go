@@ -35,7 +35,7 @@ const (
 	clockSkew = 5 * time.Minute
 )
 
-// selfManagedWarning describes the risk that accept_broad_privilege confirms.
+// selfManagedWarning describes the risk of self_managed, which an operator must accept by sending accept_broad_privilege.
 const selfManagedWarning = "self_managed: the privilege with which this user sets its own password (Use REST Service - Identity Integration) lets everybody who reads creds reset any Fusion user; a directory with its own user avoids this"
 
 // mergeIntegration validates the request's fields and applies them to a copy of old, or to a new integration if found is false.
@@ -46,7 +46,7 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 	if err := readOnlyUnchanged(old, found, f); err != nil {
 		return rotation.IntegrationChange{}, err
 	}
-	// Removing the password abandons a stuck rotation. Once Oracle stops accepting passwords, that rotation could never finish.
+	// If the write removes the password, abandon a stuck rotation. Such a rotation could never finish after Oracle ends password logins.
 	password, sent := f["password"]
 	if phase := old.Rotation.Phase(); sent && password == nil && (phase == account.PhaseUnverified || phase == account.PhaseUnresolved) {
 		old.Rotation.Progress = nil
@@ -104,7 +104,7 @@ func required(f fields, found bool) error {
 	var missing []string
 	for _, name := range []string{"server_url", "username", "password"} {
 		value, sent := f[name]
-		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess requires a password or a signer
+		optional := name == "password" && (found || get(f, "signer", "") != "") // mergeAccess later requires a password or a signer
 		if sent && (value == "" || value == nil && !optional) {
 			return usererror.BadRequest("%s is required and must not be empty", name)
 		}
@@ -118,7 +118,7 @@ func required(f fields, found bool) error {
 	return nil
 }
 
-// readOnlyUnchanged refuses changes to read-only fields. Unchanged values are accepted, so that a read can be written back.
+// readOnlyUnchanged refuses changes to read-only fields. It accepts unchanged values, so that a client can write back what it has read.
 func readOnlyUnchanged(old store.IntegrationEntry, found bool, f fields) error {
 	current := map[string]any{
 		"password_set": found && !old.NoPassword, "password_set_source": old.PasswordSetSource, "credential_version": old.CredentialVersion,
@@ -225,7 +225,7 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 	_, untilSent := f["paused_until"]
 	_, reasonSent := f["pause_reason"]
 	if f.has("disabled") && !untilSent && !reasonSent {
-		return nil // clearing an expired pause would count as a second change for store.OnlyDisables
+		return nil // keep even an expired pause: a write that disables is exempt from some validation only if it changes nothing else
 	}
 	set(f, "paused_until", &m.Entry.PausedUntil, time.Time{})
 	set(f, "pause_reason", &m.Entry.PauseReason, "")
@@ -258,7 +258,7 @@ func mergePasswordTime(m *rotation.IntegrationChange, old store.IntegrationEntry
 			return errSetInFuture
 		}
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = stated, store.SetByOperator
-	case sent || another: // the stored time belongs to the previous password
+	case sent || another: // the time was cleared, or the login changed without a new time: assume that the password was set now
 		m.Entry.PasswordSetTime, m.Entry.PasswordSetSource = now, store.SetAssumed
 		m.AgeAssumed = true
 	}

@@ -8,7 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// mergeProxy reads proxy_url, and creates, replaces or deletes the login that connector/ shows for the proxy.
+// mergeProxy applies proxy_url. It also creates, replaces or deletes the password with which applications log in to the proxy. Applications
+// read that password from the connector/ path.
 func mergeProxy(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields) error {
 	e := &m.Entry
 	set(f, "proxy_url", &e.ProxyURL, "")

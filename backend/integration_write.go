@@ -14,9 +14,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// writeOf returns the engine's options for a write request. Normally, a write with the cas (check-and-set) field may restore a
-// password that a rotation has replaced. An import (cas=0 with auto_rotate=false) may not, because imports can be repeated for
-// months from the same outdated file.
+// writeOf returns the engine's options for a write request. HasCAS is set if the request has the cas (check-and-set) field, and allows the
+// write to restore a password that a rotation has replaced. HasCAS stays false for an import (cas=0 with auto_rotate=false), because an
+// import may be repeated for months from the same outdated file.
 func writeOf(req request) rotation.Write {
 	cas, versioned := req.fields["cas"]
 	isImport := cas == 0 && !get(req.fields, "auto_rotate", true)
@@ -47,7 +47,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 	return b.writeResponse(req, m, now), nil
 }
 
-// checkCAS returns an error if the request has a cas that differs from the stored credential version.
+// checkCAS returns an error if the request has a cas (check-and-set) field that differs from the stored credential_version.
 func checkCAS(f fields, old store.IntegrationEntry) error {
 	cas, sent := f["cas"].(int)
 	switch {

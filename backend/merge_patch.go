@@ -38,7 +38,8 @@ func wholeMaps(sent fields) error {
 	return nil
 }
 
-// mergeProbes applies the probes field. Probes are stored by module code.
+// mergeProbes applies the probes field, which names the REST resource that a check reads for each module. The stored map is keyed by module
+// code, such as GL.
 func mergeProbes(f fields, m *rotation.IntegrationChange) error {
 	value, sent := f["probes"]
 	if !sent {

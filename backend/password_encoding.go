@@ -35,7 +35,8 @@ func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
 	return answer
 }
 
-// withEncodingHint adds the encoding warning, if any, to a LoginRefused error, because the password may be correct.
+// withEncodingHint appends the warning about non-ASCII characters, if any, to a LoginRefused error. Oracle may have refused a correct
+// password because it expected another encoding.
 func withEncodingHint(err error, f fields) error {
 	var user *usererror.Error
 	if warning := encodingWarning(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {

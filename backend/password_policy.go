@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// policyDraws is the number of unusable passwords in a row after which a Vault password policy is considered unusable.
+// policyDraws is the maximum number of sample passwords that are generated to find out whether a Vault password policy is usable.
 const policyDraws = 20
 
 // tryPasswordPolicy generates and discards passwords from the request's Vault password policy, so that a wrong name or an unusable

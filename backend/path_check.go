@@ -77,7 +77,8 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	return answer, nil
 }
 
-// resumeNow continues an unfinished rotation in place of a check. The rotation verifies the password itself.
+// resumeNow continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
+// the password anyway.
 func (b *backend) resumeNow(ctx context.Context, req request, options rotation.CheckOptions) (*logical.Response, error) {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: options.By, Actor: options.Actor})

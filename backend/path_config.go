@@ -20,11 +20,11 @@ import (
 
 // Bounds of the settings.
 const (
-	// maxChecks keeps a mistyped number from opening a connection for each integration at once.
+	// maxChecks is the upper bound for max_concurrent_checks. Without it, a typo could open a connection for every integration at once.
 	maxChecks = 256
 	// maxHostPatterns limits allowed_hosts, because each request to Oracle is compared with every pattern.
 	maxHostPatterns = 256
-	// minAuditRetention keeps an administrator from erasing recent events.
+	// minAuditRetention is the lower bound for audit_retention, so that an administrator cannot erase recent events by lowering it.
 	minAuditRetention = 35 * account.Day
 	maxAuditRetention = 3650 * account.Day
 )

@@ -102,7 +102,7 @@ works only there.
 `)
 }
 
-// served returns an integration with the passwords that applications read, or an error if it is disabled.
+// served returns the named integration, including its passwords. It returns an error if the integration is disabled.
 func (b *backend) served(ctx context.Context, name string) (store.IntegrationEntry, error) {
 	entry, err := b.engine.Store().Served(ctx, name)
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
@@ -116,7 +116,8 @@ func checkEnabled(ref store.Reference, disabled bool) error {
 	return usererror.New(usererror.Disabled, "%s %q is disabled: ask its owner to patch disabled=false", ref.Noun(), ref.Name)
 }
 
-// readCredential returns an integration with its password, and records the reader. The state is set only for watch=true.
+// readCredential returns an integration with its password, and records who read it. If the request has watch=true, readCredential also
+// returns the password's state, such as rotating or refused.
 func (b *backend) readCredential(ctx context.Context, req request) (entry store.IntegrationEntry, state account.PasswordState, err error) {
 	entry, err = b.served(ctx, req.name)
 	if err == nil && !entry.NoPassword {
@@ -153,8 +154,8 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 	return &logical.Response{Data: data}, nil
 }
 
-// addSchedule adds the fields that tell the application when to read again. It neither waits for the mount to load nor fails the
-// read: after a storage error it sets the shortest ttl.
+// addSchedule adds ttl and rotation_period to data. They tell the application when to read again. addSchedule does not wait for the mount's
+// cache to load. After a storage error it sets the shortest ttl, so that the read still succeeds.
 func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
 	if entry.Method() == account.MethodNone {
 		return

@@ -125,7 +125,7 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 		outcome, err := b.engine.Resume(ctx, owner, rotation.RotateOptions{By: account.ByPerson, Actor: req.actor})
 		return b.directoryAfter(ctx, req, outcome, err)
 	}
-	options := account.ReconcileOptions{Statement: account.UseCurrent} // for action=release: test the current password
+	options := account.ReconcileOptions{Statement: account.UseCurrent} // action=release logs in with the current password
 	if get(req.fields, "action", "") != actionRelease {
 		if options, err = statementOf(req.fields); err != nil {
 			return nil, err
@@ -138,7 +138,8 @@ func (b *backend) directoryReconcile(ctx context.Context, req request) (*logical
 	return b.directoryRead(ctx, req)
 }
 
-// releaseClient tests an identity domain's stored client secret with one login, which counts against operator_login_budget.
+// releaseClient handles action=release for a directory of type identity_domain. It logs in once with the stored OAuth client secret. The
+// login counts against operator_login_budget.
 func (b *backend) releaseClient(ctx context.Context, req request) (*logical.Response, error) {
 	if err := b.engine.ReleaseClient(ctx, req.name); err != nil {
 		return nil, err

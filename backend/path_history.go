@@ -25,7 +25,7 @@ in status/.
 }
 
 func (b *backend) historyRead(ctx context.Context, req request) (*logical.Response, error) {
-	known, found := b.cache.Cached(req.name) // read recent events first, so that none is missed while it moves to the stored history
+	known, found := b.cache.Cached(req.name) // read the cache before the stored history, so that an event moving there is not missed
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}

@@ -17,10 +17,11 @@ import (
 )
 
 const (
-	// moveLifetime is how long the permission to move a pod lasts, so that a forgotten permission cannot be used much later.
+	// moveLifetime is how long an administrator's permission to change a pod's URL or CA certificate lasts. The limit keeps a forgotten
+	// permission from being used much later.
 	moveLifetime = 7 * account.Day
-	// moveBatchTime is the time after which a request does not start moving another entry. This leaves the rest of requestLimit for
-	// the logins that verify the last entry.
+	// moveBatchTime is how long one request to move/ keeps starting on further integrations and directories. It is far below the request's
+	// time limit, so that the logins that verify the last entry can finish.
 	moveBatchTime = 6 * time.Second
 )
 

@@ -21,7 +21,7 @@ import (
 type policyField struct {
 	name        string
 	at          func(*account.Policy) any // returns a pointer to the field
-	absent      bool                      // a read omits the field if it is zero
+	absent      bool                      // if true, responses omit the field when its value is zero
 	description string
 }
 
@@ -131,7 +131,7 @@ func mergeField[T any](sent fields, f policyField, target *T, byDefault *account
 	set(sent, f.name, target, *usual)
 }
 
-// read returns the field's value for a response, or nil if it is omitted.
+// read returns the field's value in p, or nil if the response should omit the field.
 func (f policyField) read(p account.Policy) any {
 	switch value := f.at(&p).(type) {
 	case *time.Duration:
@@ -274,7 +274,7 @@ func (b *backend) changePolicy(ctx context.Context, req request) (warnings []str
 	return warnings, err
 }
 
-// rotationsMadeDue returns the integrations whose first rotation becomes due at once if the named policy is replaced with next.
+// rotationsMadeDue returns the integrations that have never been rotated, and would be rotated at once if next replaced the named policy.
 func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []string {
 	now := time.Now()
 	names := cache.NamesWith(func(e store.IntegrationEntry) bool {

@@ -149,7 +149,7 @@ func reconcileSide(f fields) (account.Side, error) {
 	return "", usererror.BadRequest("account must be current or standby")
 }
 
-// statementOf parses the operator's statement about which password is valid.
+// statementOf parses the action and password fields, with which an operator tells the engine which password is valid.
 func statementOf(f fields) (account.ReconcileOptions, error) {
 	action, sent := get(f, "action", ""), get(f, "password", "")
 	for _, statement := range account.Statements() {
@@ -194,8 +194,8 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings.Cause, serverURL))
 }
 
-// release handles action=release. It continues the account's unfinished rotation if there is one, and otherwise tests the stored
-// password. The login counts against operator_login_budget.
+// release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with
+// the stored password. The login counts against operator_login_budget.
 func (b *backend) release(ctx context.Context, req request, snapshot account.Snapshot, side account.Side) (*logical.Response, error) {
 	if _, sent := req.fields["password"]; sent {
 		return nil, usererror.BadRequest("password is allowed only with action=adopt")

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Page sizes of report: a page of 1,000 statuses is about 2 MB of JSON.
+// These constants limit the integrations on one page of the report. A page of 1,000 is about 2 MB of JSON.
 const (
 	defaultReportLimit = 500
 	maxReportLimit     = 1000

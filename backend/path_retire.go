@@ -70,7 +70,7 @@ func (b *backend) retire(ctx context.Context, req request) (*logical.Response, e
 	if snapshot.Token == nil {
 		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work: add a signer to the integration")
 	}
-	snapshot.Integration.Disabled = false // judge tokens as if enabled, so that a disabled integration's leaked password can be removed
+	snapshot.Integration.Disabled = false // ignore the flag below, so that a disabled integration's leaked password can be removed
 	if token := account.TokenVerdict(snapshot, now); !snapshot.OpenedModule() || token.Severity == account.SeverityCritical {
 		return nil, usererror.New(usererror.PasswordNeeded, "the password is kept until tokens work. %s", token.Message)
 	}
@@ -97,7 +97,7 @@ func (b *backend) retire(ctx context.Context, req request) (*logical.Response, e
 	return answer("retired")
 }
 
-// stillLogsIn returns the warning for a password that was removed only from Vault.
+// stillLogsIn returns the warning that Oracle may still accept a password that was removed from Vault.
 func stillLogsIn(entry store.IntegrationEntry) string {
 	const warning = "Oracle may still accept the removed password: "
 	if entry.Directory == "" {

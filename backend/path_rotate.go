@@ -91,8 +91,8 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	return answer, statusErr
 }
 
-// notRotated returns an error if the rotation certainly changed nothing, so that scripts stop. It returns nil if the password
-// changed or may have changed.
+// notRotated returns an error if the rotation certainly left the password unchanged. An error, unlike a warning, stops the caller's script.
+// notRotated returns nil if the password changed or may have changed.
 func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil

@@ -55,7 +55,8 @@ func (b *backend) signerCertificate(_ context.Context, req request) (*logical.Re
 	}}, nil
 }
 
-// importSteps returns the instructions for Oracle's console: the full setup for a first certificate, or two imports for a renewal.
+// importSteps returns the steps with which an operator imports key's certificate in Oracle's console. For a signer's first certificate, the
+// steps include creating the OAuth application.
 func importSteps(name string, s store.SignerEntry, key store.SigningKey) []string {
 	partner := fmt.Sprintf("In the OCI console, open the identity domain of this Fusion environment, in its home region. It lists Oracle Applications Cloud (Fusion) under Oracle cloud services. Under Security, Trusted partner certificates, import the certificate above with the alias %s.", key.Alias)
 	check := fmt.Sprintf("vault write -f oracle-financials/signers/%s/check", name)

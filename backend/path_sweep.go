@@ -79,7 +79,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	return sweepAnswer(progress), nil
 }
 
-// planned presents a sweep's plan as a sweep.Progress in which nothing has run yet.
+// planned converts a sweep's plan to a sweep.Progress in which nothing has run yet. A positive limit caps the number of due items.
 func planned(plan []sweep.Result, limit int) sweep.Progress {
 	var p sweep.Progress
 	for _, result := range plan {

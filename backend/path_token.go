@@ -103,8 +103,8 @@ func checkTokensEnabled(cache *store.Cache, name string) error {
 	return cmp.Or(checkEnabled(store.IntegrationRef(name), entry.Disabled), checkEnabled(store.SignerRef(entry.Signer), signer.Signer.Disabled))
 }
 
-// tokenLifetime returns the lifetime to report, with a warning if the domain ignored token_ttl. A difference of less than a minute
-// counts as clock skew.
+// tokenLifetime returns the token lifetime to show in a response. If the identity domain granted a lifetime other than the requested
+// token_ttl, it returns the granted lifetime and a warning. A difference of less than a minute is ignored as clock skew.
 func tokenLifetime(signer string, asked, granted time.Duration) (time.Duration, []string) {
 	if (granted - asked).Abs() < time.Minute {
 		return asked, nil

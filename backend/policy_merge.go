@@ -15,7 +15,7 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	case scheduled && schedule != "" && !periodic:
 		p.CheckSchedule, p.CheckPeriod = schedule, 0
 	case scheduled && schedule != "":
-		p.CheckSchedule, p.CheckPeriod = schedule, period // Validate refuses this combination
+		p.CheckSchedule, p.CheckPeriod = schedule, period // both were sent: keep both, so that Policy.Validate reports the conflict
 	case periodic:
 		p.CheckSchedule, p.CheckPeriod = "", period
 	default: // null, or an empty schedule, brings the default period back
@@ -37,7 +37,7 @@ func mergePolicy(p account.Policy, f fields) account.Policy {
 	}
 	for _, field := range policyRows() {
 		if field.name != "check_period" && field.name != "check_schedule" {
-			field.merge(&p, f) // Validate refuses conflicting fields
+			field.merge(&p, f) // Policy.Validate reports conflicting fields later
 		}
 	}
 	return p

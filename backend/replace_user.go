@@ -16,8 +16,8 @@ func replaceUserField() *framework.FieldSchema {
 	}
 }
 
-// checkUsersKept refuses a write that would delete a stored password, unless replace_user or cas confirms it. Otherwise a team that
-// picked an existing integration's name by accident would overwrite another team's password.
+// checkUsersKept refuses a write that would replace an integration's user and so delete the stored password, unless the request has
+// replace_user or cas. Otherwise a team that picked an existing integration's name by accident would overwrite another team's password.
 func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) error {
 	if !found || f.has("cas") { // checkCAS has already verified the value of cas
 		return nil
@@ -31,7 +31,8 @@ func checkUsersKept(old, next store.IntegrationEntry, found bool, f fields) erro
 	return err
 }
 
-// checkLoginsKept refuses a write that would delete a stored password, unless replace_user is set. It accepts any kind of entry.
+// checkLoginsKept refuses a write that would delete a password stored in an integration or directory, unless replace_user is set. The error
+// tells the operator to send the fields named in confirmation.
 func checkLoginsKept(old, next store.Entry, f fields, confirmation string) error {
 	login, lost := store.LostLogin(old, next)
 	if !lost || get(f, "replace_user", false) {

@@ -14,11 +14,12 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// requestLimit keeps every request under 45 seconds, even if Oracle hangs. Vault passes no deadline to plugins, but a request in
-// flight delays its seal and step-down. Also, the vault command gives up after 60 seconds.
+// requestLimit keeps every request under 45 seconds, even if Oracle hangs. Vault sets no deadline itself, but a running request delays
+// sealing Vault and handing over to another node. Also, the vault command gives up after 60 seconds.
 const requestLimit = 44 * time.Second
 
-// nameRule describes valid names. namePattern enforces all of it except the rule against "..", which Vault refuses in storage keys.
+// nameRule describes valid names, for errors and help texts. Two dots in a row are forbidden because Vault refuses them in storage keys.
+// The serve method enforces that part of the rule, and namePattern enforces the rest.
 const nameRule = `names are letters, digits, "_", "-" and ".", beginning with a letter, a digit or "_", without two dots in a row`
 
 // namePattern captures a name at the end of a path.
@@ -27,8 +28,8 @@ const namePattern = `(?P<name>\w[\w.-]*)`
 // requestKey is the context key under which serve passes the parsed request to the operation.
 type requestKey struct{}
 
-// HandleRequest implements logical.Backend. It parses the fields itself and hides them from the framework, whose type errors quote
-// the value. Vault would write such an error to the audit log in clear text.
+// HandleRequest implements logical.Backend. It parses the request's fields itself instead of passing them to the SDK's framework. The
+// framework's type errors quote the value, which may be a secret, and Vault writes errors to its audit log in clear text.
 func (b *backend) HandleRequest(ctx context.Context, req *logical.Request) (*logical.Response, error) {
 	path, checked := b.path(req)
 	if !checked {
@@ -95,8 +96,8 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	return withWarnings(answer, unitWarnings(path.Fields, req.Data)), nil
 }
 
-// needsCache reports whether a request must wait until the whole mount is loaded. Password reads do not need the full cache.
-// Deleting config must not wait either, because it repairs damaged settings that make the load fail.
+// needsCache reports whether a request must wait until all of the mount's entries are loaded into the cache. Password reads work without
+// the full cache. So does deleting config, which is the way to repair damaged settings that make the loading fail.
 func needsCache(req *logical.Request) bool {
 	switch noun, _, _ := strings.Cut(req.Path, "/"); noun {
 	case nounCreds, nounConnector, "info":
@@ -107,9 +108,9 @@ func needsCache(req *logical.Request) bool {
 	return true
 }
 
-// frameworkFor returns the framework.Backend that runs an operation. Before each operation, the SDK asks Vault whether this node is
-// a standby, which costs a quarter of a read's time. Only operations that a standby forwards need the answer, so all others use
-// b.local, which has no connection to Vault and does not ask.
+// frameworkFor returns the framework.Backend that runs an operation. b.Backend asks Vault before each operation whether this node is a
+// standby, which costs a quarter of a read's time. It is therefore used only for operations that a standby must forward to the active node.
+// All other operations use b.local, which skips that call.
 func (b *backend) frameworkFor(path *framework.Path, operation logical.Operation) *framework.Backend {
 	if handler, found := path.Operations[operation]; found {
 		if of := handler.Properties(); !of.ForwardPerformanceStandby && !of.ForwardPerformanceSecondary {
@@ -145,8 +146,8 @@ func (b *backend) HandleExistenceCheck(ctx context.Context, req *logical.Request
 	return true, true, nil
 }
 
-// stillExists refuses an update of a missing entry. The update would create the entry, but Vault has only checked the caller's
-// permission to update. Such a request arrives if the entry was just deleted, or if storage failed during the existence check.
+// stillExists refuses an update request for an entry that does not exist. The handler would create the entry, although the caller may lack
+// the permission to create. Vault sends such a request if the entry was just deleted, or if storage failed during the existence check.
 func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	if req.Operation != logical.UpdateOperation {
 		return nil
@@ -158,7 +159,7 @@ func (b *backend) stillExists(ctx context.Context, req *logical.Request) error {
 	return err
 }
 
-// existence returns the check with which Vault tells a create from an update.
+// existence returns a callback that reports whether the named entry exists. Vault calls it to decide if a write is a create or an update.
 func existence[T any](b *backend, find func(name string) (T, bool)) framework.ExistenceFunc {
 	return func(ctx context.Context, _ *logical.Request, d *framework.FieldData) (bool, error) {
 		if err := b.cache.Load(ctx); err != nil {
@@ -170,7 +171,8 @@ func existence[T any](b *backend, find func(name string) (T, bool)) framework.Ex
 	}
 }
 
-// path returns the path that matches the request, or nil. It returns false for operations that the framework handles alone.
+// path returns the path that matches the request, or nil. The checked result is false for operations such as help, which go straight to the
+// SDK's framework.
 func (b *backend) path(req *logical.Request) (path *framework.Path, checked bool) {
 	switch req.Operation { //nolint:exhaustive // the others belong to the framework
 	case logical.CreateOperation, logical.UpdateOperation, logical.PatchOperation, logical.ReadOperation,
@@ -194,7 +196,7 @@ func withoutData(req *logical.Request) *logical.Request {
 type request struct {
 	*logical.Request
 	name   string
-	actor  string // the caller, as the history and the audit record name it
+	actor  string // the caller's name, for the history and the audit record
 	fields fields
 }
 

@@ -14,18 +14,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// Vault Enterprise has a rotation manager, which calls a plugin on the schedules that the plugin registers. For this engine it is
-// only an extra trigger: the sweep rotates with or without it. Each policy with a schedule is one job. Jobs outlive the plugin
-// process, so they are registered only when a schedule is written.
+// Vault Enterprise has a rotation manager, which calls a plugin on the schedules that the plugin registers. The engine registers one job
+// for each policy with a schedule. The calls are only an extra trigger, because the sweep rotates passwords anyway. Vault keeps the jobs
+// when the plugin restarts, so the engine registers a job only when a schedule is written.
 
 const (
-	// managerLimit limits the time that a write waits for the manager. The policy is already stored by then.
+	// managerLimit is how long a policy write waits for Vault's rotation manager. The policy is stored before the wait begins.
 	managerLimit = 3 * time.Second
 	// managerLockPrefix plus a policy's name is a lock key. The lock serializes calls to the rotation manager for that policy.
 	managerLockPrefix = "rotation-manager/"
 )
 
-// sendsSchedule reports whether a policy write has a field that affects the manager's job.
+// sendsSchedule reports whether a policy write has a field that affects the schedule registered with Vault's rotation manager.
 func sendsSchedule(f fields) bool {
 	for _, name := range []string{"rotation_period", "rotation_schedule", "rotation_window", "disable_automated_rotation"} {
 		if _, sent := f[name]; sent {
@@ -52,8 +52,8 @@ func isEnterprise(version, metadata string) bool {
 	return slices.Contains(strings.Split(behind+"."+metadata, "."), "ent")
 }
 
-// syncManager updates the rotation manager's job for a policy. It returns nil on success and a warning on failure, so the write
-// itself never fails. It does not hold the policy's lock.
+// syncManager sends a policy's schedule to Vault's rotation manager. It returns nil on success. On failure it returns a response with a
+// warning, so that the policy write still succeeds. It runs without the lock that guards policy writes.
 func (b *backend) syncManager(ctx context.Context, req request) *logical.Response {
 	ctx, cancel := context.WithTimeout(ctx, managerLimit)
 	defer cancel()
@@ -69,8 +69,8 @@ func (b *backend) syncManager(ctx context.Context, req request) *logical.Respons
 	return withWarnings(nil, []string{warning})
 }
 
-// syncJob registers or deregisters a policy's job. Calls for one policy run one at a time, and each reads the stored policy, so
-// after concurrent writes the manager has the latest schedule.
+// syncJob registers a policy's schedule with Vault's rotation manager, or deregisters it if the policy has no active schedule. Calls for
+// one policy run one at a time and reread the policy, so the latest schedule wins after concurrent writes.
 func (b *backend) syncJob(ctx context.Context, mountPoint, name string) (registers bool, err error) {
 	registers = true
 	err = b.engine.WithPolicyLock(ctx, managerLockPrefix+name, name, func(p account.Policy) error {
@@ -85,11 +85,11 @@ func (b *backend) syncJob(ctx context.Context, mountPoint, name string) (registe
 	return registers, err
 }
 
-// jobPath returns the path that identifies a policy's job. The manager sends it with each call.
+// jobPath returns the path that identifies a policy's job in Vault's rotation manager. The manager passes this path to the engine.
 func jobPath(policy string) string { return nounPolicies + "/" + policy }
 
-// jobOf returns the job for a policy, or nil if the policy has no active schedule. The job contains only the schedule, and no
-// secret. The manager has no equivalent of rotate_before_expiry.
+// jobOf returns the job to register with Vault's rotation manager, or nil if the policy has no active schedule. The job contains no secret.
+// It omits rotate_before_expiry, because the manager has no such setting.
 func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfigureRequest {
 	if p.DisableAutomatedRotation || p.RotationPeriod == 0 && p.RotationSchedule == "" {
 		return nil
@@ -100,8 +100,8 @@ func jobOf(mountPoint, name string, p account.Policy) *manager.RotationJobConfig
 	}
 }
 
-// rotateForManager handles a call from the rotation manager by passing the policy's due rotations to the sweeper. The sweeper skips
-// duplicates and obeys the lockout guard. The engine retries failed rotations itself and shows them in the status.
+// rotateForManager handles a call from Vault's rotation manager: it starts a sweep of the policy's due rotations. The sweep skips duplicate
+// rotations and obeys the lockout guard. The engine retries failed rotations itself and shows them in the status.
 //
 // It returns an error only if the mount cannot be loaded, because the manager abandons a job after repeated errors.
 func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) error {

@@ -22,11 +22,12 @@ const (
 	managerRefused managerAnswer = "refused"
 )
 
-// notInCommunity is part of the community edition's error (vault/sdk helper/automatedrotationutil, ErrRotationManagerUnsupported).
+// notInCommunity is part of the error with which Vault's community edition answers calls to the rotation manager (vault/sdk
+// helper/automatedrotationutil, ErrRotationManagerUnsupported).
 const notInCommunity = "not supported in Vault community edition"
 
-// managerAnswerTo classifies an error from Vault by its gRPC code and text, the only parts that reach a plugin. The community
-// edition's error has the code Internal. A Vault with an SDK older than 0.24 returns Unimplemented.
+// managerAnswerTo classifies an error from Vault's rotation manager. Only the gRPC code and the text of the error reach a plugin. A Vault
+// with an SDK older than 0.24 returns Unimplemented. The community edition returns the generic code Internal, so its text is matched.
 func managerAnswerTo(err error) managerAnswer {
 	switch code := status.Code(err); {
 	case err == nil:

@@ -60,7 +60,8 @@ func mergeSigner(old store.SignerEntry, found bool, f fields) (next store.Signer
 	return next, append(warnings, broad...), nil
 }
 
-// sameAccess reports whether both signers request the same tokens. It ignores the allowlists, which every token read checks anyway.
+// sameAccess reports whether old and next have the same settings for requesting tokens, so that cached tokens stay usable. It ignores the
+// allowed_* fields, because they are enforced on every token read.
 func sameAccess(old, next store.SignerEntry) bool {
 	a, b := old.Signer, next.Signer
 	return old.CACert == next.CACert && a.URL == b.URL && a.ClientID == b.ClientID && a.Scope == b.Scope && a.Audience == b.Audience && a.TokenTTL == b.TokenTTL
@@ -81,14 +82,15 @@ const expiryScope = "urn:opc:resource:expiry="
 
 var expiryScopes = regexp.MustCompile(expiryScope + `\d*`)
 
-// parseScope removes white space picked up when a scope is copied from Oracle's console. It keeps expiryScope a separate word.
+// parseScope removes the white space that copying from Oracle's console adds to an OAuth scope. If the text also requests a token lifetime
+// (expiryScope), that part is set off by a space.
 func parseScope(text string) string {
 	joined := strings.Join(strings.Fields(text), "")
 	return strings.Join(strings.Fields(expiryScopes.ReplaceAllString(joined, " $0 ")), " ")
 }
 
-// signerApplication applies the fields of the OAuth application. They are optional, because the operator needs the signer's
-// certificate to create the application.
+// signerApplication applies the fields that describe the signer's OAuth application in the identity domain. The fields are optional,
+// because the signer must exist first: creating the application requires the signer's certificate.
 func signerApplication(s *store.SignerEntry, f fields) error {
 	set(f, "client_id", &s.Signer.ClientID, "")
 	set(f, "scope", &s.Signer.Scope, "")

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// statusContent returns the schema of a status. Unknown times are omitted, never zero.
+// statusContent returns the schema of a status response. The response omits times that are unknown.
 func statusContent() map[string]*framework.FieldSchema {
 	text := func(description string) *framework.FieldSchema {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
@@ -145,7 +145,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	addDirectory(data, snapshot)
 	expiry := verdict.Expiry
 	if snapshot.Integration.NoPassword {
-		expiry = time.Time{} // without a password, verdict.Expiry refers to the certificate, and tokenStatus reports it
+		expiry = time.Time{} // without a password, verdict.Expiry is the expiry of the signer's certificate, shown under "token"
 		delete(data, "password_set_source")
 	}
 	if !expiry.IsZero() {
@@ -259,7 +259,7 @@ func usageAnswer(cache *store.Cache, name string, now time.Time) map[string]any 
 	return answer
 }
 
-// addDirectory adds the directory's last report about the user to data. Unknown values are omitted.
+// addDirectory adds the result of the user's last directory lookup to data. Unknown values are omitted.
 func addDirectory(data map[string]any, s account.Snapshot) {
 	if left, known := s.AttemptsLeft(); known {
 		data["attempts_left"] = left

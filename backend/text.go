@@ -18,9 +18,9 @@ func normalizeText(text string) string {
 	return strings.TrimPrefix(fromUTF16(text), byteOrderMark)
 }
 
-// fromUTF16 recovers ASCII from UTF-16 that Vault decoded as UTF-8. In such text each character has a NUL beside it, and a
-// byte-order mark has become two replacement characters. Other text is returned unchanged, because non-ASCII bytes are already
-// lost.
+// fromUTF16 recovers ASCII text that was sent as UTF-16, but that Vault decoded as UTF-8. In such text each character has a NUL beside it,
+// and a byte-order mark has become two replacement characters. Any other text is returned unchanged. That includes UTF-16 with non-ASCII
+// characters, which Vault's decoding has already destroyed.
 func fromUTF16(text string) string {
 	if !strings.Contains(text, "\x00") {
 		return text

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-// unitWarnings warns about durations sent as a small number without a unit. They count as seconds, which may be a mistake. It skips
-// check_period: the mistake is harmless there, and a warning would change the HTTP status from 204 to 200.
+// unitWarnings returns a warning for each duration that was sent as a small number without a unit. Such a number means seconds, which the
+// sender may not intend. check_period is exempt: the mistake is harmless there, and a warning would turn the 204 response into a 200.
 func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any) []string {
 	var warnings []string
 	for _, name := range slices.Sorted(maps.Keys(sent)) {
@@ -37,7 +37,7 @@ func unitWarnings(schema map[string]*framework.FieldSchema, sent map[string]any)
 func likelyUnits(name string, n int) string {
 	const (
 		hour = 3600
-		// mostDays is above any realistic number of days. Service accounts use 9,999.
+		// Only a number below mostDays may have been meant as days. Service accounts have password lifetimes of up to 9,999 days.
 		mostDays = 10_000
 		// A number below fewSeconds was probably not meant as seconds, unless it is a multiple of 60.
 		fewSeconds = 300

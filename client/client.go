@@ -23,19 +23,20 @@ const (
 	// requests in flight are not refused.
 	tokensInFlight = 32
 	readTimeout    = 30 * time.Second
-	// fastPoll is the interval between Vault reads while requests wait for a credential. Otherwise the interval is slowPoll.
+	// fastPoll is the interval between Vault reads while requests wait for a credential. slowPoll is the delay after other reads that yield
+	// no usable credential.
 	fastPoll = 500 * time.Millisecond
 	slowPoll = 5 * time.Second
-	// watchedPassword and watchedToken are how long a credential is cached if Options.Watch is set. The engine announces a rotation
-	// 2*watchedPassword in advance, so that the Client notices in time.
+	// watchedPassword and watchedToken are how long a credential is cached if Options.Watch is set. The engine marks a password as rotating
+	// two seconds before changing it, so a Client that rereads every second can pause in time.
 	watchedPassword = time.Second
 	watchedToken    = 15 * time.Second
 	// vaultWait is how long requests wait for a slow Vault before they use the cached credential. After a 403 from Vault, they wait
 	// equally long for the application to log in to Vault again.
 	vaultWait = 2 * time.Second
-	// announcedWait is how long requests wait for the end of a rotation that Vault has announced.
+	// announcedWait is how long requests wait for a new password while Vault reports the password's state as rotating.
 	announcedWait = time.Minute
-	// refusalTime is the time within which Oracle usually refuses a login.
+	// refusalTime is the longest that Oracle usually takes to answer a wrong credential with 401.
 	refusalTime = 2 * time.Second
 )
 
@@ -45,9 +46,9 @@ const (
 var ErrRefused = errors.New("oracle has refused the credential that Vault serves, and it is not sent again because refused logins " +
 	"lock the account: its status in Vault says what to do; if it was the right one, call Forgive or restart")
 
-// Vault reads from Vault. The *api.Logical type of github.com/hashicorp/vault/api implements it. A wrapper should also provide
-// ReadWithDataWithContext, which the Client uses to send query parameters. Without them, the Client cannot ask whether a password is
-// refused or rotating, and cannot replace a refused token until shortly before it expires.
+// Vault reads from Vault. The *api.Logical type of github.com/hashicorp/vault/api implements it. Other implementations should also provide
+// that type's ReadWithDataWithContext method, which sends query parameters. Without that method, the Client cannot ask whether a password
+// is refused or rotating, and cannot replace a refused token until shortly before the token expires.
 type Vault interface {
 	// ReadWithContext reads a path. If there is nothing at the path, it returns nil and no error.
 	ReadWithContext(ctx context.Context, path string) (*api.Secret, error)
@@ -59,12 +60,12 @@ type Options struct {
 	// Path is where to read the credential: oracle-financials/token/gl-prod for an access token, or
 	// oracle-financials/creds/gl-prod for a password.
 	Path string
-	// Fallback is an optional second path, for an integration that has nothing at Path. With token/NAME in Path and creds/NAME
-	// here, the Client uses the password until the integration gets a signer in Vault, and then tokens, without a restart. After
-	// any other error from Vault, Fallback is not read.
+	// Fallback is an optional path that is read if the integration has no credential at Path. Other errors from Vault do not cause a
+	// fallback. For example, set Path to token/NAME and Fallback to creds/NAME. The Client then uses the password until the integration
+	// gets a signer, and switches to tokens without a restart.
 	Fallback string
-	// Base sends the requests (default: a clone of http.DefaultTransport). Set it to trust your own certificate authority or
-	// to use a proxy.
+	// Base sends the requests (default: a clone of http.DefaultTransport). Set it to trust your own certificate authority or to use a
+	// network proxy.
 	Base http.RoundTripper
 	// MaxInFlight is how many requests may wait for a response at the same time (default: 3 with a password, 32 with a token). When a
 	// password is rotated, Oracle may refuse every request in flight. About five refusals, counted across all processes, lock the
@@ -73,16 +74,17 @@ type Options struct {
 	MaxInFlight int
 	// NoTimeout ignores the credential's Timeout, for requests that may take any time or have their own limit.
 	NoTimeout bool
-	// MaxAge limits how long a credential is cached, even if its ttl is longer (default: no limit). The ttl allows only for scheduled
-	// rotations. So set MaxAge if operators may rotate a pair of accounts twice within an hour, which would invalidate the cached
-	// password. Tokens do not need it.
+	// MaxAge limits how long a credential is cached, even if its ttl is longer (default: no limit). Set MaxAge if operators may rotate a
+	// pair by hand twice within an hour. The second rotation invalidates the cached password, and the ttl anticipates only scheduled
+	// rotations. Tokens do not need MaxAge.
 	MaxAge time.Duration
-	// RotationWait is how long requests wait for the next credential after Oracle refused one (default: 10 seconds; negative: they do
-	// not wait). It covers the gap in a single account's rotation when the old password is invalid and Vault does not yet return the
-	// new one. With tokens, the wait ends as soon as Vault answers.
+	// RotationWait is how long requests wait for a new credential after Oracle refused the current credential (default: 10 seconds;
+	// negative: no wait). Unless the integration is a pair, a rotation invalidates the old password shortly before Vault returns the new
+	// password, and the wait bridges that gap. With tokens, the wait ends as soon as Vault answers.
 	RotationWait time.Duration
-	// Watch makes a busy Client reread a password every second, or a token every 15 seconds. The Client can then pause before a
-	// rotation, and soon notices revoked access. Set Watch if several processes use the password of a single account.
+	// Watch makes the Client reread a password every second, or a token every 15 seconds, while it has requests to send. The Client can
+	// then pause before a rotation, and soon notices revoked access. Set Watch if several processes share a password, unless the
+	// integration is a pair.
 	Watch bool
 	// LoginMayHaveFailed reports whether a response other than 401, such as a SOAP fault, may mean a refused login (default: never).
 	// The Client returns such a response to the caller, and verifies the password before using the password again.
@@ -93,7 +95,7 @@ type Options struct {
 type Client struct {
 	options Options
 
-	queue chan struct{} // a lock that keeps requests in order while they wait for MaxInFlight
+	queue chan struct{} // a lock that keeps requests in order while they wait because MaxInFlight is reached
 
 	mu        sync.Mutex
 	held      *heldCredential // nil before the first successful read
@@ -108,8 +110,8 @@ type Client struct {
 	lastGood  string // the path of the last successful request
 }
 
-// A heldCredential is a cached credential with the results of using it. A routine token renewal updates it in place, so the results
-// carry over. The replacement for a refused token gets a new heldCredential.
+// A heldCredential is the cached credential, with a record of whether Oracle accepted or refused it. When a token is replaced only because
+// of its age, the new token inherits the record. The replacement for a refused token starts with a new heldCredential.
 type heldCredential struct {
 	Credential
 	readAt          time.Time // when Vault last returned the credential
@@ -127,12 +129,12 @@ type heldCredential struct {
 	probe           probeState
 }
 
-// withheld reports whether Vault advises against sending the password.
+// withheld reports whether the password must not be sent because its state in Vault is rotating, replaced or refused.
 func (h *heldCredential) withheld() bool { return h != nil && !h.state.sendable() && !h.forgiven }
 
 func (h *heldCredential) refused() bool { return h != nil && !h.refusedAt.IsZero() }
 
-// update stores the result of a read that returned the same credential or a renewed token.
+// update stores a credential that was read from Vault, and keeps the record of Oracle's responses. The read started at began.
 func (h *heldCredential) update(got Credential, began, now time.Time) {
 	if got.state != h.state {
 		h.stateSince, h.forgiven = now, false
@@ -142,7 +144,7 @@ func (h *heldCredential) update(got Credential, began, now time.Time) {
 
 var _ http.RoundTripper = (*Client)(nil)
 
-// New checks the options. It sends no request.
+// New validates the options and returns a Client. It sends no request.
 func New(options Options) (*Client, error) {
 	if options.Vault == nil || options.Path == "" {
 		return nil, errors.New("make a client: Vault and Path are needed")
@@ -178,7 +180,7 @@ func (c *Client) Credential(ctx context.Context) (Credential, error) {
 	return held.Credential, nil
 }
 
-// current waits for a credential that may be sent to path. The path is empty if it is not known.
+// current waits for a credential that may be sent to the given URL path on the pod. The path is empty if it is not known.
 func (c *Client) current(ctx context.Context, path string) (*heldCredential, error) {
 	for {
 		held, wait, err := c.tryCurrent(ctx, path, time.Now())

@@ -55,7 +55,8 @@ func (s passwordState) sendable() bool {
 	return s != stateRotating && s != stateReplaced && s != stateRefused
 }
 
-// same reports whether c and other are the same login, even if their versions differ.
+// same reports whether c and other are the same token or password. Two passwords match if they have the same version and rotation time, or
+// the same user name and text.
 func (c Credential) same(other Credential) bool {
 	if c.byToken() || other.byToken() {
 		return c.Token.Equal(other.Token) && c.Username == other.Username && c.ServerURL == other.ServerURL

@@ -1,6 +1,5 @@
-// Package client calls Oracle Fusion with the access token or password that the secrets engine keeps in Vault, and continues
-// after a rotation. An application that imports it needs a Vault token that may read one path, and nothing else of this
-// project.
+// Package client calls Oracle Fusion with the access token or password that the secrets engine keeps in Vault, and switches to the new
+// credential after a rotation. An application needs only this package and a Vault token that may read the credential's path.
 //
 // A Client is an http.RoundTripper. It reads the credential on first use and again before the ttl ends. It sends the credential only
 // to the server that Vault names. After a 401 from Oracle, the Client reads Vault again, and retries once if it gets another

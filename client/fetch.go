@@ -21,8 +21,8 @@ type vaultWithArguments interface {
 	ReadWithDataWithContext(ctx context.Context, path string, arguments map[string][]string) (*api.Secret, error)
 }
 
-// fetch reads Options.Path, or Options.Fallback if the integration has no credential at the first path. The boolean result is true
-// if the error is a denial by Vault rather than an outage.
+// fetch reads Options.Path, or Options.Fallback if the integration has no credential at the first path. The withdrawn result is true if err
+// means that the permission or the credential is gone, and false for an outage.
 func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credential, withdrawn bool, err error) {
 	got, err = c.fetchPath(ctx, c.options.Path, arguments)
 	if c.options.Fallback == "" || !lacksCredential(err) {
@@ -38,9 +38,9 @@ func (c *Client) fetch(ctx context.Context, arguments url.Values) (got Credentia
 	return got, false, nil
 }
 
-// lacksCredential reports whether err means that the path does not exist, or that the integration has no signer or no password. Only
-// these errors allow a read of Options.Fallback. It has to match the message, because Vault's errors have no code and other errors
-// also have status 400, such as a signer that does not allow the user.
+// lacksCredential reports whether err means that the path does not exist, or that the integration has no signer or no password. Only these
+// errors lead to a read of Options.Fallback. The message is compared because Vault's errors have no code. Status 400 alone is ambiguous: it
+// may also mean, for example, that the signer does not allow the user.
 func lacksCredential(err error) bool {
 	var answer *api.ResponseError
 	if !errors.As(err, &answer) || answer.StatusCode != http.StatusBadRequest {

@@ -11,13 +11,13 @@ const (
 	// A path that answers 401 is blocked for firstHold. The time doubles with each further 401, up to longestHold.
 	firstHold   = time.Minute
 	longestHold = time.Hour
-	// pathsPerService is how many paths of one service must be blocked before the whole service is blocked.
+	// pathsPerService is how many URL paths under one REST resource, such as invoices, must be blocked before all its paths are blocked.
 	pathsPerService = 3
 	maxHolds        = 1000
 )
 
-// A PathHeldError means that a request was not sent, because Oracle answers 401 on its path although the credential is valid.
-// Other paths are not affected. It matches ErrRefused.
+// A PathHeldError means that a request was not sent, because Oracle answers 401 on its URL path although the credential is valid. Other
+// paths are not affected. A PathHeldError wraps ErrRefused.
 type PathHeldError struct {
 	Path  string
 	Until time.Time
@@ -62,7 +62,8 @@ func (p pathHolds) hold(path string, now time.Time) {
 	p[path] = pathHold{serviceOf(path), now.Add(length), length}
 }
 
-// until returns when requests to path may resume, or the zero time if neither the path nor its service is blocked.
+// until returns when requests to path may resume, or the zero time if they may be sent now. A path is also blocked while pathsPerService
+// other paths under the same REST resource are blocked.
 func (p pathHolds) until(path string, now time.Time) time.Time {
 	if end := p[path].end; now.Before(end) {
 		return end

@@ -74,8 +74,8 @@ func (c *Client) refusal(now time.Time) error {
 	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.source(), ErrRefused)
 }
 
-// due reports whether to read Vault again. A password is reread after three quarters of c.lifetime(), and a token after two thirds.
-// For a token, that is normally when the ttl from Vault ends. The caller must hold c.mu.
+// due reports whether it is time to read Vault again. A password is reread after three quarters of c.lifetime(). A token is reread after
+// two thirds, which normally equals the ttl from Vault. The caller must hold c.mu.
 func (c *Client) due(now time.Time) bool {
 	if !c.usable(now) {
 		return true
@@ -92,7 +92,8 @@ func (c *Client) usable(now time.Time) bool {
 	return c.served(now) && !c.held.refused()
 }
 
-// served reports whether Vault's last answer allows sending the credential. The caller must hold c.mu.
+// served reports whether the cached credential is unexpired, and may be sent according to Vault's last response. It ignores whether Oracle
+// has refused the credential. The caller must hold c.mu.
 func (c *Client) served(now time.Time) bool {
 	return c.held != nil && c.withdrawn.IsZero() && !c.held.withheld() && (c.held.end.IsZero() || now.Before(c.held.end))
 }
@@ -116,9 +117,9 @@ func (c *Client) lifetime() time.Duration {
 	return lifetime
 }
 
-// minTTL returns the remaining lifetime to require of the next token (min_ttl), or 0 for the engine's default. It is normally half
-// the full lifetime, as a reserve for outages of Vault or the identity domain. After Oracle refuses a token, it is the maximum,
-// which forces Vault to get a new token. It is 0 while the user's tokens are blocked. The caller must hold c.mu.
+// minTTL returns the min_ttl for the next Vault read: the lifetime that the token must have left. Normally it returns half a token's full
+// lifetime, as a reserve for outages of Vault or the identity domain. After Oracle refuses a token, it returns the maximum, which forces
+// Vault to get a new token. While the user's tokens are blocked, it returns 0 for the engine's default. The caller must hold c.mu.
 func (c *Client) minTTL(now time.Time) time.Duration {
 	switch {
 	case c.held == nil || !c.held.byToken() || now.Before(c.refused.hold(c.held.Credential)):
@@ -171,7 +172,7 @@ func (c *Client) read(ctx context.Context, arguments url.Values) {
 	}
 	switch {
 	case taken && c.usable(now):
-		c.next = time.Time{} // the credential's age determines the next read
+		c.next = time.Time{} // no delay is needed: the next read happens when the credential is due for a refresh
 	case c.held.refused() && began.Before(c.held.refusedAt) && !c.held.noReplacement:
 		c.next = time.Time{} // Oracle refused the credential during this read; read again now to report that to Vault
 	case c.awaitsAnother(now), !c.usable(now) && !c.held.refused():
@@ -191,8 +192,8 @@ func (c *Client) update(got Credential, began, now time.Time) bool {
 		return false // a lagging Vault node returned an earlier password
 	case c.held != nil && got.same(c.held.Credential):
 		c.held.update(got, began, now) // refresh settings such as ttl and timeout
-		// A read after a refusal asks for a new token. If Vault still returns the same token, requests stop waiting for a replacement.
-		// With a password they keep waiting, because a rotation may be about to finish.
+		// If Vault returns the same token although Oracle refused it before this read, requests stop waiting for a replacement. With a
+		// password they keep waiting, because a rotation may be about to finish.
 		c.held.noReplacement = c.held.noReplacement || got.byToken() && !began.Before(c.held.refusedAt)
 	case c.held != nil && !c.held.refused() && got.renews(c.held.Credential):
 		if c.refused.contains(got) {
@@ -213,7 +214,7 @@ func (c *Client) replace(got Credential, began, now time.Time) {
 	next.update(got, began, now)
 	if c.refused.contains(got) || now.Before(c.refused.hold(got)) {
 		next.refusedAt, next.noReplacement, next.probe = began, true, probeSpent // blocked by an earlier refusal, so requests fail at once
-		if next.fresh && c.held.probe < probeRunning {                           // the earlier 401 is still unexplained, so test this token
+		if next.fresh && c.held.probe < probeRunning {                           // the path may have caused the 401, so test this token
 			next.suspects, next.probe = c.held.suspects, probeReady
 		}
 	}

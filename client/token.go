@@ -9,7 +9,7 @@ import (
 const (
 	// expiryMargin is how long before its expiry a token stops being sent, so that it is still valid on arrival.
 	expiryMargin = 5 * time.Second
-	// longestMinTTL is the largest min_ttl that token/ accepts. A cached token rarely has this long left, so Vault gets a new one.
+	// longestMinTTL is the largest min_ttl that token/ accepts. Asking for this much remaining lifetime nearly always yields a new token.
 	longestMinTTL = time.Hour
 	// tokenHold is how long the Client stops sending a user's tokens after Oracle has refused two of them in a row.
 	tokenHold = time.Hour
@@ -42,9 +42,9 @@ func (c Credential) renews(other Credential) bool {
 	return c.byToken() && other.byToken() && c.Username == other.Username && c.ServerURL == other.ServerURL
 }
 
-// end returns when to stop sending a token that was requested at the given time. It returns zero for a password. The expiry is
-// computed from TTL, which is two thirds of the token's remaining lifetime. The Expires field is not used, because Vault's clock may
-// differ from ours.
+// end returns when to stop sending a token that was requested at the given time. It returns zero for a password. Vault sets TTL to two
+// thirds of the token's remaining lifetime, so end multiplies TTL by 1.5 to recover that lifetime, and then subtracts a margin. The Expires
+// field is not used, because Vault's clock may differ from ours.
 func (c Credential) end(asked time.Time) time.Time {
 	if !c.byToken() {
 		return time.Time{}

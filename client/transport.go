@@ -46,8 +46,8 @@ func (c *Client) RoundTrip(request *http.Request) (*http.Response, error) {
 	return c.send(again, fresh, credential)
 }
 
-// successor returns the credential with which to retry a request after a 401. It waits until Vault has a replacement and MaxInFlight
-// allows another request. If the replacement becomes unusable during that wait, successor waits for the next one.
+// successor returns the credential with which to retry a request after a 401. It waits until Vault has a replacement and MaxInFlight allows
+// another request. If the replacement becomes unusable during that wait, successor starts over.
 func (c *Client) successor(request *http.Request, used *heldCredential) (*heldCredential, Credential, bool) {
 	for {
 		fresh, err := c.current(request.Context(), pathOf(request.URL))
@@ -111,9 +111,9 @@ func (c *Client) withTimeout(ctx context.Context, timeout time.Duration) (contex
 	return context.WithTimeoutCause(ctx, timeout, fmt.Errorf("no answer within the credential's timeout of %s: %w", timeout, context.DeadlineExceeded))
 }
 
-// preventReplay keeps http.Transport from resending a request after a broken connection. The Transport does that if the request has
-// an idempotency key, but Oracle may ignore the key and process the request twice. For a request with a body, clearing GetBody is
-// enough. For one without, the header name is changed to lower case, which hides it from the Transport.
+// preventReplay keeps http.Transport from resending a request after a broken connection. The Transport resends requests that have an
+// idempotency key, but Oracle may ignore the key and process the request twice. If the request has a body, clearing GetBody is enough.
+// Otherwise the header's name is changed to lower case, so that the Transport does not find the key.
 func preventReplay(request *http.Request) {
 	for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} {
 		values, found := request.Header[name]
@@ -173,8 +173,8 @@ func (c *Client) tryAcquireSlot(ctx context.Context, address *url.URL, held *hel
 	return held.Credential, nil, nil
 }
 
-// maxInFlight returns how many requests may wait for a response. Until Oracle accepts the credential the limit starts at one, so
-// that a wrong password costs one login. It grows over time, so that a slow report does not block short requests.
+// maxInFlight returns how many requests may wait for a response. Until Oracle accepts the credential, the limit starts at one, so that a
+// wrong password causes only one failed login. The limit doubles while no response arrives, so that a slow request cannot block the rest.
 func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 	most := passwordsInFlight
 	switch {
@@ -190,7 +190,8 @@ func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 	return max(1, min(most-held.strikes, 1<<min(now.Sub(held.unansweredSince)/refusalTime, maxDoublings)))
 }
 
-// releaseSlot undoes acquireSlot and records the result of the request. The status is 0 if there was no response.
+// releaseSlot undoes acquireSlot and records the result of the request. The status is 0 if there was no response. If doubted is set, the
+// response counts as a failed login whatever its status.
 func (c *Client) releaseSlot(held *heldCredential, path string, status int, doubted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

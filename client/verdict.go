@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// A 401 means either that the credential is invalid, or that one service does not accept it. The Client pauses to find out which. It
-// asks Vault first, because one test login by the engine answers the question for every process. If Vault cannot tell, and a request
-// for another path is waiting, the Client tests the credential with a short request: the probe.
+// A 401 means either that the credential is invalid, or that one of Oracle's services does not accept it. The Client pauses requests to
+// find out which. It asks Vault first, because one check by the engine answers the question for every process. If Vault cannot tell, and a
+// request for another path is waiting, the Client tests the credential itself. That short test request is called the probe.
 
 // probeTimeout limits the request that tests a refused credential. Other requests wait for that test.
 const probeTimeout = 10 * time.Second
@@ -20,7 +20,7 @@ const probeTimeout = 10 * time.Second
 type probeState int
 
 const (
-	probeAfterRead probeState = iota // Vault has not been asked yet
+	probeAfterRead probeState = iota // the probe must wait until Vault has been asked about the refusal
 	probeReady
 	probeRunning
 	probeSpent
@@ -35,7 +35,7 @@ func (c *Client) refuse(held *heldCredential, path string, now time.Time) {
 	if !held.refused() {
 		held.refusedAt, held.noReplacement, held.suspects, held.probe = now, false, nil, probeAfterRead
 		var hold time.Time
-		if held.fresh { // Oracle has refused two tokens in a row, so a third would fail too
+		if held.fresh { // two tokens in a row were refused, so block this user's tokens: a third would fail too
 			hold = now.Add(tokenHold)
 		}
 		c.refused = c.refused.with(held.Credential, hold)
@@ -75,8 +75,8 @@ func (c *Client) resume(verified bool, now time.Time) {
 	}
 }
 
-// mayProbe reports whether a request to path should trigger a test of the refused credential. It returns false if that path has
-// itself answered 401, or if one more failed login could lock the account. The caller must hold c.mu.
+// mayProbe reports whether a request to path should trigger a test of the refused credential. It returns false if that path has itself
+// answered 401. For a password, it also returns false if one more failed login could lock the account. The caller must hold c.mu.
 func (c *Client) mayProbe(path string, now time.Time) bool {
 	h := c.held
 	if !h.refused() || h.probe != probeReady || !c.served(now) {
@@ -86,7 +86,7 @@ func (c *Client) mayProbe(path string, now time.Time) bool {
 	return path != "" && !slices.Contains(h.suspects, path) && (h.byToken() || h.strikes+h.inFlight < passwordsInFlight)
 }
 
-// probeURL returns a cheap resource that has not just answered 401.
+// probeURL returns the URL of a one-row query with which to test a refused credential. It avoids a resource that has just answered 401.
 func (h *heldCredential) probeURL() string {
 	resource := "ledgersLOV"
 	if slices.ContainsFunc(h.suspects, func(path string) bool { return strings.Contains(path, resource) }) {
@@ -105,7 +105,8 @@ func (c *Client) probe(ctx context.Context, held *heldCredential, credential Cre
 	if status == 0 || status == http.StatusUnauthorized {
 		held.strikes++
 	}
-	// A 403 means that the login worked but lacks a privilege. If the probe is inconclusive, the next request tests the credential.
+	// A 403 proves the credential valid: the user only lacks a privilege. After an inconclusive result, such as a 5xx, requests also resume
+	// unless too many logins have failed. The next request then shows whether the credential works.
 	verified := isSuccess(status) || status == http.StatusForbidden
 	if held == c.held && held.refused() && (verified || status != http.StatusUnauthorized && held.strikes < passwordsInFlight) {
 		c.resume(verified, time.Now())

@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// An identity domain trusts a certificate only if three resources agree. The certificate must exist as an OAuthPartnerCertificate
-// and as an OAuthClientCertificate, and the application's App resource must refer to it (OCI SDK, identity_domains).
+// An identity domain trusts a certificate only if it is registered in three places: as an OAuthPartnerCertificate, as an
+// OAuthClientCertificate, and in the App resource of the OAuth application (OCI SDK, identity_domains).
 const (
 	partnerCertificates = "/admin/v1/OAuthPartnerCertificates"
 	clientCertificates  = "/admin/v1/OAuthClientCertificates"
@@ -20,15 +20,15 @@ const (
 	patchSchema              = "urn:ietf:params:scim:api:messages:2.0:PatchOp"
 )
 
-// A Certificate lets an identity domain verify a signer's assertions.
+// A Certificate lets an identity domain verify assertions, the signed JWTs with which a signer requests tokens.
 type Certificate struct {
 	ClientID string // the application that signs the assertions
 	Alias    string
 	DER      string // in Base64
 }
 
-// ImportCertificate makes a domain trust a certificate. It never logs in, and returns false if no token is cached or the domain
-// rejects the token. It is idempotent, so it can be repeated after a crash. The outcome OK means that all steps succeeded.
+// ImportCertificate makes an identity domain trust a certificate. It uses the directory's cached OAuth token and never logs in. It returns
+// false if that token is missing or rejected. The outcome OK means that all steps succeeded. The call is safe to repeat after a crash.
 func (c *Client) ImportCertificate(ctx context.Context, directory Directory, certificate Certificate) (Answer, bool) {
 	return c.withCachedToken(ctx, directory, func(auth credential) Answer {
 		for _, place := range []struct{ path, schema string }{{partnerCertificates, partnerCertificateSchema}, {clientCertificates, clientCertificateSchema}} {

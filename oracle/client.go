@@ -37,7 +37,7 @@ type Client struct {
 // NewClient returns a new Client.
 func NewClient() *Client { return &Client{} }
 
-// A Dialer opens a connection that needs no further TLS.
+// A Dialer opens a connection for HTTPS requests. The Client uses the connection as it is, without a TLS handshake.
 type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
 
 // NewClientWithDialer returns a client that connects through dial, such as to a simulator in the same process.

@@ -10,7 +10,7 @@ type DirectoryKind string
 
 // The kinds of directory.
 const (
-	// FusionDirectory is the pod's own SCIM service. The engine logs in as a user with the identity privilege.
+	// FusionDirectory is the pod's own user API (SCIM). The engine logs in as a user who has the Identity Integration privilege.
 	FusionDirectory DirectoryKind = "fusion"
 	// IdentityDomain is the pod's OCI IAM identity domain. The engine logs in as an OAuth client.
 	IdentityDomain DirectoryKind = "identity_domain"
@@ -36,7 +36,7 @@ const (
 // LockReason is why an identity domain locked a user. It is always one of the constants below.
 type LockReason string
 
-// The reasons of a lock (OCI SDK, identity_domains ExtUserState locked.reason 0 to 5).
+// The values of a LockReason. They correspond to Oracle's codes 0 to 5 (OCI SDK, identity_domains ExtUserState locked.reason).
 const (
 	LockReasonNotKnown    LockReason = ""
 	LockedByPassword      LockReason = "failed_password"
@@ -113,8 +113,9 @@ type LookUp struct {
 // Answered reports whether the directory either returned the user or said that there is none.
 func (l LookUp) Answered() bool { return l.Answer.Outcome == OK || l.Answer.Outcome == NoRows }
 
-// LookUp queries a directory for a user, with at most one login. A Fusion SCIM request is itself a login. An identity domain needs a
-// login only if no token is cached. LookUp sends nothing if the name could alter the SCIM filter and match another user.
+// LookUp queries a directory for a user, and logs in at most once. With a FusionDirectory, the query itself is the login. With an
+// IdentityDomain, LookUp logs in only if no token is cached. It sends nothing if username has a character, such as a quote, that could make
+// the query match another user.
 func (c *Client) LookUp(ctx context.Context, directory Directory, username string) LookUp {
 	if reason := filterProblem(username); reason != "" {
 		return LookUp{Login: LoginUnproved, Answer: unsent(reason)}

@@ -37,8 +37,8 @@ func statusFromDomain(user object, auth credential) UserStatus {
 	return status
 }
 
-// expired reports whether the password has expired. The locked.expired attribute counts only if it is true. After a password
-// expires, that attribute stays false until the user's next login (OCI SDK, ExtUserState).
+// expired reports whether the password has expired. It returns Yes if the lock's "expired" attribute is true, and otherwise the password's
+// attribute. The lock's attribute is not enough, because it stays false until the user's next login (OCI SDK, ExtUserState).
 func expired(lock, password object) Fact {
 	if lock.fact("expired") == Yes {
 		return Yes

@@ -6,7 +6,7 @@ import (
 	"net/http"
 )
 
-// fusionUsersPath is where Fusion's users live (Get all users, Common Features REST guide).
+// fusionUsersPath is the path of the users resource in the pod's SCIM API (Get all users, Common Features REST guide).
 const fusionUsersPath = "/hcmRestApi/scim/Users"
 
 // lookUpFusion looks up a user through Fusion SCIM. The request logs in as directory.Login, which needs the privilege "Use REST
@@ -34,7 +34,7 @@ func (list userList) fromFusion(answer Answer, auth credential) LookUp {
 	return look
 }
 
-// loginResultOf tells whether Oracle accepted a request's password. Set verified if the response body proves a successful login.
+// loginResultOf returns what answer shows about the request's login. The caller sets verified if the response body proves a login.
 func loginResultOf(answer Answer, verified bool) LoginResult {
 	switch {
 	case verified || answer.Outcome.ProvesLogin():
@@ -47,7 +47,8 @@ func loginResultOf(answer Answer, verified bool) LoginResult {
 	return LoginUnproved
 }
 
-// statusFromFusion converts a Fusion SCIM user to a UserStatus. Fusion reports neither locks nor expiry (Get all users).
+// statusFromFusion converts a Fusion SCIM user to a UserStatus. The lock and expiry fields stay unknown, because Fusion does not report
+// them (Get all users, Common Features REST guide).
 func statusFromFusion(user object, auth credential) UserStatus {
 	status := UserStatus{Found: Yes, ID: identifier(user, "id", auth), Active: user.fact("active")}
 	if roles, known := user.list("roles"); known {

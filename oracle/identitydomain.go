@@ -11,7 +11,7 @@ const (
 	domainPoliciesPath = "/admin/v1/PasswordPolicies/"
 )
 
-// The extensions of a user that hold the state of its account and of its password (OCI SDK, identity_domains:
+// These constants name the SCIM extensions that hold the state of a user's account and password (OCI SDK, identity_domains:
 // ExtensionUserStateUser, ExtensionPasswordStateUser).
 const (
 	userState     = "urn:ietf:params:scim:schemas:oracle:idcs:extension:userState:User"
@@ -29,7 +29,7 @@ func domainAttributes() []string {
 	}
 }
 
-// lookUpDomain queries an identity domain with the cached token, or logs in once for a new one.
+// lookUpDomain looks up a user in an identity domain. If the cached token is missing or rejected, it logs in once to get a new token.
 func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username string) LookUp {
 	if look, answered := c.LookUpByToken(ctx, directory, username); answered {
 		return look

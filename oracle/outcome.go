@@ -13,10 +13,10 @@ type Outcome string
 
 // The outcomes of a request.
 const (
-	// OK means success: a probe returned at least one row, a lookup found the user, a token was issued, or a change was accepted.
+	// OK means success: a module's query returned a row, a lookup found the user, a token was issued, or a change was accepted.
 	OK Outcome = "rows"
-	// NoRows is 200 with an empty collection. For a probe, the login works but a data-security policy may be missing (Access
-	// Governance integration reference). For a lookup, the user does not exist.
+	// NoRows is 200 with an empty collection. For a module's query, the login worked, but the user may lack access to the data (a
+	// data-security policy; see the Access Governance integration reference). For a lookup, the user does not exist.
 	NoRows Outcome = "no_rows"
 	// Refused is 401, or OAuth's 400 with invalid_client. Basic authentication does not distinguish a wrong or expired password
 	// from a locked, disabled or unknown user.
@@ -78,8 +78,8 @@ type Answer struct {
 	RetryAfter time.Duration `json:"-"`
 }
 
-// classify returns the outcome of a response. If the status does not decide the outcome, it passes a JSON body to parse, which may
-// add a message. If the body is truncated (whole is false), parse is not called and may be nil.
+// classify returns the outcome of a response and an optional message. Statuses such as 401 or 5xx determine the outcome alone. For other
+// statuses, classify calls parse if the body is complete JSON. If the body is truncated (whole is false), parse may be nil.
 func classify(
 	status int, header http.Header, body []byte, whole bool, parse func(int, []byte) (Outcome, string),
 ) (Outcome, string) {
@@ -100,8 +100,8 @@ func classify(
 	return UnexpectedContent, ""
 }
 
-// parseCollection looks for the envelope that every ADF collection has (Navigate a Collection, REST
-// guide): items and count. A 200 without it may be a sign-on page, a proxy or another product.
+// parseCollection classifies the response to a query for rows. It requires the members "items" and "count", which every Oracle collection
+// has (Navigate a Collection, REST guide). A 200 without them may come from a sign-on page, a network proxy or another product.
 func parseCollection(status int, body []byte) (Outcome, string) {
 	envelope := objectFrom(body)
 	items, isList := envelope.list("items")

@@ -14,21 +14,21 @@ const resourcesPath = "/fscmRestApi/resources/"
 // documentedVersion is the version segment of every documented Financials path in Oracle's releases 20C to 26D.
 const documentedVersion = "11.13.18.05/"
 
-// maxProbeLength limits the length of a probe URL that an operator configures. Documented probes are under 100 characters.
+// maxProbeLength limits a configured probe, the path and query that a check reads for a module. Built-in probes are under 100 characters.
 const maxProbeLength = 1024
 
 // maxProbeDecodings limits the layers of percent-encoding in a probe URL. One layer is normal, as for a space in a query. Two layers
 // occur behind proxies. More layers suggest an attempt to hide something.
 const maxProbeDecodings = 2
 
-// A Plan lists the resources that test a module. They are tried in order until one exists on the pod.
+// A Plan lists the REST resources that a check may read for a module. The check uses the first resource that exists on the pod.
 type Plan struct {
 	Module     Module
 	Candidates []string // path and query under /fscmRestApi/resources/
 }
 
-// PlanFor returns the plan for a module. If the operator configured a probe (own), only that resource is tried. Otherwise the plan
-// starts with the documented resources. It ends with names that integrators commonly use, although most pods lack them.
+// PlanFor returns the plan for a module. If own is not empty, the plan has only that resource, which an operator configured. Otherwise the
+// plan lists the resources that Oracle documents, followed by names that integrators commonly use although most pods lack them.
 func PlanFor(m Module, own string) Plan {
 	if own != "" {
 		return Plan{Module: m, Candidates: []string{own}}
@@ -36,8 +36,8 @@ func PlanFor(m Module, own string) Plan {
 	return Plan{Module: m, Candidates: documentedProbes(m)}
 }
 
-// documentedProbes returns queries that each read one complete row (up to maxAnswer bytes). They do not shorten the row with the
-// "fields" parameter. One pod answered that parameter with 500, and so appeared unreachable although the login worked.
+// documentedProbes returns the built-in queries for a module. Each reads one complete row (up to maxAnswer bytes). The queries avoid the
+// "fields" parameter, which would shorten the row: one pod answered it with 500, and so appeared unreachable although the login worked.
 func documentedProbes(m Module) []string {
 	var resources []string
 	switch m {
@@ -81,7 +81,7 @@ func documentedProbes(m Module) []string {
 var errProbe = errors.New("a probe must be a path and query under " + resourcesPath +
 	", such as 11.13.18.05/ledgersLOV?limit=1, without a scheme, //, @, .. or \\ in any encoding")
 
-// ParseProbe checks an operator's own probe and returns it as it will be sent.
+// ParseProbe validates a probe, the path and query that an operator configures for a module's check. It returns the text to send.
 //
 // An accepted probe cannot leave /fscmRestApi/resources/ on the pod, which matters because the request carries the password.
 func ParseProbe(text string) (string, error) {

@@ -35,8 +35,8 @@ type request struct {
 	form   string       // URL-encoded body, if any
 	json   secret.Value // JSON body, if any; it may contain a password
 	auth   credential
-	// parse classifies a complete JSON response if the status alone, such as 200 or 400, does not determine the outcome. It may also
-	// return a message to show in place of the server's misleading message.
+	// parse classifies a complete JSON response whose status, such as 200 or 400, leaves the outcome open. If parse also returns a message,
+	// that message is shown instead of the server's text, which could mislead.
 	parse func(status int, body []byte) (Outcome, string)
 	// override, if not nil, receives the raw response and returns the final outcome.
 	override func(response reply, outcome Outcome) Outcome
@@ -57,23 +57,23 @@ type credential struct {
 	login       Login // if token is set, the login is not sent, and is kept only for redaction
 	token       secret.Value
 	newPassword secret.Value // the new password being set, kept for redaction
-	// signed holds the assertions in the request's form, kept for redaction.
+	// signed holds the signed JWTs that the request's body contains, so that they can be redacted from error messages.
 	signed []secret.Value
-	// client marks the login of an OAuth client, whose ID and secret are URL-encoded in the header.
+	// client is set if login is an OAuth client's ID and secret, which must be URL-encoded in the Authorization header.
 	client bool
 }
 
 // isLogin reports whether the request carries a password, so that a failure counts toward locking the account.
 func (c credential) isLogin() bool { return c.token.IsZero() && !c.login.Password.IsZero() }
 
-// header returns the Authorization header, or "" for an anonymous request. Its Base64 must not be wrapped, or Oracle answers 401.
+// header returns the Authorization header, or "" for an anonymous request. Oracle answers 401 if the Base64 text has line breaks.
 func (c credential) header() string {
 	switch {
 	case !c.token.IsZero():
 		return "Bearer " + c.token.Reveal()
 	case c.isLogin():
 		name, word := c.login.Username, c.login.Password.Reveal()
-		if c.client { // RFC 6749, 2.3.1; plain Basic authentication (RFC 7617) does not escape
+		if c.client { // OAuth requires this escaping (RFC 6749, 2.3.1), unlike plain Basic authentication (RFC 7617)
 			name, word = url.QueryEscape(name), url.QueryEscape(word)
 		}
 		return "Basic " + base64.StdEncoding.EncodeToString([]byte(name+":"+word))

@@ -23,8 +23,8 @@ const (
 	SetDenied SetResult = "denied"
 	// SetNotDone means that the request was not sent, or was rejected with another 4xx such as 404, 409 or 429. Nothing changed.
 	SetNotDone SetResult = "not_done"
-	// SetUnknown means that the password may have changed. The response was missing, truncated or inconclusive: 5xx, 408, a
-	// redirect, a proxy's HTML 400 or 403, or an unrecognized 2xx.
+	// SetUnknown means that the password may have changed. The response was missing, truncated or inconclusive: 5xx, 408, a redirect, a
+	// network proxy's HTML page with 400 or 403, or an unrecognized 2xx.
 	SetUnknown SetResult = "unknown"
 )
 
@@ -100,8 +100,8 @@ func notSet(login LoginResult, answer Answer) Setting {
 }
 
 const (
-	// domainChangerPath sets a given password, whereas UserPasswordResetter sets a random one (REST API for Identity Domains, OCI
-	// IAM).
+	// domainChangerPath is the identity domain's resource for setting a given password. The similar UserPasswordResetter would set a random
+	// password (REST API for Identity Domains, OCI IAM).
 	domainChangerPath = "/admin/v1/UserPasswordChanger/"
 	// The schemas of the request bodies. Fusion's schema name predates RFC 7643.
 	fusionUserSchema    = "urn:scim:schemas:core:2.0:User"
@@ -148,7 +148,7 @@ func (c *Client) setInFusion(ctx context.Context, directory Directory, userID st
 	return setting
 }
 
-// setInDomain sets a password with the cached token, or logs in once for a new one.
+// setInDomain sets a password in an identity domain. If the cached token is missing or rejected, it logs in once to get a new token.
 func (c *Client) setInDomain(
 	ctx context.Context, directory Directory, userID, username string, password secret.Value,
 ) Setting {
@@ -224,8 +224,8 @@ func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 
 // setting returns the SetResult of a response, given its outcome from classify.
 //
-// A 4xx status means that nothing changed, with two exceptions. A proxy may replace any response with its own 400 or 403 page, and a
-// 408 may only mean that the response was late. A 401 is trusted even in HTML, because identity domains always send it as HTML.
+// A 4xx status means that the password is unchanged, with two exceptions. A 400 or 403 in HTML may be a network proxy's page that hides the
+// real response. A 408 may only mean that the response was late. A 401 in HTML is trusted, because identity domains always use HTML for it.
 func (r reply) setting(outcome Outcome) SetResult {
 	switch {
 	case outcome == OK, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:

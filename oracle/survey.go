@@ -34,7 +34,7 @@ const (
 	ModuleInError ModuleResult = "error"      // it gave another answer, or none
 )
 
-// A Finding is one module's result. It is stored as JSON. Tag any new field with omitempty; the storage version need not change.
+// A Finding is the result of reading one module. It is stored as JSON. A new field needs omitempty, but no new storage version.
 type Finding struct {
 	Module     Module       `json:"module"`
 	Result     ModuleResult `json:"result"`
@@ -43,7 +43,7 @@ type Finding struct {
 	Detail     string       `json:"detail,omitempty"`      // Oracle's message, truncated and redacted
 }
 
-// Findings is the result of a survey.
+// Findings is the result of Client.Survey: whether the login worked, and which modules the user can read.
 type Findings struct {
 	Login LoginResult
 	// LastUnanswered is set if the login worked at first, but the last request got no response. Every request logs in again, so Oracle
@@ -55,7 +55,7 @@ type Findings struct {
 }
 
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
-// response. Until the login is accepted, it also stops at any failure other than 400 or 404.
+// response. Until a response has shown that the login works, Survey also stops at any failure other than 400 or 404.
 func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []Plan) Findings {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }

@@ -28,9 +28,9 @@ type issuedToken struct {
 	life  time.Duration // 0 if unknown
 }
 
-// tokenFor returns a token, logging in unless another caller just did. On failure, the answer holds the cause.
+// tokenFor returns the directory's OAuth token. It logs in only if no usable token is cached. On failure, the Answer holds the cause.
 //
-// Callers for the same client are serialized, so that they share one login.
+// Calls for the same OAuth client run one at a time, so that concurrent callers share one login.
 func (c *Client) tokenFor(ctx context.Context, directory Directory) (credential, LoginResult, Answer) {
 	done, err := c.tokens.lockFetch(ctx, directory)
 	if err != nil {
@@ -87,13 +87,13 @@ func parseToken(status int, body []byte) (issuedToken, Outcome) {
 	return issuedToken{token: secret.New(token), life: grantedLife(value, token, time.Now())}, OK
 }
 
-// grantedLife returns a token's lifetime from expires_in, or else from its own claims if it is a JWT, or else 0.
+// grantedLife returns a token's lifetime from the response's expires_in, or else from the token's JWT claims. It returns 0 if unknown.
 func grantedLife(answer object, token string, now time.Time) time.Duration {
 	seconds := answer.decimal("expires_in")
 	if seconds <= 0 {
 		_, rest, _ := strings.Cut(token, ".")
 		encoded, _, _ := strings.Cut(rest, ".")
-		payload, _ := base64.RawURLEncoding.DecodeString(encoded) // an opaque token has no claims
+		payload, _ := base64.RawURLEncoding.DecodeString(encoded) // ignore the error: a token that is not a JWT just yields no claims
 		claims := objectFrom(payload)
 		expires := claims.decimal("exp")
 		if expires <= 0 {

@@ -28,8 +28,8 @@ const (
 	maxHeader = 64 << 10
 )
 
-// errTooLate is returned instead of sending a request after its deadline. The lockout guard, which counts logins, assumes that none
-// is sent that late. Without this check, a process that was suspended could send one when it resumes.
+// errTooLate means that a request was not sent because its deadline had passed. That can happen when a suspended process resumes. The
+// lockout guard's count of logins is correct only if no login is sent after its deadline.
 var errTooLate = errors.New("the time limit ended before this request was sent")
 
 // transports caches one http.Transport for each distinct ca_cert.
@@ -66,8 +66,8 @@ func (t *transports) close() {
 	}
 }
 
-// newTransport returns an HTTP/1.1 transport that never reuses a connection. net/http silently repeats a GET if a reused connection
-// breaks before the response, which would be a second, uncounted login.
+// newTransport returns an HTTP/1.1 transport that never reuses a connection. If a reused connection breaks before the response, net/http
+// silently repeats a GET. The repeat would be a second login, which the lockout guard could not count.
 func newTransport(roots *x509.CertPool) *http.Transport {
 	dialer := &net.Dialer{Timeout: dialTimeout}
 	return &http.Transport{
@@ -112,13 +112,13 @@ func (c *deadlineConn) Write(data []byte) (int, error) {
 	return c.Conn.Write(data)
 }
 
-// isOver reports whether the deadline has passed on either clock. The monotonic clock stops while a machine sleeps, and the wall
-// clock can be set back.
+// isOver reports whether the deadline has passed by the monotonic clock or by the wall clock. Both are needed: the monotonic clock stops
+// while a machine sleeps, and the wall clock can be set back.
 func isOver(deadline, now time.Time) bool {
 	return !now.Before(deadline) || !now.Round(0).Before(deadline.Round(0))
 }
 
-// A roundTrip sends the attempts of one request and tracks the progress of the latest.
+// A roundTrip is the http.RoundTripper for one request and its retries. It records how far the latest attempt got.
 type roundTrip struct {
 	next   http.RoundTripper
 	passed atomic.Bool

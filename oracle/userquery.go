@@ -83,7 +83,8 @@ func parseUsers(username string, mustCount bool, list *userList) func(int, []byt
 	}
 }
 
-// isEmptyList reports whether Resources is absent or null, and the count is 0. The count is totalResults, or Fusion's itemsPerPage.
+// isEmptyList reports whether a SCIM response has no Resources (absent or null) and a count of 0. The count is read from totalResults, or
+// from itemsPerPage if totalResults is absent, as in Fusion's responses.
 func isEmptyList(envelope object) bool {
 	if resources, sent := envelope["Resources"]; sent && string(resources) != "null" {
 		return false
@@ -102,7 +103,7 @@ func sameUser(a, b string) bool { return len(a) == len(b) && strings.EqualFold(a
 // plainID matches an ID that is safe as a path segment. Oracle's IDs are 32 hexadecimal digits or a word.
 var plainID = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}$`)
 
-// identifier returns an ID member, or "" if it is unsafe in a path or contains a secret.
+// identifier returns the ID in the named member of o, or "" if the ID is unsafe in a URL path or contains a secret.
 func identifier(o object, name string, auth credential) string {
 	id := o.text(name)
 	if !plainID.MatchString(id) || containsSecret(id, auth) {

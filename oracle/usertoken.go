@@ -26,11 +26,11 @@ const (
 	assertionProof = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer"
 )
 
-// assertionBackdate is subtracted from an assertion's issue time. If our clock runs ahead, the domain would otherwise refuse the
-// assertion as issued in the future.
+// assertionBackdate is subtracted from the issue time of an assertion, the signed JWT in a token request. If our clock runs ahead, the
+// identity domain would otherwise refuse the assertion as issued in the future.
 const assertionBackdate = 30 * time.Second
 
-// A SigningKey signs assertions. Alias is the name under which the identity domain stores the key's certificate.
+// A SigningKey signs the JWTs in a token request. Alias is the name under which the identity domain stores the key's certificate.
 type SigningKey struct {
 	Alias   string
 	Private secret.Value // PKCS #8 in Base64
@@ -75,8 +75,8 @@ const (
 // MayConcernUser reports whether the same request could succeed for another user.
 func (r Refusal) MayConcernUser() bool { return r == AssertionRefused || r == OtherRefusal }
 
-// UserToken requests a token without retries. After a refusal, the Answer contains Oracle's message. If there is neither a token
-// nor a refusal, the request failed for another reason, such as an outage.
+// UserToken requests an access token for a user, without retries. If the identity domain refuses, the Refusal says why and the Answer has
+// Oracle's message. An empty token with NotRefused means that the request failed for another reason, such as an outage.
 func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refusal, Answer) {
 	began := time.Now()
 	user, err := r.assertion(r.Username, began)
@@ -125,7 +125,7 @@ func (c *Client) UserToken(ctx context.Context, r TokenRequest) (UserToken, Refu
 	return UserToken{}, refusal, answer
 }
 
-// clockAdvice returns a sentence if our clock is far enough from the domain's to invalidate assertions.
+// clockAdvice returns advice to correct Vault's clock if it differs enough from the identity domain's clock to cause a refusal, or else "".
 func clockAdvice(ahead time.Duration) string {
 	if ahead.Abs() <= assertionBackdate {
 		return ""
@@ -146,7 +146,8 @@ func parseRetryAfter(value string, serverTime time.Time) time.Duration {
 	return min(max(0, time.Duration(seconds)*time.Second), maxRetryAfter)
 }
 
-// refusalOf classifies an answer without a token. Some domains and gateways refuse without an OAuth error code.
+// refusalOf returns why the identity domain refused a token request, or NotRefused if the request failed in another way. The OAuth error
+// code may be empty, because some domains and gateways omit it.
 func refusalOf(answer Answer, code string) Refusal {
 	switch {
 	case answer.Outcome != Refused && answer.HTTPStatus != http.StatusBadRequest && answer.HTTPStatus != http.StatusForbidden:

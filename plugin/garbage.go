@@ -7,9 +7,9 @@ import (
 	"runtime/metrics"
 )
 
-// The collector runs once garbage exceeds both minGarbage and garbagePercent of the live heap. Go's default of 100 percent would
-// cost 20 MiB more for a mount of 10,000 integrations. Without minGarbage, a small mount would collect so often that it served 5
-// percent fewer reads.
+// These constants tune the garbage collector. It runs once the garbage exceeds both minGarbage bytes and garbagePercent of the live heap.
+// Go's default of 100 percent would cost 20 MiB more for a mount of 10,000 integrations. Without minGarbage, frequent collections would
+// cost a small mount 5 percent of its read throughput.
 const (
 	garbagePercent = 50
 	minGarbage     = 16 << 20

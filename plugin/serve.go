@@ -32,8 +32,8 @@ func Serve(args []string) error {
 	return nil
 }
 
-// lockMemory keeps the process out of swap, unless Vault has disable_mlock set. The SDK would do the same later, but its error says
-// only "cannot allocate memory".
+// lockMemory keeps the process out of swap, unless Vault has disable_mlock set. The SDK would lock the memory later anyway. Locking it here
+// allows a more helpful error than the SDK's "cannot allocate memory".
 func lockMemory() error {
 	if err := pluginutil.OptionallyEnableMlock(); err != nil {
 		return fmt.Errorf("lock the plugin's memory, which Vault asks for: %w: set LimitMEMLOCK=infinity in Vault's systemd unit, "+

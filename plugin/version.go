@@ -17,7 +17,7 @@ const Name = "vault-plugin-secrets-oracle-financials"
 // Set by the linker: -X vault-plugin-secrets-oracle-financials/plugin.version=v1.2.3
 var version, commit, buildTime string
 
-// unreleased is the start of every version before the first tag. Vault requires a semantic version with a leading v.
+// unreleased is the version prefix of builds made before the first Git tag. Vault requires a semantic version with a leading v.
 const unreleased = "v0.1.0-dev"
 
 // dirty is the suffix with which Go marks a build with uncommitted changes.
@@ -61,8 +61,8 @@ func checksumSuffix() string {
 
 func fill(v *backend.Version, info *debug.BuildInfo) {
 	if v.Version == "" && strings.HasPrefix(info.Main.Version, "v") {
-		// Go labels an untagged build v0.0.0-..., which sorts below the v0.1.0-dev of earlier builds. Replace the prefix, because Vault
-		// gives a new mount the highest registered version.
+		// Replace the v0.0.0 that Go gives an untagged build. Vault runs the highest registered version on a new mount, and would otherwise
+		// prefer an earlier build labeled v0.1.0-dev.
 		v.Version = strings.Replace(info.Main.Version, "v0.0.0-", unreleased+".", 1)
 	}
 	for _, setting := range info.Settings {

@@ -3,7 +3,7 @@ package clock
 
 import "time"
 
-// MaxStep is how far the clock may move backward before stored timestamps are distrusted.
+// MaxStep is the largest backward jump of the clock that is tolerated. A stored time that lies further in the future is not trusted.
 const MaxStep = 5 * time.Minute
 
 // Now returns the current time in UTC without a monotonic reading, so that storing it does not change it.

@@ -2,7 +2,7 @@ package generator
 
 import "strings"
 
-// A kind is a character class of password policies.
+// A kind is a class of characters that a password policy can require, such as digits.
 type kind int
 
 const (
@@ -46,7 +46,7 @@ type alphabet [kinds]string
 func (r Rules) alphabet() alphabet {
 	forbidden := r.Forbidden
 	for _, word := range r.words() {
-		if len(word) == 1 { // a one-letter word forbids that letter in both cases
+		if len(word) == 1 { // if a forbidden word is a single letter, exclude that letter in upper and lower case
 			forbidden += word + strings.ToUpper(word)
 		}
 	}

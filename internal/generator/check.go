@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Check validates a password from a Vault password policy. It returns an error only if the password breaks the most lenient
-// interpretation of the rules. The error never quotes the password.
+// Check validates a password from a Vault password policy. Some of Oracle's rules are ambiguous, so Check returns an error only if the
+// password breaks their most lenient interpretation. The error never quotes the password.
 //
 // Check adds only two requirements to the given rules. The password must have Oracle's minimum length. It must also be printable
 // ASCII without spaces, because servers disagree on how to decode other characters in a Basic header. Any further limits on length
@@ -22,12 +22,12 @@ func Check(password secret.Value, rules Rules) error {
 	return nil
 }
 
-// maxChoices limits how many passwords Choose requests. It is high because few may qualify. If repeated characters are forbidden,
-// only one in 230 does (length 24, alphabet of 59). Choose then still succeeds 99.98% of the time.
+// maxChoices limits how many passwords Choose requests. The limit is high because the rules may reject most passwords. For example, only
+// one in 230 passwords has no repeated character (length 24, alphabet of 59). Even then, Choose succeeds 99.98% of the time.
 const maxChoices = 1 << 11
 
-// Choose calls ask, which usually runs a Vault password policy, until a password satisfies the strict interpretation of the rules.
-// If none does, it returns the first password that passed Check. Errors come from ask or Check.
+// Choose calls ask until it gets a password that satisfies even the strictest interpretation of the rules. Usually ask runs a Vault
+// password policy. After maxChoices calls, Choose settles for the first password that passed Check. Errors come from ask or Check.
 func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error) {
 	strict, words := rules.strict(), rules.words()
 	var passable secret.Value
@@ -52,8 +52,8 @@ func Choose(ask func() (secret.Value, error), rules Rules) (secret.Value, error)
 	return passable, nil
 }
 
-// violation describes the first rule that password breaks, such as "is too short", or returns "". Callers pass in r.words(), so that
-// they can compute it once for many passwords.
+// violation describes the first rule that password breaks, such as "is too short", or returns "". The words argument holds the forbidden
+// words from r.words(). It is a parameter so that callers can compute it once for many passwords.
 func (r Rules) violation(password string, words []string) string {
 	if strings.ContainsFunc(password, func(char rune) bool { return char <= ' ' || char > '~' }) {
 		return "has a space or another character that is not printable ASCII"
@@ -147,8 +147,8 @@ func count(password string) tally {
 	return has
 }
 
-// countNew returns the number of characters that the previous password lacks. Under the lenient rules it returns the number of
-// positions that differ, which is never smaller.
+// countNew measures how much password differs from the previous password. It returns the number of distinct characters that are new. If
+// r.lenientCounts is set, it instead returns the number of changed positions, which is at least as large.
 func (r Rules) countNew(password string) int {
 	before := r.Previous.Reveal()
 	if !r.lenientCounts {

@@ -11,12 +11,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// maxTries limits the random candidates drawn for one password. It is high because strict rules reject most candidates. Four in five
-// pass the built-in rules, but only one in 200 has four of each kind in 16 characters. Even at one in 10,000, the chance of reaching
-// the limit is one in 2e11. Reaching it takes about a second for a 64-character password.
+// maxTries limits the random candidates drawn for one password. The limit is high because strict rules reject most candidates. The built-in
+// rules accept 80%, but requiring four characters of each class in a length of 16 leaves 0.5%. Even at 0.01%, the chance that all tries
+// fail is one in 2e11. All tries together take about a second for a 64-character password.
 const maxTries = 1 << 18
 
-// maxStrictTries limits the candidates for a strict interpretation of the rules, before the search tries a more lenient one.
+// maxStrictTries is how many candidates are drawn under a strict interpretation of Oracle's ambiguous rules, before the rules are relaxed.
 const maxStrictTries = maxTries >> 4
 
 // Password generates a password. It fails if the rules contradict each other or the random source fails.
@@ -70,7 +70,8 @@ func (r Rules) find(source io.ByteReader, length int, a alphabet, tries int) (se
 	return secret.Value{}, nil
 }
 
-// maxPicks limits the attempts to draw an unused character. If only one of 88 is unused, the chance of missing it is below 1e-300.
+// maxPicks limits the attempts to draw a character that is not yet in the password. Even if only one of the 88 characters is left, the
+// chance that all attempts fail is below 1e-300.
 const maxPicks = 1 << 16
 
 // next draws the next character of a password. If repeats are forbidden, it skips characters that are already used, because almost

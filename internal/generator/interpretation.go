@@ -9,11 +9,11 @@ import "strings"
 //   - "Unique" may count characters that occur exactly once (1 in "aab"), or distinct characters (2 in "aab").
 //   - The difference from the previous password may count new characters, or changed positions.
 //
-// A generated password satisfies all interpretations if possible, and otherwise the lenient ones. A password from a Vault policy is
-// rejected only if it is invalid under every interpretation. If Oracle then refuses it, the caller draws another.
+// A generated password satisfies all interpretations if possible, and otherwise the lenient ones. A password from a Vault password policy
+// is rejected only if it is invalid under every interpretation. If Oracle refuses a password, the caller generates another.
 
-// interpretations returns the variants of r in the order to try them. The first is strict. The second relaxes MinUnique, MaxRepeated
-// and MinNew. The third also relaxes the character lists.
+// interpretations returns the ways to read the ambiguous rules in r, strictest first. The second variant relaxes MinUnique, MaxRepeated and
+// MinNew. The third also relaxes Allowed, Forbidden and Required. Variants that would change nothing are left out.
 func (r Rules) interpretations() []Rules {
 	strict, lenient := r.strict(), r.lenient()
 	all := []Rules{strict}
@@ -28,8 +28,8 @@ func (r Rules) interpretations() []Rules {
 	return all
 }
 
-// strict returns rules that accept a password only if every interpretation does. As an exception, a comma that would be both
-// required and forbidden is read as a list separator, because no password could satisfy both rules.
+// strict returns r with each ambiguous rule read in its strictest sense. There is one exception: a comma that would be both required and
+// forbidden is read as a list separator, because no password could satisfy both rules.
 func (r Rules) strict() Rules {
 	r.Required = unseparated(r.Required, " ")
 	switch {
@@ -41,7 +41,7 @@ func (r Rules) strict() Rules {
 	return r
 }
 
-// lenient returns rules that reject a password only if every interpretation does.
+// lenient returns r with each ambiguous rule read in its most permissive sense.
 func (r Rules) lenient() Rules {
 	r.Required = unseparated(unseparated(r.Required, " "), ",")
 	r.Forbidden = unseparated(r.Forbidden, ",")

@@ -14,7 +14,7 @@ const (
 	InUse             Code = "in_use"              // another entry refers to this one
 	UserTaken         Code = "user_taken"          // another integration has this user
 	ReplacesUser      Code = "replaces_user"       // the write would delete a secret, and was not confirmed
-	SecretRequired    Code = "secret_required"     // a secret must be sent again with a new address, user or authority
+	SecretRequired    Code = "secret_required"     // a write that changes the URL, user or CA certificate must resend the secret
 	HostNotAllowed    Code = "host_not_allowed"    // allowed_hosts excludes the host
 	NotPermitted      Code = "not_permitted"       // a directory's or signer's allowlist excludes the integration
 	CASMismatch       Code = "cas_mismatch"        // cas is not the current version

@@ -48,7 +48,7 @@ func UnknownSigner(name string) error { return unknown("signer", "signers", name
 // UnknownPolicy returns the NotFound error for a policy.
 func UnknownPolicy(name string) error { return unknown("policy", "policies", name) }
 
-// UnknownMove returns the NotFound error for a move, which is an approval of a pod's new URL or CA.
+// UnknownMove returns the NotFound error for a move: an administrator's permission to change a pod's URL or CA certificate.
 func UnknownMove(name string) error { return unknown("move", "moves", name) }
 
 func unknown(what, listed, name string) error {
