@@ -17,7 +17,8 @@ import (
 
 // Engine is the part of the engine's API that the daemon uses.
 type Engine interface {
-	// Report returns one page of a mount's changes since the given revision. An empty revision requests the full report.
+	// Report returns one page of a mount's statuses that changed after the revision "since", or of all statuses if "since" is empty. The
+	// page starts after the integration named by "after".
 	Report(ctx context.Context, mount, since, after string) (estate.Report, error)
 	Sweep(ctx context.Context, mount string, request engine.SweepRequest) (estate.Progress, error)
 	History(ctx context.Context, mount, name string) ([]estate.Event, error)
@@ -81,8 +82,8 @@ func (a *Agent) History(ctx context.Context, mount, name string) ([]estate.Event
 	return a.current().link.Engine.History(ctx, mount, name)
 }
 
-// Healthy reports whether the main loop is running. It ignores outages of Vault and Oracle, because a failed health check would
-// restart the agent just when it has to report the outage.
+// Healthy reports whether the main loop is running. It ignores outages of Vault and Oracle. Otherwise a supervisor such as Kubernetes would
+// restart the agent just when the agent has to report the outage.
 func (a *Agent) Healthy() bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()

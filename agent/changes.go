@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// change is a log entry about a change of a mount.
+// change is a log entry that describes how a mount's state changed between two polls.
 type change struct {
 	level   hclog.Level
 	message string
@@ -51,7 +51,7 @@ func changes(before, after mountState) []change {
 	return entries
 }
 
-// formatCounts lists the non-zero counts, worst state first. States from a newer engine come last.
+// formatCounts formats the non-zero counts as "state=n", worst state first. States that only a newer engine knows come last.
 func formatCounts(counts map[account.State]int) string {
 	var words []string
 	states := account.States()

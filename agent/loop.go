@@ -31,7 +31,7 @@ func start(ctx context.Context, work *sync.WaitGroup, run func(context.Context))
 	return stop
 }
 
-// serve polls the mounts until a reload replaces g, then cancels the polls that are still running.
+// serve polls the mounts at every interval until ctx ends or a reload replaces the configuration g. It then cancels running polls.
 func (a *Agent) serve(ctx context.Context, g *generation, work *sync.WaitGroup) {
 	ctx, end := context.WithCancel(ctx)
 	defer end()

@@ -14,7 +14,7 @@ import (
 type mountState struct {
 	mount estate.Mount
 	fault engine.Kind // why the last poll failed, or empty
-	sweep engine.Kind // why the sweep could not be started, in the last poll that read a report; empty if it was started
+	sweep engine.Kind // why the sweep failed to start, or empty; updated only by polls that read a report
 	busy  bool        // a poll is running
 }
 

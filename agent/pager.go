@@ -21,7 +21,7 @@ func (p pager) next() (since, after string) {
 	return p.since, after
 }
 
-// with adds a page and reports whether it was the last one.
+// with returns a copy of p with the page added, and reports whether the report is complete.
 //
 // If the engine no longer knows the revision p.since, it answers with a full report. If that happens after the first page, the pages
 // so far are discarded and the report is read again from the start.

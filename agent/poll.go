@@ -41,7 +41,7 @@ func (a *Agent) poll(ctx context.Context, g *generation, slots chan struct{}, t 
 
 	result := fetchWithRetry(ctx, g.link, t)
 	if ctx.Err() != nil {
-		return // a cancelled poll says nothing about the mount
+		return // the poll was cancelled, so do not record its error as a fault of the mount
 	}
 	a.record(g, t.mount, result)
 }
@@ -117,7 +117,7 @@ func (a *Agent) record(g *generation, mount string, result pollResult) {
 	}
 }
 
-// apply stores the result of a poll and returns the changes. It does nothing if a reload has replaced g.
+// apply stores the result of a poll and returns the changes to log. It does nothing if a reload has replaced the configuration g.
 func (a *Agent) apply(g *generation, mount string, result pollResult) []change {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// generation is one loaded configuration with its connection.
+// generation is one loaded configuration with its connection to Vault. Each successful reload starts a new generation.
 type generation struct {
 	config    config.Config
 	certStamp string // sizes and modification times of the TLS files when the connection was made
@@ -79,7 +79,7 @@ func (a *Agent) open(before *generation) (*generation, error) {
 	return opened, nil
 }
 
-// adopt makes loaded the active generation.
+// adopt activates the loaded configuration. It discards the cached data of all mounts if Vault's address or namespace has changed.
 func (a *Agent) adopt(loaded *generation) {
 	a.mu.Lock()
 	defer a.mu.Unlock()

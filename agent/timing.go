@@ -8,10 +8,10 @@ const (
 	healthyTicks = 3
 	healthyGrace = 30 * time.Second
 
-	// jitter is the fraction of an interval over which the ticks of different agents are spread.
+	// jitter is the largest random shift of an agent's polling times, as a fraction of the interval.
 	jitter = 0.1
 
-	// shortestInterval equals config.MinInterval and prevents a busy loop.
+	// shortestInterval is a lower bound on the polling interval that prevents a busy loop. It equals config.MinInterval.
 	shortestInterval = time.Second
 )
 

@@ -40,7 +40,7 @@ func (v Vault) faults() []Fault {
 	return append(faults, v.Auth.faults()...)
 }
 
-// faults reports required keys that are missing, and keys that belong to another method.
+// faults returns the errors in vault.auth, such as missing keys and keys that belong to another auth method.
 func (a Auth) faults() []Fault {
 	const section = "vault.auth"
 	present := a.presentKeys()
@@ -159,7 +159,7 @@ func addressProblem(text string, socketSchemes ...string) string {
 	return ""
 }
 
-// oneOf returns the message for a word that is not in list, with a suggestion if one is close.
+// oneOf returns the error text "must be a, b or c" for a word that is not in list. If the word looks like a typo, it adds a suggestion.
 func oneOf[T ~string](word T, list []T) string {
 	texts := make([]string, len(list))
 	for i, item := range list {

@@ -12,7 +12,7 @@ type Config struct {
 	Mounts []string `yaml:"mounts"`
 	// Interval is the time between two polls of a mount, at least MinInterval.
 	Interval time.Duration `yaml:"interval"`
-	// Listen is the HTTP address as host:port. See also Serves.
+	// Listen is the address of the agent's HTTP server, as host:port. An empty value or ListenNone disables the server.
 	Listen        string     `yaml:"listen"`
 	ExternalURL   string     `yaml:"external_url"`    // optional public URL of the status page, for links in notifications
 	WebConfigFile string     `yaml:"web_config_file"` // optional TLS and password settings, as for Prometheus exporters
@@ -47,7 +47,7 @@ type Auth struct {
 	JWTFile         string `yaml:"jwt_file"` // defaults to PodToken for the method kubernetes
 	ClientCert      string `yaml:"client_cert"`
 	ClientKey       string `yaml:"client_key"`
-	CertName        string `yaml:"cert_name"` // if empty, Vault uses any matching role
+	CertName        string `yaml:"cert_name"` // role of the cert auth method; if empty, Vault uses any matching role
 }
 
 // ListenNone is the value of Config.Listen that disables HTTP.

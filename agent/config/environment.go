@@ -74,7 +74,7 @@ func (c *Config) readEnvironment(environ func(string) string) []Fault {
 	return faults
 }
 
-// normalize converts values to their canonical spelling. It is idempotent and does not modify slices shared with other copies.
+// normalize converts values to their canonical spelling. It is idempotent. It clones slices first, because copies of c share them.
 func (c *Config) normalize() {
 	c.Mounts = slices.Clone(c.Mounts)
 	for i, mount := range c.Mounts {

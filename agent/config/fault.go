@@ -31,7 +31,7 @@ func (f Fault) String() string {
 	return strings.Join(present, ": ")
 }
 
-// line returns the fault's line number. Faults outside the file get a large number, so that they sort last.
+// line returns the fault's line number. For a fault without a line number it returns a large value, so that the fault sorts last.
 func (f Fault) line() int {
 	n, err := strconv.Atoi(f.Place[strings.LastIndex(f.Place, ":")+1:])
 	if err != nil {
@@ -107,8 +107,8 @@ func under(key, section string) bool {
 	return found && section != "" && (rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// independentFaults filters the second list, dropping faults that only follow from a fault in the first list. For example, a key
-// that could not be parsed is not also reported as missing.
+// independentFaults returns the second list without the faults that are side effects of a fault in the first list. For example, a key that
+// could not be parsed is not also reported as missing.
 func independentFaults(first, second []Fault) []Fault {
 	return slices.DeleteFunc(second, func(fault Fault) bool {
 		return slices.ContainsFunc(first, func(known Fault) bool {

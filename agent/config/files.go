@@ -52,7 +52,7 @@ func trimLines(raw []byte) string {
 	return strings.TrimSpace(strings.Join(lines, "\n"))
 }
 
-// ReadPEM returns a file of certificates or keys in the form that encoding/pem reads.
+// ReadPEM reads a file of certificates or keys. It repairs the text encoding and white space, so that encoding/pem can parse the result.
 func ReadPEM(path string) ([]byte, error) {
 	raw, err := os.ReadFile(path) //nolint:gosec // the operator names the file
 	return pemText(raw), err

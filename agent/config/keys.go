@@ -40,7 +40,7 @@ func join(section, key string) string {
 // keyText matches unknown keys that are safe to quote in an error. Other text may be a misplaced secret.
 var keyText = regexp.MustCompile(`^[A-Za-z][A-Za-z_-]{0,29}$`)
 
-// unknown reports an unknown key, with a suggestion if possible.
+// unknown records a fault for an unknown key. If possible, the fault suggests the correct spelling or section.
 func (t *tree) unknown(section string, name *yaml.Node, of reflect.Type) {
 	if !keyText.MatchString(name.Value) {
 		t.fault(name, section, "unknown key: the valid keys here are %s", strings.Join(keysOf(of), ", "))
@@ -118,7 +118,8 @@ func findSection(key string, section reflect.Type, path string) string {
 	return ""
 }
 
-// nearest returns the candidate that is closest to word, or "". A match may differ by one edit per three letters, and two at most.
+// nearest returns the candidate that is most similar to word, or "" if none is similar enough. It allows one edit for every three letters
+// of word, up to two edits.
 func nearest(word string, of []string) string {
 	best, least := "", min(2, len(word)/3)+1
 	for _, candidate := range of {

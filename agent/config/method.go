@@ -18,7 +18,7 @@ func Methods() []Method {
 	return []Method{MethodToken, MethodTokenFile, MethodAppRole, MethodKubernetes, MethodJWT, MethodCert}
 }
 
-// PodToken is where Kubernetes puts the token of a pod's service account.
+// PodToken is the file in which Kubernetes provides a container's service account token.
 const PodToken = "/var/run/secrets/kubernetes.io/serviceaccount/token" //nolint:gosec // a path, not a token
 
 // allowedKeys returns the keys of vault.auth that the method accepts, except "method".

@@ -38,8 +38,8 @@ func (c *Config) paths() []namedPath {
 	return paths
 }
 
-// isFile reports whether text starts with "/", "./" or "../" and has no control characters. This catches a secret that was pasted
-// in place of a path, before an error from os.Open can quote it.
+// isFile reports whether text looks like a path: it starts with "/", "./" or "../" and has no control characters. This rejects a secret
+// that was pasted in place of a path. An error from os.Open would otherwise reveal the secret.
 func isFile(text string) bool {
 	begins := strings.HasPrefix(text, "/") || strings.HasPrefix(text, "./") || strings.HasPrefix(text, "../")
 	return begins && !strings.ContainsFunc(text, func(r rune) bool { return r < ' ' || r == 0x7f })

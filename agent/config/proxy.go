@@ -17,7 +17,7 @@ type ProxyLogin string
 // The values of ProxyLogin.
 const (
 	LoginNone      ProxyLogin = ""          // clients need no login
-	LoginConnector ProxyLogin = "connector" // clients send the user name and password from connector/NAME
+	LoginConnector ProxyLogin = "connector" // clients send the user name and password from the engine's path connector/NAME
 )
 
 // DefaultProxyListen is the default address of a proxy.
@@ -32,7 +32,7 @@ type Proxy struct {
 	WebConfigFile string     `yaml:"web_config_file"`
 	ServerCACert  string     `yaml:"server_ca_cert"` // file with additional CA certificates for the Oracle server
 	PublicURL     string     `yaml:"public_url"`     // base URL for links in responses; defaults to the request's host
-	MaxInFlight   int        `yaml:"max_in_flight"`  // 0 selects the default of package client
+	MaxInFlight   int        `yaml:"max_in_flight"`  // limit on concurrent requests to Oracle; 0 selects package client's default
 }
 
 const maxInFlight = 256

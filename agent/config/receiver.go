@@ -11,11 +11,11 @@ type ReceiverType string
 
 // The supported receiver types.
 const (
-	ReceiverWebhook      ReceiverType = "webhook" // CloudEvents, signed as Standard Webhooks
+	ReceiverWebhook      ReceiverType = "webhook" // posts CloudEvents, signed according to the Standard Webhooks specification
 	ReceiverSlack        ReceiverType = "slack"
 	ReceiverTeams        ReceiverType = "teams"        // the webhook of a Teams workflow
-	ReceiverPagerDuty    ReceiverType = "pagerduty"    // Events v2
-	ReceiverAlertmanager ReceiverType = "alertmanager" // API v2
+	ReceiverPagerDuty    ReceiverType = "pagerduty"    // uses PagerDuty's Events API v2
+	ReceiverAlertmanager ReceiverType = "alertmanager" // uses Alertmanager's API v2
 )
 
 // ReceiverTypes lists every type.
@@ -23,7 +23,7 @@ func ReceiverTypes() []ReceiverType {
 	return []ReceiverType{ReceiverWebhook, ReceiverSlack, ReceiverTeams, ReceiverPagerDuty, ReceiverAlertmanager}
 }
 
-// PagerDutyURL is the default endpoint for PagerDuty events. Other regions have their own.
+// PagerDutyURL is the default endpoint for PagerDuty events. Accounts in other PagerDuty regions need a different URL.
 const PagerDutyURL = "https://events.pagerduty.com/v2/enqueue"
 
 // MinRepeat is the shortest non-zero repeat interval.
@@ -38,7 +38,7 @@ func Severities() []account.Severity {
 type Receiver struct {
 	Name string       `yaml:"name"` // unique; identifies the receiver in metrics and in state_dir
 	Type ReceiverType `yaml:"type"`
-	// URL must not contain credentials; use URLFile for those. For PagerDuty it defaults to PagerDutyURL.
+	// URL is the receiver's address, by default PagerDutyURL for PagerDuty. An address that contains a secret belongs in URLFile.
 	URL            string `yaml:"url"`
 	URLFile        string `yaml:"url_file"`
 	SecretFile     string `yaml:"secret_file"`      // the signing secret of a webhook

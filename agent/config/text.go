@@ -44,8 +44,8 @@ func unmarkedUTF16(raw []byte) (order unicode.Endianness, wide bool) {
 	return order, false
 }
 
-// plainText decodes a configuration file, or returns a fault if it is not text. It replaces no-break spaces, which are invisible
-// and often copied from web pages.
+// plainText converts a configuration file to UTF-8, or returns a fault if the file is not text. It turns no-break spaces into ordinary
+// spaces, because they look the same and are often copied from web pages.
 func plainText(file string, raw []byte) (text []byte, problem []Fault) {
 	text = bytes.ReplaceAll(Text(raw), []byte("\u00A0"), []byte(" "))
 	line := 0

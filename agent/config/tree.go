@@ -37,7 +37,7 @@ func (t *tree) fault(node *yaml.Node, key, format string, args ...any) {
 	t.faults = append(t.faults, Fault{Place: place, Key: key, Text: fmt.Sprintf(format, args...)})
 }
 
-// rejectIndirection reports anchors, aliases and tags, which hide the real value of a key.
+// rejectIndirection records a fault for each YAML anchor, alias and tag, because they hide a key's real value from the reader.
 func (t *tree) rejectIndirection(node *yaml.Node) {
 	switch {
 	case node.Kind == yaml.AliasNode, node.Anchor != "":

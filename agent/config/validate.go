@@ -76,8 +76,8 @@ func (c Config) fileProblem(key, path string) string {
 // maxFile limits the bytes that are read from a file. It is larger than any CA bundle.
 const maxFile = 4 << 20
 
-// readRegular returns the content of a file, or a description of the problem. It skips pipes and other special files and returns
-// zero values for them, because reading would consume their content.
+// readRegular returns the content of a file, or a description of the problem. For a pipe or another special file it returns nil and "",
+// because reading would consume the content.
 func readRegular(path string) (content []byte, problem string) {
 	info, err := os.Stat(path)
 	switch {

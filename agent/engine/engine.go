@@ -14,16 +14,16 @@ import (
 )
 
 const (
-	// requestTimeout is the engine's limit of 45 seconds, plus a margin for Vault and the network. A shorter timeout could lose the
-	// result of a rotation.
+	// requestTimeout covers the 45 seconds that the engine may spend on a request, plus a margin for Vault and the network. With a shorter
+	// timeout, the agent could give up before it receives the result of a rotation.
 	requestTimeout = 55 * time.Second
-	// maxWait is the largest wait that the sweep path accepts.
+	// maxWait is the largest value that the engine accepts for the "wait" parameter of a sweep.
 	maxWait = 10 * time.Second
 )
 
 var namePattern = regexp.MustCompile(`^\w[\w.-]*$`)
 
-// Vault is the session that carries the requests.
+// Vault is the login session through which an Engine sends its requests.
 type Vault interface {
 	// Client returns a client with the current token, or an error if the session is not logged in.
 	Client() (*api.Client, error)
@@ -47,7 +47,7 @@ type SweepRequest struct {
 	Limit  int           // the maximum number of integrations, or 0 for no limit
 }
 
-// Sweep starts the work that is due or joins a running sweep, and returns its progress.
+// Sweep starts the due checks and rotations, unless a sweep is already running. It returns the progress of the new or running sweep.
 func (e *Engine) Sweep(ctx context.Context, mount string, request SweepRequest) (estate.Progress, error) {
 	var data json.RawMessage
 	_, err := e.Write(ctx, mount, "sweep", Fields{
@@ -104,8 +104,8 @@ func (e *Engine) Rotate(ctx context.Context, mount, name string) (estate.Status,
 	return e.writeForStatus(ctx, mount, "rotate", name)
 }
 
-// writeForStatus writes to path/name and returns the status in the response. It sends no fields, because the agent's Vault policy
-// forbids the "force" parameter.
+// writeForStatus writes to path/name and returns the status in the response. It sends an empty body, because the agent's Vault policy
+// rejects requests that contain the "force" parameter.
 func (e *Engine) writeForStatus(ctx context.Context, mount, path, name string) (estate.Status, []string, error) {
 	req, err := integrationRequest(mount, path, "update", name)
 	if err != nil {

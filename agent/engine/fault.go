@@ -23,9 +23,9 @@ const (
 	Unreachable Kind = "unreachable"
 	// Sealed means that Vault is sealed.
 	Sealed Kind = "sealed"
-	// Standby means that a standby node cannot reach the active node.
+	// Standby means that the request went to a standby node of Vault that cannot reach the active node.
 	Standby Kind = "standby"
-	// Denied means that the token is missing or invalid, or lacks the permission.
+	// Denied means that the Vault token is missing or invalid, or lacks the permission for the request.
 	Denied Kind = "denied"
 	// NotFound means that the mount or the entry does not exist.
 	NotFound Kind = "not_found"
@@ -59,7 +59,7 @@ type call struct {
 	mount      string
 	path       string // relative to the mount, such as check/gl-prod
 	capability string // as in a Vault policy, such as read or update
-	name       string // the name of the entry, or empty if the path has none
+	name       string // name of the integration or other entry in path, such as gl-prod; may be empty
 }
 
 func (c call) fullPath() string { return c.mount + "/" + c.path }
@@ -142,7 +142,7 @@ func (c call) policy() string {
 	return "deploy/policies/operator.hcl"
 }
 
-// firstSegment returns the path without the entry's name.
+// firstSegment returns the path up to its first slash, such as "check" for "check/gl-prod".
 func (c call) firstSegment() string {
 	head, _, _ := strings.Cut(c.path, "/")
 	return head

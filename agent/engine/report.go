@@ -17,7 +17,8 @@ import (
 // PageSize is the largest number of statuses in a page of the report. It is the engine's default, and yields about 1 MB.
 const PageSize = 500
 
-// smallestPage is the page size at which Report stops retrying. A page this small cannot be too large for Vault's audit log.
+// smallestPage is the smallest page size that Report tries. Vault fails a request whose response is too large for its audit log, so Report
+// retries with smaller pages. A page of this size always fits, so a failure must have another cause.
 const smallestPage = 4
 
 // IsLast reports whether page is the last page of a report.

@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Fields is the body of a write. A secret.Value is revealed only when the request is sent. In a patch, nil resets a field.
+// Fields is the body of a write or patch. A secret.Value is converted to plain text only for sending. In a patch, nil resets a field.
 type Fields map[string]any
 
 // Client returns the session's Vault client, for requests to other secrets engines.
@@ -79,7 +79,8 @@ func (e *Engine) change(ctx context.Context, mount, path, capability string, fie
 	return warnings, req.decode(data, out)
 }
 
-// ValidName reports whether name can be the name of an entry. Names become part of a path, so "../creds/x" must not pass.
+// ValidName reports whether name is valid for an integration or another entry of the engine. Names become part of a Vault path, so a name
+// such as "../creds/x" is invalid.
 func ValidName(name string) bool { return namePattern.MatchString(name) }
 
 func newRequest(mount, path, capability string) (call, error) {
@@ -170,7 +171,7 @@ func (e *Engine) failed(client *api.Client, req call, err error) *Fault {
 		e.vault.Rejected()
 	}
 	if token := client.Token(); token != "" {
-		// Vault never echoes a token, but a proxy in front of it may.
+		// Redact the Vault token. Vault never includes it in an error, but a network proxy in front of Vault may.
 		fault.Text = strings.ReplaceAll(fault.Text, token, "[redacted]")
 	}
 	return fault

@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// approleLogin logs in with a role ID and a secret ID. A wrapped secret ID can be unwrapped only once, so it is cached until the
-// file holds another wrapping token.
+// approleLogin logs in with a role ID and a secret ID. The secret ID's file may hold a single-use wrapping token, which Vault exchanges for
+// the secret ID. In that case the secret ID is cached until the file holds a new wrapping token.
 type approleLogin struct {
 	mount string
 	auth  config.Auth
@@ -55,7 +55,7 @@ func (a *approleLogin) secretID(ctx context.Context, client *api.Client) (secret
 	if read.Equal(a.wrapping) {
 		return a.unwrapped, nil
 	}
-	// Unwrapping leaves the wrapping token set on a client that had no token, so clear it afterwards.
+	// UnwrapWithContext stores the wrapping token in a client that has no token. Remove it again afterwards.
 	defer client.ClearToken()
 	response, err := client.Logical().UnwrapWithContext(ctx, read.Reveal())
 	if err != nil {

@@ -8,11 +8,11 @@ const (
 	firstWait = time.Second
 	// maxWait caps the delay while Vault is unavailable, so that a recovery is noticed within one default polling interval.
 	maxWait = time.Minute
-	// firstRefusedWait and maxRefusedWait bound the delay after a refused login. Long delays are harmless, because a changed credential
-	// file ends the wait. Refusals that can lock an AppRole role use the delays in refusals.go instead.
+	// firstRefusedWait and maxRefusedWait bound the delay after a refused login. Long delays are harmless, because the agent retries as
+	// soon as a login file changes. If repeated refusals could lock an AppRole role, the delays in refusals.go apply instead.
 	firstRefusedWait = 2 * time.Minute
 	maxRefusedWait   = 10 * time.Minute
-	// jitter is the random fraction of a delay. It keeps agents from retrying at the same time.
+	// jitter is the largest fraction by which a delay is randomly changed. It keeps agents from retrying at the same time.
 	jitter = 0.25
 	// minTokenLife keeps a very short TTL from causing a login every second. If a token lasts less than minTokenLife, the agent backs
 	// off before it logs in again.

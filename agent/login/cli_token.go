@@ -19,15 +19,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// cliToken finds the token that the vault command would use: VAULT_TOKEN, then the token helper named in ~/.vault, then
-// ~/.vault-token. If there is none, requests are sent without a token, and a Vault Agent or Vault Proxy may add its own.
+// cliToken finds the token that the vault command would use: VAULT_TOKEN, then the token helper named in ~/.vault, then ~/.vault-token. If
+// it finds no token, requests are still sent, because a Vault Agent or Vault Proxy may add a token to them.
 type cliToken struct {
 	command   string // "vault" or "bao", for messages
 	variable  string // "VAULT_TOKEN" or "BAO_TOKEN", for messages
 	fromEnv   secret.Value
 	helper    string // path of the token helper
 	file      string // path of ~/.vault-token, or empty without a home directory
-	badConfig bool   // ~/.vault is invalid, so a token helper may have been missed
+	badConfig bool   // ~/.vault is invalid, so it is unknown whether it names a token helper
 }
 
 // tokenMethod returns the method that uses the token of the vault or bao command.
@@ -81,7 +81,7 @@ func (c *cliToken) read(ctx context.Context) (secret.Value, error) {
 // runHelper gets the token from the token helper. Errors omit the helper's stderr, which may contain a secret.
 func (c *cliToken) runHelper(ctx context.Context) (secret.Value, error) {
 	helper := exec.CommandContext(ctx, c.helper, "get") //nolint:gosec // the user configured this program
-	helper.WaitDelay = time.Second                      // a child process may keep stdout open
+	helper.WaitDelay = time.Second                      // do not hang if a child of the helper keeps stdout open
 	output, err := helper.Output()
 	if err != nil {
 		return secret.Value{}, &Failure{Reason: Unready, cause: err, Text: fmt.Sprintf("cannot log in: the token helper %s failed (%s): "+

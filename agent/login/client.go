@@ -74,7 +74,7 @@ func wrapped(transport http.RoundTripper, wrap func(http.RoundTripper) http.Roun
 	return wrap(transport)
 }
 
-// certificateLoader returns a callback that reads the client certificate at every handshake, because it may have been replaced.
+// certificateLoader returns a callback that rereads the client certificate at every TLS handshake, to pick up replaced files.
 func certificateLoader(certificate, key string) func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 	return func(*tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		pair, err := config.ReadKeyPair(certificate, key)

@@ -25,7 +25,7 @@ const (
 	Unreachable Reason = "unreachable"
 	// Sealed means that Vault is sealed.
 	Sealed Reason = "sealed"
-	// Standby means that the node is a standby and cannot reach an active node.
+	// Standby means that the request went to a standby node of Vault that cannot reach the active node.
 	Standby Reason = "standby"
 	// Refused means that Vault rejected the credentials.
 	Refused Reason = "refused"
@@ -56,7 +56,7 @@ const (
 	statusPerformanceStandby = 473
 )
 
-// Unavailable returns a Failure if err shows that Vault is unavailable, or nil if err concerns only one request.
+// Unavailable returns a Failure if err shows that Vault as a whole is unavailable, for example sealed. Otherwise it returns nil.
 func Unavailable(err error) *Failure {
 	var response *api.ResponseError
 	switch {
@@ -70,8 +70,8 @@ func Unavailable(err error) *Failure {
 	return nil
 }
 
-// isBareDenial reports whether the response is only "permission denied". Vault answers a login that way, without checking the
-// secret ID, if the role is locked or the auth method is not mounted.
+// isBareDenial reports whether the response is a 403 that says only "permission denied". Vault answers an AppRole login that way if the
+// role is locked or the auth method is not mounted. In both cases Vault has not checked the secret ID.
 func isBareDenial(response *api.ResponseError) bool {
 	return response != nil && response.StatusCode == http.StatusForbidden && ResponseText(response) == "permission denied"
 }
@@ -92,7 +92,7 @@ func isTransport(err error) bool {
 		errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded)
 }
 
-// NotVault is the message for a response that cannot come from Vault.
+// NotVault is the error text for a response that evidently came from a server other than Vault.
 const NotVault = "the server that answered is not Vault: check vault.address (or VAULT_ADDR), including http or https, and any proxy in front of Vault"
 
 // responseFailure returns a Failure if an error response shows that Vault is unavailable, and nil otherwise.
@@ -119,7 +119,7 @@ func responseFailure(response *api.ResponseError) *Failure {
 	return nil
 }
 
-// isStandby reports whether a response comes from a standby node. The messages are those of Vault 1.21.
+// isStandby reports whether a response comes from a standby node of Vault. It matches the error texts of Vault 1.21.
 func isStandby(status int, message string) bool {
 	return status == statusDRSecondary || status == statusPerformanceStandby ||
 		strings.Contains(message, "Vault is in standby mode") || strings.Contains(message, "active cluster node not found")
@@ -162,7 +162,7 @@ func ResponseText(response *api.ResponseError) string {
 	}
 	var messages []string
 	for line := range strings.Lines(strings.Join(response.Errors, "\n")) {
-		// Several errors come as a list under a heading, "2 errors occurred:".
+		// Vault formats several errors as a bulleted list under a heading such as "2 errors occurred:". Drop bullets and heading.
 		line = strings.TrimPrefix(strings.TrimSpace(line), "* ")
 		if line != "" && !strings.HasSuffix(line, "occurred:") {
 			messages = append(messages, line)

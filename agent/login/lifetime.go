@@ -19,15 +19,16 @@ const (
 	renewFrom, renewTo = 0.5, 2.0 / 3
 	// A new login costs more than a renewal, so it is put off until closer to the expiry.
 	logInFrom, logInTo = 0.8, 0.9
-	// If another program such as Vault Agent renews the token, only a lookup reveals the new expiry time. Repeating the lookup whenever
-	// half of the remaining TTL has passed finds that time before monitoring reports the token as about to expire.
+	// If another program such as Vault Agent renews the token, the agent must look the token up to learn its new expiry time. The agent
+	// does so whenever half of the remaining TTL has passed, so that monitoring does not alert on an outdated expiry time.
 	lookupAt = 0.5
 )
 
-// minRenewalRatio detects a token near its max TTL. Renewals stop once Vault grants less than this fraction of the original TTL.
+// minRenewalRatio is the fraction of the original TTL that a renewal must grant. A shorter grant means that the token is near its max TTL,
+// so the agent stops renewing it.
 const minRenewalRatio = 0.5
 
-// next returns the token's next step and when it is due. The random argument, from 0 to 1, spreads the load of many agents.
+// next returns the next action for the token, and when it is due. The random argument, from 0 to 1, varies that time between agents.
 func (t token) next(now time.Time, m method, random float64) (step, time.Time) {
 	left := t.expiry.Sub(now)
 	part := func(from, to float64) time.Time {
@@ -59,7 +60,8 @@ func (t token) renewed(now time.Time, seconds int) token {
 	return t
 }
 
-// withTTL returns the token with the TTL from a lookup. It ignores 0, which can mean either no expiry or under a second left.
+// withTTL returns the token with its expiry updated from a lookup. It ignores a TTL of 0, which is ambiguous: the token either never
+// expires or has less than a second left.
 func (t token) withTTL(now time.Time, seconds int) token {
 	if seconds > 0 {
 		t.expiry, t.expires = expiryAfter(now, seconds)

@@ -17,7 +17,7 @@ import (
 type method struct {
 	api.AuthMethod
 	name config.Method
-	// files lists the credential files. A refused login is retried as soon as a file changes.
+	// files lists the files that the method reads to log in. A refused login is retried as soon as one of the files changes.
 	files []string
 	// external means that the token was supplied to the agent, so the agent cannot log in to get a new token.
 	external bool

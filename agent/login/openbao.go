@@ -21,8 +21,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// useOpenBao reports whether to read the BAO_ environment variables instead of the VAULT_ variables. The two sets are never mixed,
-// because they may describe different servers. The returned note explains the choice in login errors. It is empty if no OpenBao
+// useOpenBao reports whether to read the BAO_ environment variables instead of the VAULT_ variables. The two sets are never mixed, because
+// they may describe different servers. The note explains the choice and is appended to login errors. The note is empty if no OpenBao
 // address or token is set.
 func useOpenBao(address string) (use bool, note string) {
 	server, agent := os.Getenv("BAO_ADDR"), os.Getenv("BAO_AGENT_ADDR")
@@ -30,7 +30,7 @@ func useOpenBao(address string) (use bool, note string) {
 		return false, ""
 	}
 	const ignored = "the BAO_ variables are ignored, because "
-	// Do not match every VAULT_ variable: Kubernetes sets VAULT_PORT and similar variables for any service named vault.
+	// Only these VAULT_ variables count, because Kubernetes sets others, such as VAULT_PORT, for any service named vault.
 	for _, name := range []string{
 		api.EnvVaultAddress, api.EnvVaultAgentAddr, api.EnvVaultToken, api.EnvVaultNamespace, api.EnvVaultHeaders, "VAULT_CONFIG_PATH",
 		api.EnvVaultCACert, api.EnvVaultCACertBytes, api.EnvVaultCAPath, api.EnvVaultClientCert, api.EnvVaultClientKey,

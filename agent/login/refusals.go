@@ -23,7 +23,8 @@ const (
 const (
 	// resetDelay is the wait after which Vault has reset its count of failed logins. The extra minute allows for clock differences.
 	resetDelay = lockoutReset + time.Minute
-	// maxRefusals is how many secret IDs the agent tries in a row. It is below lockoutThreshold, to leave attempts for other clients.
+	// maxRefusals is the number of consecutive refused logins after which the agent waits for resetDelay. It is below lockoutThreshold, to
+	// leave attempts for other clients of the role.
 	maxRefusals = 3
 	// sameSecretDelay is the wait before a refused secret ID is sent again. It lets up to four agents share an outdated secret ID
 	// without locking their role. Each agent is refused at most once per sameSecretDelay, which is four times resetDelay. However the
@@ -46,10 +47,10 @@ func (r refusals) with(now time.Time, hash string) refusals {
 	return refusals{InARow: r.InARow + 1, Last: now, Hash: hash}
 }
 
-// next returns the earliest time for a login with the credentials that have this hash.
+// next returns the earliest time at which the agent may log in again. The hash identifies the credentials that it would send.
 func (r refusals) next(now time.Time, hash string) time.Time {
 	switch {
-	case r.InARow == 0, r.Last.After(now): // a time in the future means that the clock was set back
+	case r.InARow == 0, r.Last.After(now): // ignore a refusal dated in the future: the clock was set back
 		return now
 	case r.Hash == hash:
 		return r.Last.Add(sameSecretDelay)
@@ -59,7 +60,7 @@ func (r refusals) next(now time.Time, hash string) time.Time {
 	return now
 }
 
-// shortHash returns two bytes of a hash: enough to notice a new secret, but too few to identify it.
+// shortHash returns the first two bytes of a secret's hash, in hex. Two bytes show that the secret changed, but cannot identify it.
 func shortHash(hash [sha256.Size]byte) string { return hex.EncodeToString(hash[:2]) }
 
 // ledger stores the refused logins of one AppRole role in a file. Otherwise an agent that restarts often would lose count and lock
@@ -123,7 +124,8 @@ func (l *ledger) write(refused refusals) error {
 	return nil
 }
 
-// Remember stores refused logins in dir for later sessions. It does nothing for auth methods without a lockout.
+// Remember makes the session record refused logins in dir, so that their count survives a restart. It affects only AppRole, the one
+// supported auth method for which Vault locks a role after failed logins.
 func (s *Session) Remember(dir string) {
 	if dir == "" || s.method.role == "" {
 		return
@@ -132,7 +134,7 @@ func (s *Session) Remember(dir string) {
 	s.refused.file = filepath.Join(dir, "refused-login-"+hex.EncodeToString(roleHash[:8])+".json")
 }
 
-// checkLockout returns a Failure if a login now could lock the role, or nil if it is allowed.
+// checkLockout returns a Failure if the login must wait, because further refusals could lock the AppRole role. Otherwise it returns nil.
 func (s *Session) checkLockout(now time.Time, hash string) *Failure {
 	if s.method.role == "" {
 		return nil

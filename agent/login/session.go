@@ -19,15 +19,15 @@ import (
 
 // Session is a login to Vault. Login and Run must be called from one goroutine; the other methods are safe for concurrent use.
 //
-// Logins, renewals and lookups use authClient, which has its own connections. Each login closes those connections first, so that a
-// new TLS handshake presents the newest client certificate. Renewals reuse that connection, so they present the same certificate.
+// Logins, renewals and lookups use authClient, which has its own connections. Each login opens a new connection, so that the TLS handshake
+// presents the newest client certificate. Renewals reuse the login's connection, so they present the same certificate.
 type Session struct {
 	log         hclog.Logger
 	method      method
 	client      *api.Client
 	authClient  *api.Client   // for logins, renewals and lookups; has no token between requests
 	closeIdle   func()        // closes the idle connections of authClient
-	rejected    chan struct{} // signals a 403; several signals are merged
+	rejected    chan struct{} // tells Run that a request got a 403; holds at most one signal
 	lastRelogin time.Time     // when the agent last logged in again because Vault denied a token lookup
 	refused     ledger        // refused logins that count towards locking the AppRole role
 	envNote     string        // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
@@ -150,8 +150,8 @@ func (s *Session) fail(failure *Failure) error {
 	return failure
 }
 
-// Leave revokes the token from Login, so that frequent commands leave no tokens behind. It never revokes a token that was supplied
-// to the agent. Errors are only logged: batch tokens cannot be revoked, and expire by themselves.
+// Leave revokes the token that Login obtained, so that frequent commands do not pile up tokens in Vault. It never revokes a token that was
+// supplied to the agent. Errors are only logged, because Vault's batch tokens cannot be revoked and expire by themselves.
 func (s *Session) Leave(ctx context.Context) {
 	current := s.currentToken()
 	if current == nil || s.method.external {

@@ -84,7 +84,7 @@ func tokenGone(err error) bool {
 	return denied && (strings.Contains(ResponseText(response), "invalid token") || strings.Contains(ResponseText(response), "bad token"))
 }
 
-// lookupDenied reports whether err is a 403 that does not say that the token is invalid.
+// lookupDenied reports whether err is a 403 other than "invalid token" or "bad token". The token may then merely lack a permission.
 func lookupDenied(err error) bool {
 	_, denied := denial(err)
 	return denied && !tokenGone(err)
@@ -98,7 +98,7 @@ func denial(err error) (*api.ResponseError, bool) {
 	return nil, false
 }
 
-// expiryAfter converts a TTL to an expiry time. A TTL of zero has no known expiry.
+// expiryAfter converts a TTL to an expiry time. If the TTL is zero or negative, known is false.
 func expiryAfter(now time.Time, seconds int) (at time.Time, known bool) {
 	if seconds <= 0 {
 		return time.Time{}, false

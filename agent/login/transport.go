@@ -13,8 +13,8 @@ const maxResponseBytes = 32 << 20
 // ErrTooLarge reports a response that is too large to come from Vault.
 var ErrTooLarge = errors.New("the response is larger than 32 MiB: check that the address is that of Vault")
 
-// limitedTransport limits the size of response bodies. The limit has to be in the transport, because Vault's client reads error
-// bodies completely.
+// limitedTransport limits the size of response bodies. The limit has to be in the transport, because Vault's client library reads the whole
+// body of an error response before the caller sees it.
 type limitedTransport struct {
 	next  http.RoundTripper
 	limit int64

@@ -11,8 +11,8 @@ const (
 	// minLookupInterval is the minimum time between token lookups. A 403 triggers a lookup, so without this limit a token that lacks a
 	// permission would be looked up at every poll.
 	minLookupInterval = time.Minute
-	// minReloginInterval is the minimum time between logins when Vault denies both a request and the token's lookup. The token may have
-	// expired, but a missing policy is far more likely, and a new login would not fix that.
+	// minReloginInterval limits how often the agent logs in again because Vault denied a token lookup. The token may have expired, but far
+	// more likely it lacks a Vault policy, and a new login would not fix that.
 	minReloginInterval = 15 * time.Minute
 )
 
@@ -29,7 +29,7 @@ type watcher struct {
 	logged     bool        // a 403 caused by a missing permission has been logged
 }
 
-// watch renews the token until it can no longer be used, and returns the reason.
+// watch keeps the Vault token renewed for as long as possible. It returns the reason why the session must stop using the token.
 func (s *Session) watch(ctx context.Context) endReason {
 	s.forgetRejection()
 	w := &watcher{Session: s, timer: time.NewTimer(time.Hour)}
@@ -54,7 +54,7 @@ func (s *Session) watch(ctx context.Context) endReason {
 	}
 }
 
-// forgetRejection discards a pending 403 that concerned the previous token.
+// forgetRejection discards any unhandled signal from Rejected, because that 403 concerned the previous token.
 func (s *Session) forgetRejection() {
 	select {
 	case <-s.rejected:

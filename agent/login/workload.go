@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// kubernetesLogin logs in with the pod's service account token. It reads the file each time, because the token changes hourly.
+// kubernetesLogin logs in with a Kubernetes service account token. It reads the file each time, because the token changes hourly.
 type kubernetesLogin struct {
 	mount string
 	auth  config.Auth
@@ -33,7 +33,7 @@ func (k *kubernetesLogin) Login(ctx context.Context, client *api.Client) (*api.S
 	return response, scrubbed(err, token)
 }
 
-// jwtLogin logs in with a JWT. It reads the file each time, because workload identity systems replace it.
+// jwtLogin logs in with a JWT from a file. It reads the file each time, because the platform that issues the JWT replaces it regularly.
 type jwtLogin struct {
 	mount string
 	auth  config.Auth

@@ -118,7 +118,8 @@ func (s scrape) mount(label string, mount estate.Mount) {
 	s.tokenMigration(label, mount)
 }
 
-// tokenMigration emits the metrics on signers and on the migration from passwords to tokens. Older engines do not report this data.
+// tokenMigration emits the metrics on signers and on the migration from passwords to tokens. It emits nothing for older engines, which do
+// not report this data.
 func (s scrape) tokenMigration(label string, mount estate.Mount) {
 	if mount.Access != nil {
 		for _, access := range account.Accesses() {

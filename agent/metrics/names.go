@@ -8,7 +8,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 	return prometheus.NewDesc(prefix+name, help, labels, nil)
 }
 
-// descs describes the daemon's metrics. Label values are fixed words or entry names, never user names, URLs or messages.
+// descs describes the daemon's metrics. Labels hold constants or configured names, never user names, URLs or messages.
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
 

@@ -16,7 +16,7 @@ type Proxy interface {
 	HeldPaths() int
 }
 
-// ProxyName identifies the proxies of one integration.
+// ProxyName identifies an integration by mount and name. The gauges of all proxies for that integration are added up.
 type ProxyName struct{ Mount, Name string }
 
 // NewProxyGauges returns a collector for the state of proxies. The map must not change once it is registered.

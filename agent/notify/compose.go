@@ -43,7 +43,7 @@ func (p *planner) announceGroup(all []Incident) {
 	switch open := known && !before.Resolved; {
 	case before.inCooldown(group.fingerprint(), group.Severity, p.now):
 		return // the same group was announced a moment ago
-	case open && len(p.remaining(group.Key, before)) == 0: // the problem is back before the group's resolved message was sent
+	case open && len(p.remaining(group.Key, before)) == 0: // the problem is back before the group was resolved, so reuse the group
 		before.Members, before.Gone = keysOf(group.Members), time.Time{}
 		p.ledger.Entries[group.Key] = before
 		p.join(group.Key, all)
@@ -58,7 +58,7 @@ func (p *planner) announceGroup(all []Incident) {
 	p.messages = append(p.messages, messageOf(group, receiver.Trouble, e.ID, p.now))
 }
 
-// join records the incidents in the ledger as announced by the group's message.
+// join records in the ledger that the incidents belong to the group, so that they are not announced again individually.
 func (p *planner) join(group string, all []Incident) {
 	for _, i := range all {
 		own := p.ledger.Entries[i.Key].hasOwnAlert()
@@ -104,7 +104,7 @@ func (p *planner) repeatGroup(key string, e Entry, left []string) {
 	p.messages = append(p.messages, messageOf(p.groupIncident(key, e, left), receiver.Reminder, e.reminderID(), p.now))
 }
 
-// groupIncident returns the incident for the remaining members of a group.
+// groupIncident rebuilds a group's incident from its ledger entry. The keys in left name the members that still have the problem.
 func (p *planner) groupIncident(key string, e Entry, left []string) Incident {
 	group := Incident{
 		Key: key, State: e.State, Severity: e.Severity, Mount: e.Mount, URL: e.URL, Since: e.Since,
@@ -132,7 +132,7 @@ func (p *planner) resolved(key string, e Entry) receiver.Message {
 	}
 }
 
-// ended rebuilds the resolved message of an alert for resending. The message keeps the original end time.
+// ended rebuilds the message that resolved an alert, so that it can be sent again. The message keeps the original end time.
 func (p *planner) ended(key string, e Entry, ending Ending) receiver.Message {
 	m := p.resolved(key, e)
 	m.Was, m.Time = ending.AlertClass, ending.At
@@ -170,9 +170,9 @@ func (p *planner) resolvedText(key string, e Entry) string {
 
 func (e Entry) reminderID() string { return fmt.Sprintf("%s/r%d", e.ID, e.Repeats) }
 
-// baseID returns the prefix of an incident's message IDs. For an integration, the prefix contains the engine's event number, so that
-// two agents give the same incident the same ID. The prefix also contains the incident's start time, because event numbers start
-// over when an integration is deleted and created again.
+// baseID returns the prefix of an incident's message IDs. For an integration, the prefix contains the sequence number of the engine's
+// event, so that two agents give the same incident the same ID. The prefix also contains the incident's start time, because sequence
+// numbers start over when an integration is deleted and created again.
 func baseID(i Incident, now time.Time) string {
 	switch {
 	case i.Event == "":
@@ -212,7 +212,8 @@ func groupTitle(server string, n int, state string) string {
 
 func withSpaces(word string) string { return strings.ReplaceAll(word, "_", " ") }
 
-// Open returns the messages to resend to a receiver.Refresher: open and recently resolved incidents, with their original IDs.
+// Open returns the messages for open and recently resolved incidents, with their original IDs. They are resent regularly to a
+// receiver.Refresher such as Alertmanager, which would otherwise treat the open incidents as resolved.
 func Open(ledger Ledger, seen Findings, now time.Time) []receiver.Message {
 	p := &planner{seen: seen, now: now, ledger: ledger, current: map[string]Incident{}}
 	for _, i := range seen.Incidents {

@@ -14,7 +14,7 @@ import (
 // sendTimeout limits one delivery. Receivers have shorter timeouts of their own.
 const sendTimeout = 40 * time.Second
 
-// Run sends notifications until ctx ends. It then waits for its goroutines, but gives the last disk write at most storeTimeout.
+// Run sends notifications until ctx ends. It then waits for all deliveries to stop, and up to storeTimeout for a final disk write.
 func (n *Notifier) Run(ctx context.Context) {
 	writing, stopWriting := context.WithCancel(context.WithoutCancel(ctx))
 	written := make(chan struct{})
@@ -44,8 +44,8 @@ type delivery struct {
 	ended    chan struct{}
 }
 
-// changeDeliveries stops and starts goroutines to match the receivers of g. The goroutine of an unchanged receiver keeps running,
-// so that a message in flight is not sent twice and Retry-After still applies.
+// changeDeliveries stops and starts delivery goroutines to match the receivers of g. The goroutine of an unchanged receiver keeps running.
+// Restarting it could send the current message twice, and would lose any delay that the receiver requested with Retry-After.
 func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]delivery, g *generation) {
 	stays := map[string]bool{}
 	for _, to := range g.to {
@@ -79,7 +79,7 @@ func (n *Notifier) changeDeliveries(ctx context.Context, running map[string]deli
 	}
 }
 
-// watch checks for new notifications periodically, until a reload replaces g.
+// watch periodically queues new notifications, until ctx ends or a reload replaces the receiver list g.
 func (n *Notifier) watch(ctx context.Context, g *generation) {
 	ticker := time.NewTicker(n.options.Every)
 	defer ticker.Stop()
@@ -118,7 +118,7 @@ func (n *Notifier) deliver(ctx context.Context, to To, wake <-chan struct{}) {
 			q = n.recordDelivery(name, q, m, err)
 			continue
 		case resend.due(now):
-			n.refresh(ctx, &resend, pending) // sends one batch, so that new messages can go in between
+			n.refresh(ctx, &resend, pending) // resends only one batch of open incidents, so that new messages need not wait long
 			continue
 		}
 		pause(ctx, wake, resend.soonest(wait, now))

@@ -25,7 +25,7 @@ const (
 	badName    = fileName + ".bad"
 )
 
-// maxBad is how many unreadable state files SetAside keeps. At the limit, it overwrites the newest file.
+// maxBad is how many unreadable state files SetAside keeps. Once that many exist, SetAside overwrites the newest of them.
 const maxBad = 10
 
 // staleTempAge is the age at which a temporary file is assumed to be left over from a killed process.

@@ -64,8 +64,8 @@ func (p *planner) announcedToday(key string) bool {
 	return known && e.hasOwnAlert() && e.Group == "" && e.Day == "" && elapsed(e.Changed, p.now) < account.Day
 }
 
-// remindExpiry adds the expiry reminder for one password. If the integration has no open ledger entry, remindExpiry creates an
-// entry, which is resolved when the expiry date changes or passes.
+// remindExpiry adds the expiry reminder for one password. Unless the integration has an open incident, the reminder is recorded in the
+// ledger as a new incident. That incident is resolved when the expiry date changes or passes.
 func (p *planner) remindExpiry(due Expiring) {
 	m := receiver.Message{
 		ID: fmt.Sprintf("%s/%s/expiry/%s/%d", due.Mount, due.Name, due.day(), due.Threshold), Key: due.Key, Kind: receiver.Expiry,
@@ -114,7 +114,7 @@ func (p *planner) remindExpiryGroup(all []Expiring) {
 	p.messages = append(p.messages, m)
 }
 
-// expiryEntry returns the ledger entry that an expiry reminder opens.
+// expiryEntry returns the ledger entry that records the expiry reminder m as an open incident.
 func expiryEntry(before Entry, m receiver.Message, day string, now time.Time) Entry {
 	e := before.markSent(StateExpiry+"/"+day, now).withNewID(m.ID)
 	e.Resolved, e.Repeats, e.Group, e.Own, e.Fingerprint, e.Day = false, 0, "", false, StateExpiry+"/"+day, day

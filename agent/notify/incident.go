@@ -15,10 +15,10 @@ const (
 	StateRolesChanged = "roles_changed" // a user gained or lost roles in Oracle
 )
 
-// Incident is a current problem. It does not depend on the receiver.
+// Incident is a current problem, such as a locked account. The same incidents are used to plan the messages of every receiver.
 type Incident struct {
 	Key      string // identifies the affected integration, directory, signer, host or mount
-	Event    string // the engine's event number, if there is one
+	Event    string // sequence number of the integration's last event in the engine, or empty
 	State    string
 	Reason   string
 	Severity account.Severity
@@ -31,7 +31,7 @@ type Incident struct {
 	About    receiver.About
 	Expiry   *time.Time
 	Members  []Member // set for a group, sorted by name
-	// Groupable allows one message for many similar incidents that begin together.
+	// Groupable means that the incident may share one message with similar incidents that begin at the same time.
 	Groupable bool
 }
 
@@ -43,8 +43,8 @@ type Member struct {
 
 func (i Incident) isGroup() bool { return len(i.Members) > 0 }
 
-// fingerprint returns a string that changes when the incident needs a new message. It omits a group's members and their reasons,
-// because those change often while a pod is down.
+// fingerprint summarizes the incident's state, reason and severity. A changed fingerprint causes a new message. A group's fingerprint omits
+// the reason and the members, because they change often while a pod is down.
 func (i Incident) fingerprint() string {
 	if i.isGroup() {
 		return i.State + "/" + string(i.Severity)
@@ -52,8 +52,8 @@ func (i Incident) fingerprint() string {
 	return i.State + "/" + i.Reason + "/" + string(i.Severity)
 }
 
-// hasExpiryReminders reports whether the incident is a non-critical password expiry. Such an incident is repeated on fixed days
-// before the expiry (see Thresholds), and not at the receiver's repeat_interval.
+// hasExpiryReminders reports whether the incident is a non-critical password expiry. Reminders of such an incident are sent on fixed days
+// before the expiry (see Thresholds), instead of at the receiver's repeat_interval.
 func (i Incident) hasExpiryReminders() bool {
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil
 }
@@ -62,7 +62,7 @@ func (i Incident) hasExpiryReminders() bool {
 type Expiring struct {
 	Key       string
 	At        time.Time
-	Threshold int // the smallest of Thresholds that has been reached, in days
+	Threshold int // days until the expiry, rounded up to one of Thresholds
 	Mount     string
 	Name      string
 	URL       string
@@ -78,11 +78,10 @@ type Findings struct {
 	Expiries  []Expiring // sorted by key
 	// RoleChanges holds the last change of each user's roles.
 	RoleChanges []Incident
-	// Covered lists the integrations, directories and signers whose state is unknown because of a wider incident: an unreachable host
-	// or a failing signer. It maps the key of each to the key of that wider incident. Any incident that they already had stays open
-	// while they are covered.
+	// Covered maps the key of an integration, directory or signer to the key of a wider incident that hides its state. The wider incident
+	// is an unreachable host or a failing signer. While a key is in Covered, an earlier incident with that key stays open.
 	Covered map[string]string
-	// Unread is the set of mounts that have not been read yet. Their incidents stay open.
+	// Unread is the set of mounts that the agent has not read yet. Incidents recorded for them before a restart stay open.
 	Unread map[string]bool
 	// Mounts is the set of configured mounts.
 	Mounts map[string]bool

@@ -14,18 +14,18 @@ import (
 type Ledger struct {
 	Entries  map[string]Entry    `json:"entries,omitempty"`  // by incident key
 	Expiries map[string]Reminded `json:"expiries,omitempty"` // by incident key
-	// Roles holds the time of each role change that already has a message, by key.
+	// Roles holds the time of each change of a user's Oracle roles, by incident key. It prevents a second message about a change.
 	Roles map[string]time.Time `json:"roles,omitempty"`
 	// Delayed holds the messages about role changes until the quiet hours end.
 	Delayed []receiver.Message `json:"delayed,omitempty"`
 }
 
-// Entry records the latest messages about one incident key.
+// Entry records what a receiver was last told about one incident.
 type Entry struct {
 	ID          string           `json:"id"`             // ID of the message that opened the incident
 	Base        string           `json:"base"`           // the prefix of ID; see baseID
 	Turn        int              `json:"turn,omitempty"` // number of earlier messages with the same Base
-	Fingerprint string           `json:"facts"`          // see Incident.fingerprint
+	Fingerprint string           `json:"facts"`          // the announced state, reason and severity; see Incident.fingerprint
 	State       string           `json:"state"`
 	Reason      string           `json:"reason,omitempty"`
 	Severity    account.Severity `json:"severity"`
@@ -38,23 +38,24 @@ type Entry struct {
 	Changed     time.Time        `json:"changed"` // time of the last message that reported a change
 	Repeats     int              `json:"repeats,omitempty"`
 	Resolved    bool             `json:"over,omitempty"`
-	// About is stored for the resolved message, because the integration may have been deleted by then.
+	// About keeps the owner and description for the message that resolves the incident. The integration may be deleted by then.
 	About receiver.About `json:"about,omitzero"`
 	// Gone is when the problem disappeared. It is set only while the message that resolves the incident is being held back.
 	Gone time.Time `json:"gone,omitzero"`
-	// Flaps counts consecutive recurrences of the incident, each within a day of the previous announcement.
+	// Flaps counts how many times in a row the incident came back within a day of its previous announcement.
 	Flaps int `json:"flaps,omitempty"`
-	// Recent holds the time at which each fingerprint was announced during the last day. It is used to suppress flapping.
+	// Recent maps each Fingerprint value of the last day to the time of its announcement. It limits repeated messages about a problem that
+	// comes and goes.
 	Recent map[string]time.Time `json:"recent,omitempty"`
 	// Group is the key of the incident's group, if it has one. A group's members are announced together and resolved together.
 	Group string `json:"group,omitempty"`
 	// Own means that this group member was also announced individually, so it must also be resolved individually.
 	Own bool `json:"own,omitempty"`
-	// Members are the keys of the initial members of a group of similar incidents.
+	// Members is set if the entry is for a group of similar incidents. It holds the keys of the incidents that the group began with.
 	Members []string `json:"members,omitempty"`
 	// Day is the date on which the password expires. It is set only in entries that were created for an expiry reminder.
 	Day string `json:"day,omitempty"`
-	// Ended lists recently ended alerts, which are resent in case the receiver missed them.
+	// Ended lists recently resolved alerts. The messages that resolved them are resent, in case the receiver missed them.
 	Ended []Ending `json:"ended,omitempty"`
 }
 
@@ -72,12 +73,12 @@ func (e Entry) alert() receiver.AlertClass {
 	return receiver.AlertClass{Kind: receiver.Trouble, Severity: e.Severity}
 }
 
-// withEnding returns the recently ended alerts, plus the given alert as ending now.
+// withEnding returns a new value for e.Ended: the recently ended alerts, plus the given alert with now as its end time.
 func (e Entry) withEnding(alert receiver.AlertClass, now time.Time) []Ending {
 	return append(e.recentlyEnded(now, alert), Ending{AlertClass: alert, At: now})
 }
 
-// recentlyEnded returns the ended alerts that must still be resent, leaving out the given alert class.
+// recentlyEnded returns the alerts that ended less than receiver.EndsFor ago. It omits alerts whose kind and severity equal except.
 func (e Entry) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending {
 	var recent []Ending
 	for _, ending := range e.Ended {
@@ -91,7 +92,7 @@ func (e Entry) recentlyEnded(now time.Time, except receiver.AlertClass) []Ending
 // Reminded records the last expiry reminder for a password.
 type Reminded struct {
 	Day       string `json:"day"`
-	Threshold int    `json:"threshold"` // the smallest threshold that has had a reminder, in days
+	Threshold int    `json:"threshold"` // days that were left at the reminder, rounded up to one of Thresholds
 	Mount     string `json:"mount"`
 }
 
@@ -125,7 +126,7 @@ func (e Entry) markSent(fingerprint string, now time.Time) Entry {
 // hasOwnAlert reports whether the receiver has an open alert for this incident alone, as opposed to an alert for its group.
 func (e Entry) hasOwnAlert() bool { return e.ID != "" && !e.Resolved && (e.Group == "" || e.Own) }
 
-// countFlap increments Flaps if the fingerprint was announced within the last day, and resets it otherwise.
+// countFlap returns e with Flaps incremented if the same problem was announced within the last day, and with Flaps reset otherwise.
 func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
 	at, sent := e.Recent[fingerprint]
 	if sent && elapsed(at, now) < account.Day {
@@ -136,10 +137,10 @@ func (e Entry) countFlap(fingerprint string, now time.Time) Entry {
 	return e
 }
 
-// flapping reports whether the incident has recurred so often that its resolved message is delayed.
+// flapping reports whether the incident keeps coming back. The message that resolves such an incident is delayed.
 func (e Entry) flapping() bool { return e.Flaps >= FlapThreshold }
 
-// inCooldown reports whether the fingerprint was announced too recently to be announced again.
+// inCooldown reports whether a message with the same fingerprint (state, reason and severity) was sent too recently to be repeated.
 func (e Entry) inCooldown(fingerprint string, severity account.Severity, now time.Time) bool {
 	at, sent := e.Recent[fingerprint]
 	wait := Cooldown

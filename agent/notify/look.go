@@ -29,7 +29,7 @@ func Thresholds() []int { return []int{30, 14, 7, 3, 1} }
 // Outages maps each unreadable mount to the time at which the agent first found it unreadable.
 type Outages map[string]time.Time
 
-// After returns the outages updated from snapshot.
+// After returns the outages of the mounts that are down in snapshot. An outage that is already in o keeps its start time.
 func (o Outages) After(snapshot estate.Snapshot, now time.Time) Outages {
 	next := Outages{}
 	for _, mount := range snapshot.Mounts {
@@ -129,7 +129,8 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	f.Incidents = append(f.Incidents, incident)
 }
 
-// addDirectory adds a directory's incident. An unreachable directory joins the incident of its host.
+// addDirectory adds an incident if the directory has a problem. If the directory is unreachable, the incident goes into hosts instead, to
+// be merged with the other incidents of the same host.
 func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]Incident) {
 	name := "directories/" + directory.Name
 	key := keyOf("directory", directory.Mount, directory.Name)
@@ -194,7 +195,7 @@ func aboutOf(status estate.Status) receiver.About {
 	return receiver.About{Owner: status.Owner, Description: status.Description}
 }
 
-// sharedAbout returns the Owner field if all members agree on it. For a single member, it returns the Description too.
+// sharedAbout returns the About of a group. Owner is set if all members have the same owner, and Description only for a single member.
 func sharedAbout(members []Member) receiver.About {
 	switch {
 	case len(members) == 1:
@@ -217,7 +218,7 @@ func problemName(state, reason string) string {
 	return withSpaces(state)
 }
 
-// reachedThreshold returns the smallest of Thresholds within which the expiry falls. It reports false for past or distant expiries.
+// reachedThreshold returns the days until expiry, rounded up to one of Thresholds. It reports false if expiry is nil, past or too far off.
 func reachedThreshold(expiry *time.Time, now time.Time) (days int, near bool) {
 	if expiry == nil || !now.Before(*expiry) {
 		return 0, false

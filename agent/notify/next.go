@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	// Cooldown is the minimum time between identical messages about one incident. For a flapping incident that is not critical, the
-	// longer FlapCooldown applies instead.
+	// Cooldown is the minimum time between identical messages about one incident. If a non-critical incident keeps coming back (flapping),
+	// the longer FlapCooldown applies instead.
 	Cooldown = 15 * time.Minute
 
-	// FlapThreshold is the number of recurrences, each within a day of the last, at which an incident counts as flapping.
+	// FlapThreshold is how often an incident must come back to count as flapping. Each return must be within a day of the last.
 	FlapThreshold = 2
 
-	// FlapCooldown is how long a flapping incident must be absent to be resolved. Until then it stays open.
+	// FlapCooldown is how long a problem that keeps coming back must stay away before its incident is resolved.
 	FlapCooldown = 4 * time.Hour
 
 	// GroupAbove is the threshold for grouping: if a host has more similar new incidents than this, they share one message.
@@ -97,7 +97,8 @@ func (p *planner) announceNew() {
 	}
 }
 
-// batches splits items into one batch for each message. Items share a batch if more than GroupAbove of them have the same key.
+// batches splits items into batches, each of which becomes one message. If more than GroupAbove items have the same key, they share a
+// batch. Every other item gets its own batch.
 func batches[T any](items []T, key func(T) string) [][]T {
 	groups := map[string][]T{}
 	var order []string
@@ -136,7 +137,8 @@ func (p *planner) endings() {
 	}
 }
 
-// end resolves an incident, unless a cooldown or quiet hours delay the message. Quiet hours do not apply to critical incidents.
+// end resolves an incident whose problem has disappeared. It leaves the incident open for now if the problem keeps coming back, or was last
+// resolved within Cooldown. A non-critical incident also stays open during the receiver's quiet hours.
 func (p *planner) end(key string, e Entry) {
 	if e.Gone.IsZero() {
 		e.Gone = p.now
@@ -159,7 +161,7 @@ func (p *planner) end(key string, e Entry) {
 	}
 }
 
-// groups resolves the groups that have no members left, and adds reminders for the others.
+// groups resolves each group of incidents in which no member has the problem any more. For other groups it adds the due reminders.
 func (p *planner) groups() {
 	for _, key := range sortedKeys(p.ledger.Entries) {
 		e := p.ledger.Entries[key]
@@ -187,7 +189,7 @@ func (p *planner) remaining(key string, group Entry) []string {
 	})
 }
 
-// prune deletes the records that can no longer affect a decision.
+// prune deletes obsolete ledger records: incidents resolved at least a day ago, and reminders for past dates or deleted integrations.
 func (p *planner) prune() {
 	maps.DeleteFunc(p.ledger.Entries, func(_ string, e Entry) bool { return e.Resolved && elapsed(e.At, p.now) >= account.Day })
 	today := p.now.UTC().Format(time.DateOnly)

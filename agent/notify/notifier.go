@@ -67,9 +67,9 @@ type Notifier struct {
 	state           State
 	store           store
 	counts          map[string]map[Result]int64
-	open            map[string][]receiver.Message // messages to resend to each Refresher
+	open            map[string][]receiver.Message // messages that must be resent regularly, by receiver
 	full            map[string]bool               // receivers whose queue has overflowed
-	refreshFailures map[string]refreshFailures    // failed refreshes, by receiver
+	refreshFailures map[string]refreshFailures    // failures to resend those messages, by receiver
 }
 
 // generation is the list of receivers from one configuration.
@@ -79,7 +79,7 @@ type generation struct {
 	replaced chan struct{}
 }
 
-// newGeneration returns a generation for the receivers. It reuses their wake channels, on which running goroutines may be waiting.
+// newGeneration returns a generation for the receivers. It reuses the wake channels in before, because goroutines may be waiting on them.
 func newGeneration(to []To, before map[string]chan struct{}) *generation {
 	g := &generation{to: slices.Clone(to), wake: map[string]chan struct{}{}, replaced: make(chan struct{})}
 	for _, one := range to {
@@ -111,13 +111,13 @@ func New(options Options, to []To) (*Notifier, error) {
 	}
 	n.state = state
 	if len(to) > 0 {
-		n.requestWrite(true) // report an unwritable folder at startup, not at the first incident
+		n.requestWrite(true) // write now, so that an unwritable folder is reported before the first incident
 	}
 	return n, nil
 }
 
-// Use replaces the list of receivers. A receiver that keeps its name keeps its pending messages. If its settings are unchanged too,
-// its delivery is not interrupted.
+// Use replaces the list of receivers. Pending messages are kept for each receiver whose name is still in the list. If the receiver's
+// settings are unchanged too, a delivery in progress continues.
 func (n *Notifier) Use(to []To) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -195,7 +195,8 @@ func (n *Notifier) updateFor(to To, state State, seen Findings, now time.Time) u
 	return s
 }
 
-// enqueue adds the updates to the outboxes, and wakes the goroutines that store and send them. The caller must hold n.mu.
+// enqueue adds each receiver's new messages and ledger to the state. It then wakes the goroutines that store and send the messages. The
+// caller must hold n.mu.
 func (n *Notifier) enqueue(all []update, now time.Time) {
 	var names []string
 	for _, s := range all {
@@ -226,7 +227,7 @@ func (n *Notifier) enqueue(all []update, now time.Time) {
 	}
 }
 
-// overflow logs discarded messages, once each time the queue becomes full.
+// overflow logs that a receiver's full queue has lost messages. It logs again only after the queue has had free space.
 func (n *Notifier) overflow(name string, waiting, lost int) {
 	switch {
 	case lost > 0 && !n.full[name]:

@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// firstWait and maxWait bound the backoff of a failed message. The values avoid overloading a struggling receiver, yet resume
-	// delivery within minutes after an outage. A failure also pauses all other messages to that receiver. The pause lasts about
-	// firstWait, but a Retry-After header can extend it up to maxWait.
+	// firstWait and maxWait bound the delay before a failed message is retried. The values avoid overloading a struggling receiver, yet
+	// resume delivery within minutes after an outage. A failure also pauses the receiver's other messages for about firstWait. A
+	// Retry-After header can extend that pause up to maxWait.
 	firstWait = 5 * time.Second
 	maxWait   = 5 * time.Minute
 	// maxFailures is the number of failures at which the backoff reaches maxWait.
@@ -21,18 +21,18 @@ const (
 	refusedWait = time.Hour
 	// maxLoggedRefusals limits how many refused messages are logged, because a wrong URL makes every message fail.
 	maxLoggedRefusals = 10
-	// maxRetryAfter caps a receiver's Retry-After for the failed message.
+	// maxRetryAfter is the longest time by which a Retry-After header can delay the retry of a message.
 	maxRetryAfter = time.Hour
-	// jitter is the random fraction of a delay. It keeps agents from retrying at the same time.
+	// jitter is the largest fraction by which a delay is randomly shortened. It keeps agents from retrying at the same time.
 	jitter = 0.25
 )
 
-// queue is the retry state of one receiver. It is immutable and not stored, so a restart retries all messages.
+// queue is the retry state of one receiver. It is immutable. It exists only in memory, so a restart cancels all retry delays.
 //
 // Each message has its own backoff, because a receiver may reject one message and accept all others.
 type queue struct {
 	nextSend  time.Time        // no message, whether new or retried, is sent before this time
-	nextRetry time.Time        // an additional wait for retries only; limits requests to a receiver that is down
+	nextRetry time.Time        // no retry is sent before this time; limits requests to a receiver that is down
 	logged    bool             // a failure has been logged since the last success
 	retries   map[string]retry // failed messages, by ID
 }
@@ -41,8 +41,8 @@ type queue struct {
 type retry struct {
 	failures int       // consecutive transient failures; 0 after a permanent refusal
 	until    time.Time // earliest time of the next attempt
-	// keepDelay makes this message wait out its full backoff. Without it, the message is retried as soon as another message gets
-	// through. It is set after one such early retry, or if the receiver sent Retry-After.
+	// keepDelay prevents an early retry. Normally a failed message is retried as soon as another message gets through. keepDelay is set
+	// once the message has been granted such a retry, or if the receiver sent Retry-After.
 	keepDelay bool
 	logged    bool
 }
@@ -55,9 +55,9 @@ func (r retry) before(other retry) bool {
 	return r.until.Before(other.until)
 }
 
-// next returns the message to send now. If none is due, it returns the time to wait, or zero if nothing is pending. New messages go
-// before retries. Messages with the same key keep their order, because an alert would stay open if its resolved message arrived
-// before its announcement.
+// next returns the message to send now. If no message is due, wait is the time until one is, or zero if nothing is pending. New messages go
+// before retries. Messages about the same incident keep their order, because an alert would stay open if its end arrived before its
+// announcement.
 func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Message, found bool, wait time.Duration) {
 	var soonest time.Time
 	var best retry
@@ -89,7 +89,7 @@ func (q queue) next(pending []receiver.Message, now time.Time) (m receiver.Messa
 	return receiver.Message{}, false, soonest.Sub(now)
 }
 
-// after returns the queue updated with the result of a delivery, and whether to log it. The random argument is from 0 to 1.
+// after returns the queue updated with a delivery's result, and whether to log that result. The random argument, from 0 to 1, adds jitter.
 func (q queue) after(id string, err error, now time.Time, random float64) (next queue, shouldLog bool) {
 	before, tried := q.retries[id]
 	if err == nil {
@@ -146,7 +146,8 @@ func (q queue) loggedCount() (count int) {
 	return count
 }
 
-// afterSuccess returns the queue after a successful delivery. The receiver works again, so each failed message gets one early retry.
+// afterSuccess returns the queue after a successful delivery. The receiver works again, so the retry delays of the other messages are
+// cancelled, at most once for each message.
 func (q queue) afterSuccess(id string) queue {
 	next := queue{retries: map[string]retry{}}
 	for other, r := range q.retries {

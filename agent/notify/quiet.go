@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/config"
 )
 
-// Quiet reports whether now is within the quiet hours. It uses local wall-clock time, so a daylight saving change makes the period
-// an hour shorter or longer. It ignores unknown time zones, which the configuration rejects.
+// Quiet reports whether now is within the quiet hours. It uses wall-clock time, so a daylight saving change makes a period an hour shorter
+// or longer. It skips periods with an unknown time zone, which a valid configuration never has.
 func Quiet(hours []config.QuietHours, now time.Time) bool {
 	return slices.ContainsFunc(hours, func(span config.QuietHours) bool {
 		zone, err := time.LoadLocation(span.TimeZone)

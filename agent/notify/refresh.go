@@ -11,8 +11,8 @@ import (
 // refreshBatchSize limits how many incidents are resent in one request. A new message waits for at most one such request.
 const refreshBatchSize = 200
 
-// maxMisses limits consecutive failures while the incidents of a refused batch are resent one by one. After more failures than this,
-// the batch's remaining incidents are skipped until the next round.
+// maxMisses limits the requests to a receiver that seems to be down. When a batch of incidents is refused, they are resent one by one.
+// After more than maxMisses consecutive failures, the rest of the batch waits until the next round of resending.
 const maxMisses = 10
 
 // refresh tracks the periodic resending of open incidents to one receiver. Each round resends all open incidents in batches. If one
@@ -36,12 +36,12 @@ func newRefresh(to To, now time.Time) refresh {
 	return refresh{to: refresher, name: to.Settings.Name, at: now.Add(refresher.Every())}
 }
 
-// due reports whether a round is running or should start.
+// due reports whether a round of resending open incidents is in progress or should start now.
 func (r *refresh) due(now time.Time) bool {
 	return r.to != nil && (len(r.round) > 0 || !r.at.After(now))
 }
 
-// soonest caps the given wait at the time until the next round of resending. A wait of zero means no limit.
+// soonest returns wait or the time until the next round of resending, whichever is shorter. A wait of zero counts as infinite.
 func (r *refresh) soonest(wait time.Duration, now time.Time) time.Duration {
 	if r.to == nil {
 		return wait
@@ -64,7 +64,7 @@ func (r *refresh) take() []string {
 	return keys
 }
 
-// refresh resends one batch of open incidents, and starts a new round if necessary. It skips keys that have a pending message.
+// refresh resends the next batch of open incidents, starting over after the last batch. It skips incidents that have a pending message.
 func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.Message) {
 	n.mu.Lock()
 	open := n.open[r.name] // safe to share, because the slice is never modified
@@ -112,7 +112,7 @@ func (n *Notifier) refresh(ctx context.Context, r *refresh, pending []receiver.M
 	n.recordRefresh(r, failed, err)
 }
 
-// messagesToRefresh returns the open messages for those keys that have no pending message.
+// messagesToRefresh returns the messages in open that have one of the keys. It skips a key if pending has a message with that key.
 func messagesToRefresh(keys []string, open, pending []receiver.Message) []receiver.Message {
 	wanted := map[string]bool{}
 	for _, key := range keys {
@@ -136,7 +136,7 @@ func (n *Notifier) sendRefresh(ctx context.Context, to receiver.Refresher, batch
 	return to.Refresh(ctx, batch)
 }
 
-// recordRefresh records the result of a batch. It logs the first failure, and the first round that succeeds afterwards.
+// recordRefresh records the result of resending a batch. It logs the first failure, and logs again once all batches succeed.
 func (n *Notifier) recordRefresh(r *refresh, failed int, err error) {
 	log := n.options.Log.With("receiver", r.name)
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 // roleChangeMaxAge is the age up to which a role change is announced. It matches how long the engine reports the change.
 const roleChangeMaxAge = 35 * account.Day
 
-// addRoleChange adds the last change of an integration's roles. Each change has its own key, so that its message neither replaces
-// another message nor joins an open alert.
+// addRoleChange adds the last change of the Oracle roles of an integration's user. Each change gets its own incident key. With a shared
+// key, its message could replace a pending message or be merged into an open alert.
 func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	change := status.RolesChange
 	if change == nil || now.Sub(change.Time) > roleChangeMaxAge {
@@ -39,8 +39,8 @@ func (f *Findings) addRoleChange(status estate.Status, now time.Time) {
 	})
 }
 
-// roleChanges announces each role change once. During quiet hours it saves the messages in the ledger. They could not be built
-// later, because the engine reports only a user's last change: a role granted and revoked overnight would be missed.
+// roleChanges announces each role change once. During quiet hours it builds the messages and saves them in the ledger for later. The engine
+// reports only a user's last change, so building them later would miss a role that was granted and revoked overnight.
 func (p *planner) roleChanges() {
 	maps.DeleteFunc(p.ledger.Roles, func(_ string, at time.Time) bool { return p.now.Sub(at) > roleChangeMaxAge+account.Day })
 	var fresh []Incident

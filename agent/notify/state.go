@@ -91,8 +91,8 @@ func kept(pending []receiver.Message, gone []bool) []receiver.Message {
 	return stay
 }
 
-// replaces reports whether m makes an older pending message obsolete. A resolved message does not replace an unsent announcement,
-// because the receiver should learn that there was a problem.
+// replaces reports whether m makes an older pending message obsolete. The end of a problem does not replace the problem's unsent
+// announcement, because the receiver should still learn that there was a problem.
 func replaces(m, older receiver.Message) bool {
 	if m.Key != older.Key {
 		return false

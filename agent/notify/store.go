@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	// storeTimeout limits the wait for a disk write. After it, messages are sent without being stored, and a shutdown proceeds.
+	// storeTimeout limits the wait for a disk write. If a write takes longer, sending and shutdown continue without waiting for it.
 	storeTimeout = 5 * time.Second
-	// storeDelay lets one disk write record several deliveries. After a crash during the delay, the delivered messages are sent again
-	// with the same IDs.
+	// storeDelay postpones the disk write after a delivery, so that one write can record several deliveries. If the agent crashes during
+	// the delay, the delivered messages are sent again with the same IDs.
 	storeDelay = 250 * time.Millisecond
-	// storeDelayFactor makes slow writes less frequent. A delayed write waits at least this many times as long as the last write took.
+	// storeDelayFactor spaces out writes to a slow disk. A non-urgent write waits at least this many times the last write's duration.
 	storeDelayFactor = 4
 )
 
@@ -33,7 +33,7 @@ type store struct {
 	fault    string                      // why the last write failed, or empty
 }
 
-// added records the state version and the time at which a message was queued.
+// added records when a message was queued, and the first version of the state that contains the message.
 type added struct {
 	version int64
 	at      time.Time

@@ -18,10 +18,10 @@ const alertsPath = "/api/v2/alerts"
 const (
 	// refreshEvery is the interval at which open alerts are resent.
 	refreshEvery = 2 * time.Minute
-	// firesFor is how long an alert fires without a refresh. It is long enough to restart or replace the agent.
+	// firesFor is how long an alert keeps firing after the agent last sent it. It is long enough to restart or replace the agent.
 	firesFor = 5 * refreshEvery
-	// oneTimeFiresFor is the lifetime of alerts that the agent sends only once. By default, Alertmanager notifies people again after 4
-	// hours, so these alerts must end sooner.
+	// oneTimeFiresFor is the lifetime of alerts that the agent sends only once. It must be under 4 hours, after which Alertmanager by
+	// default repeats the notification for an alert that is still firing.
 	oneTimeFiresFor = time.Hour
 )
 
@@ -121,7 +121,7 @@ func encodeAlerts(all []alert) (payload, error) {
 	return payload{body: body, header: map[string]string{"Content-Type": "application/json; charset=utf-8"}}, nil
 }
 
-// alerts returns the alert for m. If the severity has changed, it also returns the end of the previous alert.
+// alerts converts m to Alertmanager alerts. If the severity has changed from before, an extra alert ends the alert with the old severity.
 func alerts(m Message, before account.Severity, now time.Time) []alert {
 	switch m.Kind {
 	case Expiry, Roles, Test:
@@ -150,8 +150,8 @@ func endOf(m Message, now time.Time) time.Time {
 	return m.Time
 }
 
-// alertsToEnd returns the alerts that a resolved message ends. If the previous severity is unknown, it returns an alert for each
-// severity. That is harmless, because ending an alert that is not firing notifies no one.
+// alertsToEnd returns the alerts that must end when m resolves a problem. If the problem's severity is unknown, it returns an alert for
+// each severity. That is harmless, because Alertmanager notifies people only if the ended alert was firing.
 func alertsToEnd(m Message, before account.Severity) []AlertClass {
 	switch {
 	case m.Was != AlertClass{}:
@@ -181,7 +181,7 @@ func newAlert(m Message, as AlertClass, now, ends time.Time) alert {
 		starts = ends // Alertmanager rejects an alert that starts after its end
 	}
 	out := alert{
-		// The "trouble" label distinguishes alerts with the same mount and name. It is a hash, so it contains no markup.
+		// The "trouble" label distinguishes problems with the same mount and name. The key is hashed to keep markup out of the label.
 		Labels: map[string]string{
 			"alertname": alertName(as.Kind), "severity": string(as.Severity), "mount": m.Mount, "name": m.Name,
 			"trouble": dedupKey(m.Key)[:16],

@@ -21,7 +21,7 @@ const (
 	maxHeader = 64 << 10
 )
 
-// NewClient returns an HTTP client for receivers. It uses the proxy from the environment and the system's root certificates.
+// NewClient returns an HTTP client for receivers. It uses the network proxy from the environment and the system's root certificates.
 func NewClient() *http.Client {
 	return restrictClient(&http.Client{Transport: &http.Transport{
 		Proxy:                  http.ProxyFromEnvironment,
@@ -34,7 +34,7 @@ func NewClient() *http.Client {
 	}})
 }
 
-// proxyRefusedError reports that a proxy refused a CONNECT request.
+// proxyRefusedError reports that a network proxy refused a CONNECT request.
 type proxyRefusedError struct{ status int }
 
 func (e *proxyRefusedError) Error() string { return proxyAdvice(e.status) }

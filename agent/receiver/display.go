@@ -72,7 +72,7 @@ func (m Message) icon() string {
 	return "⚪"
 }
 
-// heading returns the title with an icon and a prefix for the kind, so that it is clear in a list of notifications.
+// heading returns the title with an icon and any prefix, such as "Resolved:", so that a list of headings shows each message's kind.
 func (m Message) heading() string {
 	switch m.Kind {
 	case Resolved:

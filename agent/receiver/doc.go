@@ -1,7 +1,8 @@
 // Package receiver sends notifications to webhooks, Slack, Teams, PagerDuty and Alertmanager.
 //
-// It formats a message, sends it once and returns the result. Package notify decides what to send and when to retry. A receiver's
-// URL and secrets appear only in the request. Text from a message never becomes a mention, a link or a command.
+// It formats a message, sends it once and returns the result. Package notify decides what to send and when to retry. A receiver's URL and
+// secrets appear only in the request, never in errors. Message text is encoded so that a receiver cannot interpret it as an @-mention, a
+// link or a command.
 //
 //	to, err := receiver.New(cfg, nil)
 //	err = to.Send(ctx, message)

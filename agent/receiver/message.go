@@ -50,7 +50,7 @@ type Message struct {
 	Expiry *time.Time `json:"expiry,omitempty"` // when the password expires
 	Link   string     `json:"link,omitempty"`   // URL of the status page; empty without external_url
 
-	// Was identifies the alert that a resolved message ends. It is zero if that is unknown.
+	// Was is set in a Resolved message to the kind and severity of the alert that has ended. It is zero if they are unknown.
 	Was AlertClass `json:"was,omitzero"`
 }
 
@@ -84,12 +84,12 @@ type Receiver interface {
 	Send(ctx context.Context, m Message) error
 }
 
-// EndsFor is how long the end of a problem keeps being resent to a Refresher. The Refresher can miss the first message if it
-// restarts or its clock is slow.
+// EndsFor is how long the agent keeps resending a Resolved message to a Refresher such as Alertmanager. The Refresher can miss the first
+// message if it restarts or its clock is slow.
 const EndsFor = 15 * time.Minute
 
-// Refresher is a receiver that resolves a problem unless the problem is resent regularly. Only Trouble, Reminder and Resolved
-// messages are resent.
+// Refresher is a receiver, such as Alertmanager, that keeps a problem open only while the agent resends it regularly. Only Trouble,
+// Reminder and Resolved messages are resent.
 type Refresher interface {
 	Every() time.Duration
 	// Refresh resends messages in one request, and returns the same errors as Send. One bad message can fail the whole request.

@@ -36,7 +36,7 @@ type pagerDutyPayload struct {
 	Details   map[string]any `json:"custom_details"`
 }
 
-// encodePagerDuty returns a trigger or resolve event.
+// encodePagerDuty returns a PagerDuty "resolve" event for a Resolved message, and a "trigger" event for any other message.
 func encodePagerDuty(m Message, key secret.Value, _ time.Time) (payload, error) {
 	routing := key.Reveal()
 	if len(routing) > maxRoutingKey || strings.ContainsAny(routing, " \t\r\n") {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// Length limits in characters. The engine's texts are normally far shorter. The limits ensure that receivers accept any input.
+// Length limits in characters. Longer text is cut, so that receivers do not reject the message. The engine's texts are usually far shorter.
 const (
 	maxQuote = 200 // text quoted from a receiver's response
 	maxTitle = 150 // the limit of Slack's header
@@ -15,7 +15,7 @@ const (
 	maxName  = 300
 	maxLink  = 2000
 
-	maxDescription = 1000 // the engine's limit
+	maxDescription = 1000 // the longest description that the engine accepts
 )
 
 // oneLine returns untrusted text as one line of at most limit characters. Control and format characters, such as right-to-left
@@ -87,7 +87,7 @@ func (a About) sanitized() About {
 	return About{Owner: oneLine(a.Owner, maxName), Description: oneLine(a.Description, maxDescription)}
 }
 
-// webLink returns link if it is a valid HTTP URL. Otherwise it returns "", so that the receiver still accepts the message.
+// webLink returns link if it is a valid HTTP URL, and "" otherwise. An invalid link could make a receiver reject the whole message.
 func webLink(link string) string {
 	at, err := url.Parse(link)
 	if err != nil || at.Host == "" || (at.Scheme != "https" && at.Scheme != "http") || len(link) > maxLink {

@@ -29,10 +29,10 @@ func (s *sender) address() (secret.Value, error) {
 	return secret.New(address.String()), nil
 }
 
-// minSecretPart is the minimum length in bytes of a key or URL part that counts as secret. Shorter parts are words such as "v2".
+// minSecretPart is the length in bytes from which a key or URL part is kept out of errors. Shorter parts, such as "v2", are harmless.
 const minSecretPart = 4
 
-// secretParts returns the strings that must not appear in errors: the keys, and the parts of a URL from url_file.
+// secretParts returns the strings that must not appear in errors: the signing or routing keys, and the parts of a URL read from url_file.
 func (s *sender) secretParts(address, key secret.Value) []secret.Value {
 	var secrets []secret.Value
 	add := func(part string) {

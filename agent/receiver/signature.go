@@ -18,8 +18,8 @@ const (
 	minSecret = 24
 )
 
-// signingSecrets parses a file with one secret on each line. A line that is valid base64 but lacks the whsec_ prefix is ambiguous:
-// Standard Webhooks libraries decode it, while other receivers may use it as plain text. Such a line therefore yields both keys.
+// signingSecrets parses a file with one secret on each line. A line that is valid base64 but lacks the whsec_ prefix is ambiguous: Standard
+// Webhooks libraries decode it, while other receivers may use it as plain text. Such a line is returned in both forms.
 func signingSecrets(file secret.Value) ([]secret.Value, error) {
 	var secrets []secret.Value
 	for line := range strings.Lines(file.Reveal()) {

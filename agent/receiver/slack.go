@@ -81,7 +81,7 @@ func slackSection(text string) slackBlock {
 	return slackBlock{Type: "section", Text: &slackTextObject{Type: "mrkdwn", Text: text, Verbatim: true}}
 }
 
-// slackLink formats an inline link. A button would show a warning when pressed, because an incoming webhook cannot handle clicks.
+// slackLink formats an inline link. Messages avoid buttons: an incoming webhook cannot handle clicks, so Slack would show a warning.
 func slackLink(address, label string) string {
 	return "<" + strings.NewReplacer("&", "&amp;", "<", "%3C", ">", "%3E", "|", "%7C").Replace(address) + "|" + label + ">"
 }

@@ -14,7 +14,7 @@ import (
 // data that the workflow adds.
 const teamsLimit = 24 << 10
 
-// teamsMessage is the request body for a workflow's trigger. It contains one Adaptive Card.
+// teamsMessage is the request body that starts a Teams workflow. It contains one Adaptive Card, the format of rich messages in Teams.
 type teamsMessage struct {
 	Type        string            `json:"type"`
 	Summary     string            `json:"summary"`
@@ -27,8 +27,8 @@ type teamsAttachment struct {
 	Content     teamsCard `json:"content"`
 }
 
-// teamsCard is an Adaptive Card 1.2. Workflows and phones accept newer versions, but do not show them. The card uses only
-// RichTextBlock, because TextBlock would interpret Markdown and date functions.
+// teamsCard is an Adaptive Card of version 1.2. Teams workflows and phone apps accept newer cards, but do not display them. All text goes
+// into RichTextBlock elements, because a TextBlock would interpret Markdown and date functions in the text.
 type teamsCard struct {
 	Schema       string            `json:"$schema"`
 	Type         string            `json:"type"`

@@ -37,7 +37,7 @@ func notReadyText(snapshot estate.Snapshot) string {
 	return "Not ready yet, because a mount has not been read since the start. " + strings.Join(waiting, "; ")
 }
 
-// reload reloads the configuration. It refuses browsers, to prevent cross-site requests and DNS rebinding.
+// reload reloads the configuration. It rejects requests from browsers, to prevent cross-site request forgery and DNS rebinding attacks.
 func reload(w http.ResponseWriter, r *http.Request, agent Agent) {
 	if r.Header.Get("Origin") != "" || r.Header.Get("Sec-Fetch-Site") != "" {
 		http.Error(w, "Browsers are not allowed to reload the agent: use curl -X POST, or send SIGHUP to the process.", http.StatusForbidden)

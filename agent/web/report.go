@@ -38,11 +38,11 @@ type reportedMount struct {
 	Directories []row                 `json:"directories"`
 
 	Signers     []row                  `json:"signers"`
-	Access      map[account.Access]int `json:"access,omitempty"` // number of integrations for each kind of access
+	Access      map[account.Access]int `json:"access,omitempty"` // number of integrations that use a password, a token or both
 	PasswordEnd *time.Time             `json:"password_end_time,omitempty"`
 }
 
-// row is an object from the engine's report, with mount and name added.
+// row holds the JSON fields of one integration, directory or signer from the engine's report, plus "mount" and "name".
 type row map[string]json.RawMessage
 
 func report(w http.ResponseWriter, snapshot estate.Snapshot, log hclog.Logger) {
@@ -87,7 +87,7 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 			if err != nil {
 				return nil, err
 			}
-			if status.Expiry != nil { // recompute the days, because the engine does not resend a row when only time has passed
+			if status.Expiry != nil { // the cached number of days may be stale, because the engine resends only statuses that changed
 				fields["days_until_expiry"] = json.RawMessage(strconv.Itoa(account.DaysUntil(*status.Expiry, snapshot.Taken)))
 			}
 			body.Integrations = append(body.Integrations, fields)
@@ -97,7 +97,7 @@ func encode(snapshot estate.Snapshot) ([]byte, error) {
 	return json.Marshal(body)
 }
 
-// newRow builds a row from raw JSON, so that the fields of a newer engine are preserved.
+// newRow builds a row from the engine's raw JSON. This preserves fields that a newer engine sends and this agent does not know.
 func newRow(mount, name string, fields json.RawMessage) (row, error) {
 	r := row{}
 	if err := json.Unmarshal(fields, &r); err != nil {
