@@ -96,13 +96,13 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 	}
 	decision, err := e.checkOne(ctx, name, options)
 	if s, _ := e.cache.Snapshot(name); err == nil && options.Side == account.SideCurrent && s.TokenRecord().Login == account.LoginRefused {
-		// An operator who asks to lift the account's hold sets options.Side. Retest the refused token too, as it may work again.
+		// options.Side is set when an operator releases a hold. Check the refused token too, because the pod may accept tokens again.
 		err = e.tokenChecker.checkToken(ctx, name, options)
 	}
 	return decision, err
 }
 
-// checksPassword reports whether a check should test the password in addition to the token.
+// checksPassword reports whether the password must be checked in addition to the token.
 func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	switch {
@@ -156,7 +156,7 @@ func (e *Engine) checkOne(ctx context.Context, name string, options CheckOptions
 	return decision, nil
 }
 
-// hasCandidateToTry reports whether Oracle refused the stored password and an earlier rotation left another that may be valid.
+// hasCandidateToTry reports whether Oracle refused the stored password and a password from an earlier rotation may be valid instead.
 func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	snapshot, found := e.cache.Snapshot(name)
 	entry, _ := e.cache.EntryOf(name)
@@ -167,8 +167,8 @@ func (e *Engine) hasCandidateToTry(name string, side account.Side) bool {
 	return found && kept > 0 && snapshot.StoredRefused()
 }
 
-// Check verifies one account and stores the result. The decision tells whether a login was allowed. Oracle's failures go into the
-// record, and are not returned as errors.
+// Check verifies one account and stores the result. It returns the lockout guard's decision on whether to allow the login. A failure at
+// Oracle is stored as the check's result, not returned as an error.
 func (c *Checker) Check(ctx context.Context, name string, options CheckOptions) (account.Decision, error) {
 	defer c.begin(name)()
 	verification, seen, err := c.verify(ctx, name, options)

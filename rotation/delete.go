@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// DeleteDirectory deletes a directory, even a damaged one. Its failed logins stay in the ledger.
+// DeleteDirectory deletes a directory, even if its entry cannot be decoded. The ledger of its user's failed logins is kept.
 func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) error {
 	if err := w.cache.Load(ctx); err != nil {
 		return err
@@ -34,8 +34,8 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 	}, store.DirectoryRef(name))
 }
 
-// DeleteIntegration deletes an integration, even a damaged one. Its failed logins stay in the ledger, because Oracle still counts
-// them.
+// DeleteIntegration deletes an integration, even if its entry cannot be decoded. The ledger of its user's failed logins is kept, because
+// Oracle still counts those logins towards a lockout.
 func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool) error {
 	if err := w.cache.Load(ctx); err != nil {
 		return err
@@ -58,7 +58,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 	}, store.IntegrationRef(name))
 }
 
-// forgetAccount deletes the ledger of an unused account, unless it records failed logins.
+// forgetAccount deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.
 func (w *Writer) forgetAccount(ctx context.Context, user account.ID, name string) {
 	if w.cache.UsesAccount(user) {
 		return // a directory and an integration can share one account

@@ -12,9 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// directoryDue returns a directory's next action and when it is due. An identity domain normally needs no check of its own, because
-// the checks of its integrations log in to it. It is checked only after a failed login, or if a signer uses it to renew
-// certificates.
+// directoryDue returns a directory's next action and when it is due. A directory for an identity domain is checked only after a failed
+// login, or if a signer uses the directory to renew certificates. Otherwise the checks of its integrations are enough, because they use the
+// directory's login.
 func (e *Engine) directoryDue(name string, now time.Time) (account.Action, time.Time) {
 	known, found := e.cache.Directory(name)
 	if !found {

@@ -64,7 +64,7 @@ func (l timedLookUp) seen() Seen { return Seen{l.Status, l.at} }
 // errAnotherDirectory means that the directory was deleted and created again during a check.
 var errAnotherDirectory = errors.New("the directory was replaced by another one meanwhile")
 
-// errDirectoryRotating prevents logins with a directory password that may have been replaced.
+// errDirectoryRotating cancels a directory's login because an unfinished rotation may have replaced the directory's password.
 var errDirectoryRotating = errors.New("a rotation of the directory's own password is not finished: name the valid password with its reconcile path")
 
 // errDirectoryHeld means that the guard denied the directory's own login.
@@ -126,7 +126,7 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 	}
 }
 
-// permitted loads an integration's directory, and returns an error if it may not be used for the user now.
+// permitted loads an integration's directory. It returns an error if the directory may not currently manage the integration's user.
 func (c *DirectoryClient) permitted(ctx context.Context, i account.Integration) (account.Directory, oracle.Directory, account.Policy, error) {
 	d, target, policy, err := c.store.LoadDirectory(ctx, i.Directory)
 	switch {
@@ -216,7 +216,8 @@ func (c *DirectoryClient) verify(ctx context.Context, user account.ID, by accoun
 	return look, verification.Decision, err
 }
 
-// checkClient tests an identity domain's client secret. It first clears the client's failed logins, so that no hold blocks the test.
+// checkClient checks the client secret of an identity domain's directory. It first clears the client's failed logins, so that the lockout
+// guard allows the login.
 func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	ctx, cancel := c.detach(ctx)
 	defer cancel()

@@ -1,7 +1,7 @@
-// Package rotation checks and rotates the credentials of one mount. It is the only package that starts a login to Oracle.
-// Package account makes its decisions, and package oracle sends its requests.
+// Package rotation checks and rotates the credentials of one mount. It is the only package that starts a login to Oracle. It relies on
+// package account for decisions, and on package oracle to send requests.
 //
-// Engine is the entry point. Calls go downwards, and only the scheduler (package sweep) calls the Engine back:
+// Engine is the entry point. Each layer calls the layers listed below it. Only the scheduler (package sweep) calls back into the Engine:
 //
 //	Engine                      engine.go; schedule.go runs due work
 //	Checker, Writer, Rotator    check.go, write.go, rotate.go; settle.go continues an interrupted rotation
@@ -10,7 +10,7 @@
 //	store.Store                 entries, caches and locks; every change is a Store.Update
 //	jobs.Group                  background goroutines and their deadlines
 //
-// Storage is written before memory, and before any request to Oracle. So another process can always continue from storage.
+// Each change is stored before it is cached or sent to Oracle, so that another process can always continue from the stored state.
 //
 // CONTRIBUTING.md explains where to add a field, a reason or a kind of entry.
 package rotation

@@ -133,7 +133,7 @@ func (e *Engine) Stop(context.Context) {
 	e.close()
 }
 
-// Forget invalidates a storage key that another node wrote.
+// Forget invalidates the cached copy of a storage key that another Vault node wrote.
 func (e *Engine) Forget(_ context.Context, key string) { e.store.Forget(key) }
 
 // Cache returns the in-memory copy of the mount.

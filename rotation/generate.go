@@ -40,7 +40,7 @@ func (p *passwordSource) Draw(ctx context.Context, cred account.Credential, user
 	return password, nil
 }
 
-// passwordRules combines the policy's length with the latest known rules of the identity domain.
+// passwordRules returns the rules for a new password: the policy's password length, and the identity domain's last known rules.
 func (p *passwordSource) passwordRules(cred account.Credential, username string) generator.Rules {
 	rules := generator.Rules{Length: cred.Policy.PasswordLength, Username: username}
 	d := cred.PasswordRules
@@ -88,8 +88,8 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Val
 	return r.source.Draw(ctx, cred, username)
 }
 
-// redrawn generates the rotation's new password again if the directory's password rules have changed. It never replaces a password
-// that was already sent, because Oracle may have set that password.
+// redrawn returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
+// already sent, cred is returned unchanged, because Oracle may have set that password.
 func (r *Rotator) redrawn(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
 	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
 		return cred, nil

@@ -23,8 +23,8 @@ func (e *Engine) CheckInvalidate(name string) error {
 	return nil
 }
 
-// Invalidate disables the former passwords of a token-only integration. It sets random passwords through the directory and does
-// not store them. No application uses these passwords, so it is safe to call Invalidate again after a crash or a lost answer.
+// Invalidate makes the retired passwords of a token-only integration unusable. It overwrites them in Oracle with random passwords, which it
+// does not store. No application uses those, so it is safe to call Invalidate again after a crash or a lost answer.
 func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
 	entry, _ := e.cache.EntryOf(name)
@@ -63,7 +63,7 @@ func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
 	return err
 }
 
-// setUnknown sets a new password through the directory and discards it.
+// setUnknown sets a random password through the directory without storing the password, so that nobody knows it.
 func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential) (Outcome, error) {
 	seen, outcome, err := r.find(ctx, cred)
 	if err != nil || outcome.Error != account.NoFailure {

@@ -46,8 +46,8 @@ func (v *Verifier) update(ctx context.Context, user account.ID, change func(acco
 	return v.amend(ctx, user, change)
 }
 
-// PasswordWritten records that an operator stored a password without testing it. A scheduled check may then try the password once,
-// using the operator's login budget. PasswordWritten returns false if Oracle recently refused the password.
+// PasswordWritten records that an operator stored an unchecked password, and reports whether a scheduled check may try it once. That login
+// counts against the operator's login budget. The result is false if Oracle recently refused the password.
 func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
 	unlock, err := v.locks.Lock(ctx, user)
 	if err != nil {

@@ -35,7 +35,7 @@ func NewVerifier(pinger Pinger, s *store.Store) *Verifier {
 	return &Verifier{pinger: pinger, store: s}
 }
 
-// Attempt is one credential to verify.
+// Attempt describes one login with which a Verifier checks a credential.
 type Attempt struct {
 	Subject           account.Subject // the stored credential being tested; zero if the credential is not stored
 	IntegrationID     string          // identifies the password, together with CredentialVersion
@@ -60,9 +60,9 @@ type Attempt struct {
 	Released bool
 	// Change means that the request changes the password. The request authenticates with the old password, which was just verified.
 	Change bool
-	// BeforeSend, if not nil, is called after the login is recorded in the ledger. It cancels the login by returning an error if
-	// another process has taken over the rotation. Both processes write to storage before they read, so at least one of them notices
-	// the other.
+	// BeforeSend, if not nil, is called after the login is recorded in the ledger. An error cancels the login. A rotation uses the hook to
+	// read from storage whether another process has taken over. Because each process writes before it reads, at least one of the two
+	// notices the other.
 	BeforeSend func(ctx context.Context) error
 	// WatchRoles makes a token check look up the user's roles. A password check normally does that, but token-only integrations have
 	// no password check.
@@ -104,7 +104,7 @@ func notNow() account.Verification {
 	return account.Verification{Decision: account.Decision{Denial: account.DenyInFlight, Until: clock.Now()}}
 }
 
-// attempt queries the directory, asks the guard, logs in, and queries the directory again if needed.
+// attempt looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
 func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
 	stored, err := v.open(ctx, user)
 	if err != nil {
@@ -164,7 +164,8 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 	return v.login(ctx, user, a, &account.Verification{Ledger: a.applicable(stored), Decision: account.Decision{By: account.ByEngine}})
 }
 
-// allow returns the guard's decision. It also denies known bad passwords, and a login for which too little time is left.
+// allow returns the lockout guard's decision on the login. It also denies the login if the deadline of ctx is too near, or if
+// a.NotIfRejected or a.NotIfReplaced rules out the password.
 func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.Initiator) account.Decision {
 	now := clock.Now()
 	if until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy, now); known && a.NotIfRejected {

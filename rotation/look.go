@@ -13,7 +13,7 @@ import (
 const (
 	// lookupTimeout limits a lookup, so that a hanging directory leaves time for the login.
 	lookupTimeout = 8 * time.Second
-	// activeNodeWindow is how long this node is assumed to stay active after a storage write. No Vault failover is faster.
+	// activeNodeWindow is how long this Vault node is assumed to stay active after a storage write. A failover takes at least as long.
 	activeNodeWindow = 5 * time.Second
 )
 
@@ -40,8 +40,8 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 	return v.saveObservation(ctx, user, ledger)
 }
 
-// firstLook queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node
-// may send the query. Unless a.Stored is recent, firstLook therefore starts with a storage write, which fails on other nodes.
+// firstLook queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node may send
+// the query. So unless the caller has just written to storage, firstLook starts with a write, which fails on other nodes.
 func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {
 	if clock.Now().Sub(a.Stored) > activeNodeWindow {
 		if err := v.store.StoreLedger(ctx, user, stored); err != nil {
@@ -70,8 +70,8 @@ func (v *Verifier) saveObservation(ctx context.Context, user account.ID, ledger 
 	return nil
 }
 
-// look queries the directory, reloads the ledger, and adds the answer to it. If there is no answer, look marks the previous answer
-// as outdated. The optional saw callback records whether the directory noticed the preceding login.
+// look queries the directory, and returns the reloaded ledger with the answer added. If there is no answer, look marks the previous answer
+// as outdated. The optional saw callback records whether the preceding login changed the user's status in the directory.
 func (v *Verifier) look(
 	ctx context.Context, user account.ID, a Attempt, seen account.Ledger, saw func(account.Ledger, oracle.UserStatus) account.Ledger,
 ) (ledger account.Ledger, answered bool, err error) {

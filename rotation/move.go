@@ -100,7 +100,7 @@ func (w *Writer) movedDirectory(move store.Move, name string, old store.Director
 	return change, nil
 }
 
-// movingUsers returns the entry's user names, except those that are already in use at the new URL.
+// movingUsers returns the user names of the entry being moved. It omits users that some entry already uses at the new URL.
 func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []string) {
 	integration, _ := w.cache.EntryOf(ref.Name)
 	logins := integration.Logins()
@@ -123,8 +123,8 @@ func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {
 	return w.verifier.update(ctx, to, func(l account.Ledger) account.Ledger { return l.WithChargesOf(source) })
 }
 
-// leaveAddress clears a user's failed logins at the URL that is now unused: the old URL if the move succeeded, or else the new URL.
-// The other URL's ledger lists the same failures until a successful login or an operator clears them.
+// leaveAddress clears a user's failed logins from the ledger of the unused URL: the old URL after a successful move, or else the new URL.
+// The ledger of the URL in use keeps a copy of those failures until a successful login or an operator clears them.
 func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string, moved bool) error {
 	left := account.IDOf(user, move.From)
 	if !moved {

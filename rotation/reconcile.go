@@ -13,13 +13,13 @@ import (
 // Reconciled is the result of Reconcile.
 type Reconciled struct {
 	Outcome
-	// Missing means that the requested password is not stored. Otherwise Decision and Findings describe the login.
+	// Missing means that the engine does not have the password that the operator chose. If false, Decision and Findings describe the login.
 	Missing  bool
 	Decision account.Decision
 	Findings oracle.Findings
 }
 
-// Reconcile tests the password that an operator says is valid. If Oracle accepts it, it is stored and the rotation ends.
+// Reconcile logs in with the password that an operator says is valid. On success, it stores that password and ends the rotation.
 func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.ReconcileOptions) (Reconciled, error) {
 	var result Reconciled
 	outcome, err := r.with(ctx, owner, o.Side, func(cred account.Credential) (Outcome, error) {
@@ -37,8 +37,8 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		p := verification{passwords: passwords, password: password, by: account.ByPerson, fresh: o.Statement == account.Adopt}
 		if password.Equal(passwords.Stored) {
 			p.subject = cred.Subject(passwords)
-			// Treat the request as lifting a hold only if the operator did not supply the password (p.fresh). Supplying a password does
-			// not imply that the account was unlocked.
+			// Choosing the stored password counts as releasing a hold. Supplying a password (p.fresh) does not, because it does not imply
+			// that the account was unlocked in Oracle.
 			p.released = !p.fresh && cred.Progress.InPhase() == account.PhaseIdle && len(passwords.Others()) == 0
 		}
 		verified, err := r.verify(ctx, cred, p)

@@ -88,7 +88,7 @@ func (e *Engine) releaseIntegration(ctx context.Context, name string, o ReleaseO
 	return nil
 }
 
-// releaseDirectories tests the login of each of the pod's fusion directories that is on hold.
+// releaseDirectories tries to release the holds on a pod's fusion directories, by logging in with each held directory.
 func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o ReleaseOptions) error {
 	for _, name := range e.cache.DirectoryNames() {
 		known, _ := e.cache.Directory(name)
@@ -112,7 +112,8 @@ func (e *Engine) releaseDirectories(ctx context.Context, serverURL string, o Rel
 	return nil
 }
 
-// ReleaseClient tests the stored secret of an identity domain's client, with one login from the operator's budget.
+// ReleaseClient tries to release the hold on an identity domain's directory. It logs in once with the stored client secret, which counts
+// against the operator's login budget.
 func (e *Engine) ReleaseClient(ctx context.Context, name string) error {
 	directory, target, policy, err := e.store.LoadDirectory(ctx, name)
 	if err != nil {

@@ -21,7 +21,7 @@ const maxDrawn = 3
 type RotateOptions struct {
 	By    account.Initiator
 	Actor string
-	// Permitted, if not nil, is called under the account's lock and can cancel the rotation.
+	// Permitted, if not nil, is called while the account is locked. If it returns an error, Rotate stops and returns that error.
 	Permitted func(account.Credential) error
 }
 
@@ -118,8 +118,8 @@ func blocksLogins(status oracle.UserStatus) bool {
 	return status.Locked == oracle.Yes || status.Active == oracle.No
 }
 
-// recordLockState records in the ledger whether the directory showed the user as locked. This lets the engine apply the policy's
-// UnlockDelay after an unlock, even if the next lookup fails. The caller passes the ledger as it was before the lookup.
+// recordLockState records in the ledger whether the directory reported the user as locked or inactive. The engine can then wait for the
+// policy's UnlockDelay after an unlock, even if the next lookup fails. The argument before is the ledger prior to the lookup.
 func (r *Rotator) recordLockState(ctx context.Context, cred account.Credential, before account.Ledger, seen Seen) error {
 	if !blocksLogins(seen.Status) && !before.SeenLocked && !before.SeenInactive {
 		return nil
@@ -183,7 +183,8 @@ func (r *Rotator) notSet(ctx context.Context, cred account.Credential, outcome O
 	return r.fail(ctx, cred, cred.Settled(), outcome, nil)
 }
 
-// unanswered handles a request that may have set the password. The rotation resumes once Oracle has had time to process it.
+// unanswered records that it is unknown whether a request set the password. The rotation resumes once Oracle has had time to
+// process the request.
 func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setting oracle.Setting, detail string) (Outcome, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -202,8 +203,8 @@ func (r *Rotator) unanswered(ctx context.Context, cred account.Credential, setti
 	return Outcome{Error: account.AnswerLost, Until: next.Progress.SettlesAt(), Detail: detail}, nil
 }
 
-// verifyNew runs right after Oracle confirms a password change. It chooses when to test the new password and whose login budget to
-// use, and then calls verifySet.
+// verifyNew logs in with the new password after Oracle has confirmed the change. It decides whether to wait first, and whether the login
+// counts against the engine's or the operator's login budget.
 func (r *Rotator) verifyNew(ctx context.Context, cred account.Credential, stored time.Time) (Outcome, error) {
 	by := account.BySettling
 	if cred.Progress.By == account.ByPerson {
@@ -240,7 +241,7 @@ func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p veri
 	return again, err
 }
 
-// verifySet tests a password whose change Oracle confirmed, and stores the result.
+// verifySet logs in with the new password, which Oracle has confirmed as set, and stores the result.
 func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p verification) (Outcome, error) {
 	passwords := *cred.Rotating()
 	p.passwords, p.password, p.set = passwords, cred.Progress.Password, true
@@ -301,7 +302,7 @@ func (r *Rotator) step(cred account.Credential, result *account.Verification, fa
 	return store.Step{Kind: account.EventRotation, Actor: actor, Side: account.SideStandby, Verification: result, Failed: failed}
 }
 
-// promote makes the new password the stored one, in one write.
+// promote completes a rotation by making the new password current, in a single storage write.
 func (r *Rotator) promote(ctx context.Context, cred account.Credential, password secret.Value, result *account.Verification) (Outcome, error) {
 	step := r.step(cred, result, false)
 	step.Side, step.Done, step.At = account.SideCurrent, true, clock.Now()

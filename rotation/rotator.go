@@ -106,7 +106,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 	return work(cred)
 }
 
-// save stores a step and returns the updated credential, even if ctx has ended.
+// save stores next in place of seen, the credential as last loaded, and returns the stored credential. It works even if ctx has ended.
 func (r *Rotator) save(ctx context.Context, seen, next account.Credential, step store.Step) (account.Credential, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
@@ -125,11 +125,11 @@ type verification struct {
 	passwords account.Passwords
 	password  secret.Value
 	by        account.Initiator
-	subject   account.Subject // the stored password to blame for a refusal, or zero to blame none
+	subject   account.Subject // the stored credential against which a refusal is recorded, or zero for none
 	set       bool            // the password was just set, or may have been
 	stored    time.Time       // when PhaseSent was written to storage, or zero; see Attempt.Stored
 	fresh     bool            // the password is newly supplied by an operator; it is not tried if Oracle refused it recently
-	released  bool            // see Attempt.Released
+	released  bool            // an operator is releasing a hold; see Attempt.Released
 	twice     bool            // if Oracle refuses the login, retry once after propagationDelay
 }
 

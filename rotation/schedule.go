@@ -16,7 +16,7 @@ import (
 const (
 	// stateSaveDelay is how long to postpone storing a state change while a check or rotation is running.
 	stateSaveDelay = time.Minute
-	// stateSaveTimeout limits the time to store a state change that needed no check.
+	// stateSaveTimeout is the timeout for storing a state change that happens without a check, such as an expiry.
 	stateSaveTimeout = 10 * time.Second
 )
 
@@ -113,7 +113,8 @@ func (e *Engine) TimesOf(name string, now time.Time) (sweep.Times, bool) {
 	return sweep.Times{Host: snapshot.Integration.ServerURL, Due: due, Wake: wake, Slot: snapshot.NextSlot(now)}, true
 }
 
-// busy reports whether a check or rotation is running. Callers use it to keep intermediate states out of the event history.
+// busy reports whether the integration is being checked or rotated. Callers then postpone storing its state, so that temporary states stay
+// out of the event history.
 func (e *Engine) busy(name string) bool {
 	return e.checker.Running(name) || e.rotator.Running(account.Owner{Kind: account.OwnerIntegration, Name: name})
 }
@@ -210,7 +211,7 @@ func (e *Engine) stillDue(cred account.Credential) error {
 	return nil
 }
 
-// signerTimes returns when a signer's next step is due.
+// signerTimes returns when the next step of a signer's key renewal is due, and reports whether the signer exists.
 func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
 	signer, found := e.cache.Signer(name)
 	if !found {
@@ -220,7 +221,7 @@ func (e *Engine) signerTimes(name string, now time.Time) (sweep.Times, bool) {
 	return sweep.Times{Host: signer.Signer.URL, Due: at}, true
 }
 
-// sweepSigner runs a signer's due steps.
+// sweepSigner runs the due steps of a signer's key renewal.
 func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Result, permit sweep.Permit) sweep.Result {
 	result.Action = account.ActionCheck
 	if err := permit.Take(ctx); err != nil {
@@ -234,7 +235,7 @@ func (e *Engine) sweepSigner(ctx context.Context, name string, result sweep.Resu
 	return result
 }
 
-// MarkStateChanges marks the integrations whose state has changed with time, so that the next report includes them.
+// MarkStateChanges adds integrations to the next incremental report if time alone has changed their state, as when a password expires.
 func (e *Engine) MarkStateChanges(now time.Time) {
 	var moved []string
 	for _, name := range e.due(now) {

@@ -16,7 +16,8 @@ type Setter interface {
 	SetPasswordByToken(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) (oracle.Setting, bool)
 }
 
-// find looks up the user's ID and password date. For a self-managed user, this also verifies the current password.
+// find looks up the user's ID and the time at which the password was set. A user that changes its own password (MethodSelf) makes the
+// lookup itself, which also verifies its current password.
 func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outcome, error) {
 	if cred.Method == account.MethodSelf {
 		return r.findSelf(ctx, cred)
@@ -43,7 +44,7 @@ func found(look timedLookUp) (Seen, Outcome, error) {
 	return look.seen(), Outcome{}, nil
 }
 
-// directoryError distinguishes a withdrawn permission from an unreachable directory.
+// directoryError returns DirectoryForbids if err means that the directory may not manage the user, and DirectorySilent otherwise.
 func directoryError(err error) account.Failure {
 	if isPermission(err) {
 		return account.DirectoryForbids

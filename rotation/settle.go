@@ -96,7 +96,8 @@ func (r *Rotator) byLogin(ctx context.Context, cred account.Credential) (Outcome
 	return r.settleBy(ctx, cred, account.BySettling)
 }
 
-// settleBy tries the new password and then the stored one. It skips a password that Oracle has refused during this rotation.
+// settleBy finds out which password is valid by logging in with the new password and then with the old password. It skips a password that
+// Oracle has already refused during this rotation.
 func (r *Rotator) settleBy(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
 	user := cred.Account(*cred.Rotating())
 	if err := r.verifier.amend(ctx, user, account.Ledger.ChangeSettled); err != nil {
@@ -139,7 +140,7 @@ func (r *Rotator) look(ctx context.Context, cred account.Credential) error {
 	})
 }
 
-// tryOne logs in once with a password that may be valid. It returns true if Oracle refused it and the caller should try another.
+// tryOne logs in once with a password that may be valid. If Oracle refuses it, next is true and the caller should try the next password.
 func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password secret.Value, by account.Initiator) (outcome Outcome, next bool, err error) {
 	passwords := *cred.Rotating()
 	p := verification{passwords: passwords, password: password, by: by}
@@ -184,7 +185,7 @@ func (r *Rotator) tryOne(ctx context.Context, cred account.Credential, password 
 	return outcome, false, err
 }
 
-// postpone schedules another attempt to resolve the rotation.
+// postpone schedules another attempt to find out which password is valid.
 func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	now := clock.Now()
 	next := cred.Waits(r.source.Jitter(), now)
@@ -196,7 +197,7 @@ func (r *Rotator) postpone(ctx context.Context, cred account.Credential, outcome
 	return outcome, err
 }
 
-// unresolved keeps all passwords and leaves the decision to an operator.
+// unresolved marks the rotation as needing an operator to say which password is valid. All passwords stay stored.
 func (r *Rotator) unresolved(ctx context.Context, cred account.Credential, outcome Outcome) (Outcome, error) {
 	if cred.Progress.InPhase() == account.PhaseUnresolved {
 		return r.postpone(ctx, cred, outcome)

@@ -11,7 +11,8 @@ import (
 // recheckWait limits how long a client that reports a refused password waits for the engine to check that password.
 const recheckWait = 5 * time.Second
 
-// maxReported caps the failed logins that a client can report, to limit storage writes. Higher counts do not affect any decision.
+// maxReported caps the number of failed logins recorded from a client's report. A higher number would cost storage writes
+// without changing any decision.
 const maxReported = 3
 
 // A Refusal is a client's report that Oracle refused the password.
@@ -21,15 +22,15 @@ type Refusal struct {
 	Logins  int // number of the client's logins that have failed or may still fail
 }
 
-// WatchPassword returns an integration and the state of its password. If the client reports that Oracle refused the password, the
-// engine checks it first. Other clients then learn the result without risking failed logins of their own.
+// WatchPassword returns an integration and the state of its password. If the client reports that Oracle refused the password, WatchPassword
+// first checks the password. Other clients then learn the result without risking failed logins of their own.
 func (e *Engine) WatchPassword(ctx context.Context, name string, refused Refusal) (store.IntegrationEntry, account.PasswordState, error) {
 	reported := time.Now()
 	if refused.Version > 0 {
 		e.recheck(ctx, name, refused)
 	}
-	// Register this client before reading the entry. Then either a concurrent rotation knows to give the client advance notice, or the
-	// entry read below already shows that rotation.
+	// Record that a client is watching before reading the entry, so that the client cannot miss a concurrent rotation. Either the rotation
+	// finds the record and delays the password change, or the entry read below already shows the rotation.
 	e.store.RecordWatch(name)
 	entry, err := e.store.Served(ctx, name)
 	if err != nil {

@@ -27,21 +27,21 @@ type Write struct {
 	HasCAS      bool // the request has cas (check-and-set), which counts as confirmation to restore a password that was rotated out
 }
 
-// IntegrationChange is a proposed integration, with the verifications that it needs.
+// IntegrationChange holds an integration as a write would store it, and says which logins must succeed first.
 type IntegrationChange struct {
-	// Unconfirmed is the error to return if the write replaces the user without confirmation.
+	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
 	Unconfirmed  error
 	Entry        store.IntegrationEntry
 	NewPassword  bool // the password differs from the stored one
 	NewStandby   bool // the standby password differs from the stored one
-	Verification bool // a login test is needed, because a field that affects the login has changed
+	Verification bool // a check is needed, because a field that affects the login has changed
 	// StandbyVerification is like Verification, for the standby account.
 	StandbyVerification bool
-	TokenVerification   bool // a token test is needed, because a field that affects token access has changed
+	TokenVerification   bool // a token check is needed, because a field that affects token access has changed
 	RemovesPassword     bool // the integration keeps only token access
 	AgeAssumed          bool // the request did not state when the password was set
 	Warnings            []string
-	NextRotation        time.Time // when the next rotation is due as of the write; it may have started by the time of the response
+	NextRotation        time.Time // when the next rotation is due; that rotation may start before the write returns
 }
 
 // WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -177,7 +177,8 @@ func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next sto
 	return w.claimAll(next, name)
 }
 
-// permitTry lets a scheduled check try an untested password once, even if logins are on hold. It uses the operator's login budget.
+// permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
+// operator's login budget.
 func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, m *IntegrationChange) {
 	policy, _ := w.cache.Policy(m.Entry.Policy)
 	user := account.IDOf(passwords.Username, m.Entry.ServerURL)
@@ -195,7 +196,7 @@ func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, 
 	}
 }
 
-// claimAll reserves the accounts of an entry while it is written.
+// claimAll reserves an integration's accounts during a write, so that no other integration can take them.
 func (w *Writer) claimAll(entry store.IntegrationEntry, name string) error {
 	for _, user := range entry.Accounts() {
 		if owner, claimed := w.cache.Claim(user, name); !claimed {
@@ -205,13 +206,14 @@ func (w *Writer) claimAll(entry store.IntegrationEntry, name string) error {
 	return nil
 }
 
-// errAccountTaken returns the error for an account that another integration uses. The two would use up each other's login budget.
+// errAccountTaken returns the error for an account that another integration uses. Sharing an account is refused because the integrations
+// would use up each other's login budget.
 func errAccountTaken(owner string) error {
 	return usererror.New(usererror.UserTaken, "integration %q already has this user on this pod: change that one, or delete it first", owner)
 }
 
-// assignRevisions gives each changed account a new login revision, which invalidates its earlier check results. It also marks the
-// passwords that logged in during the write as verified.
+// assignRevisions gives each changed account a new login revision, which invalidates its earlier check results. It also marks a password as
+// verified if Oracle accepted it during the write.
 func (m *IntegrationChange) assignRevisions(verifications verifications) {
 	made := max(m.Entry.LoginRevision, m.Entry.Rotation.LastLoginRevision)
 	if m.Entry.Standby != nil {
@@ -234,7 +236,7 @@ func (m *IntegrationChange) assignRevisions(verifications verifications) {
 	}
 }
 
-// after returns the integration's snapshot after the write, with its new records.
+// after returns the integration's snapshot as it will be after the write, including the results of the write's logins.
 func (w *Writer) after(name string, before account.Snapshot, m *IntegrationChange, verifications verifications, now time.Time) account.Snapshot {
 	old, verification := before.Current(), verifications.current
 	known, _ := w.cache.Cached(name)
@@ -283,7 +285,7 @@ func (w *Writer) afterStandby(after *account.Snapshot, m *IntegrationChange, ver
 	}
 }
 
-// checkNotReplaced returns an error if a rotation has replaced one of the written passwords. It sends no login.
+// checkNotReplaced returns an error if the write would restore an old password that a rotation has replaced. It sends no login.
 func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) error {
 	if req.HasCAS {
 		return nil
@@ -329,7 +331,7 @@ func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL 
 	return account.Decision{Denial: account.DenyReplaced, Since: at}, nil
 }
 
-// errReplaced returns the error for a replaced password, with the way to override it.
+// errReplaced returns the error for writing a password that a rotation has replaced. The message says how to store the password anyway.
 func errReplaced(d account.Decision, field, name string, old store.IntegrationEntry) error {
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))

@@ -13,13 +13,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// DirectoryChange is a proposed directory, with the verification that it needs.
+// DirectoryChange holds a directory as a write would store it, and says whether a login must succeed first.
 type DirectoryChange struct {
-	// Unconfirmed is the error to return if the write replaces the user without confirmation.
+	// Unconfirmed is non-nil if the write replaces the user without the operator's confirmation. The write then fails with this error.
 	Unconfirmed  error
 	Entry        store.DirectoryEntry
 	Changed      bool // a field that affects the login has changed
-	Verification bool // a login test is needed: Changed is true, or the operator resent the secret to lift a hold
+	Verification bool // a check is needed: Changed is true, or the operator resent the secret to lift a hold
 	Warnings     []string
 }
 
@@ -102,7 +102,7 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 	return &look, directoryRefusal(m.Entry, look)
 }
 
-// checkSecretNotReplaced returns an error if a rotation has replaced the written password. It sends no login.
+// checkSecretNotReplaced returns an error if the write would restore an old password that a rotation has replaced. It sends no login.
 func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old store.DirectoryEntry, m *DirectoryChange) error {
 	if m.Entry.Secret == old.Secret {
 		return nil

@@ -77,7 +77,7 @@ func tokensProven(c *store.Cache, name string, m *IntegrationChange, verified *t
 	return (verified != nil || !outdated) && !signer.Disabled && signer.State() == account.SignerOK && snapshot.OpenedModule()
 }
 
-// after returns the token record after a write. The receiver is nil if no token was tested.
+// after returns the token check results to store with a write. If the write checked no token, the receiver is nil and the old results stay.
 func (verified *tokenVerification) after(s account.Snapshot, now time.Time) account.Record {
 	if verified == nil {
 		return s.TokenRecord()

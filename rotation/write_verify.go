@@ -45,7 +45,7 @@ func standbyError(err error) error {
 	return &marked
 }
 
-// verifyAccount tests an account with one login, and returns an error if it must not be stored.
+// verifyAccount checks an account with one login. It returns an error if the write must be rejected.
 func (w *Writer) verifyAccount(
 	ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry,
 ) (*account.Verification, error) {
@@ -102,8 +102,8 @@ func (w *Writer) checkSoon(ctx context.Context, name string, ledger account.Ledg
 	}
 }
 
-// withFormerDirectory returns next with the old directory restored if the write removes it. The write's login test must still
-// consult that directory. Otherwise the test could log in to an account that the directory reports as locked.
+// withFormerDirectory returns the entry with which to verify a write. If the write removes the directory, the result still has the old
+// directory. Without it, the engine could log in to an account that the directory reports as locked.
 func (w *Writer) withFormerDirectory(old, next store.IntegrationEntry) store.IntegrationEntry {
 	if next.Directory == "" && old.Account() == next.Account() {
 		next.Directory = old.Directory

@@ -14,9 +14,9 @@ const (
 	LoginTimeout = 36 * time.Second
 	// SaveTimeout limits the time to store the result of a request to Oracle.
 	SaveTimeout = 4 * time.Second
-	// rotationTimeout allows for two requests that set a password, one verification, and their look-ups.
+	// rotationTimeout limits a rotation. It leaves time for two password change requests, one login, and their directory look-ups.
 	rotationTimeout = 4 * time.Minute
-	// stopGrace is how long Stop lets running logins finish. The lockout guard has to count a canceled login as possibly failed.
+	// stopGrace is how long Stop lets running logins finish. Stop waits because a canceled login counts as possibly failed.
 	stopGrace = 600 * time.Millisecond
 	// cancelGrace is how long Stop lets canceled logins store their result. Otherwise the next process would have to wait for
 	// the deadline of those logins before it may log in.
@@ -86,8 +86,8 @@ func (g *Group) Stop(teardown func()) {
 	Sleep(busy, cancelGrace)
 }
 
-// LoginContext returns the context for a login. It outlives the request, because a canceled login has an unknown result and
-// counts against the lockout guard's budget.
+// LoginContext returns the context for a login. Canceling ctx does not cancel the login, because the lockout guard would have to count an
+// interrupted login as possibly failed.
 func (g *Group) LoginContext(ctx context.Context) (context.Context, context.CancelFunc) {
 	return g.detach(ctx, LoginTimeout)
 }

@@ -39,7 +39,7 @@ type auditSinceEntry struct {
 
 type actorKey struct{}
 
-// WithActor returns a context whose changes are recorded under the actor's name.
+// WithActor returns a copy of ctx that carries actor. Changes made with that context are attributed to actor in the audit record.
 func WithActor(ctx context.Context, actor string) context.Context {
 	return context.WithValue(ctx, actorKey{}, actor)
 }
@@ -84,7 +84,7 @@ func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next version
 	return nil
 }
 
-// uncopied returns the events that cannot be read from their own storage key.
+// uncopied returns those events that have no readable copy in the audit record yet.
 func (s *Store) uncopied(ctx context.Context, events []account.AuditEvent) []account.AuditEvent {
 	return slices.DeleteFunc(slices.Clone(events), func(event account.AuditEvent) bool {
 		found, _ := s.disk.get(ctx, auditPrefix+event.ID, &auditEntry{})
@@ -103,8 +103,8 @@ func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) er
 	return nil
 }
 
-// auditDeletion records a "deletion requested" event, and copies the entry's uncopied events to the audit record. It returns the
-// "deleted" event for the caller to store afterwards under the same ID, or nil if the entry does not exist.
+// auditDeletion prepares the audit record for deleting an entry. It saves the events that exist only inside the entry, and adds a
+// "requested" event. It returns the "deleted" event that must overwrite that event afterwards, or nil if the entry does not exist.
 func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.AuditEvent, error) {
 	old := ref.Kind.newEntry()
 	found, err := s.disk.get(ctx, ref.key(), old)
@@ -117,7 +117,7 @@ func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.Aud
 	return []account.AuditEvent{event}, err
 }
 
-// recoverAudit copies the events that a crash or a failed write has left in their entries.
+// recoverAudit adds missing events to the audit record. After a crash or a failed write, an event may exist only in the changed entry.
 func (s *Store) recoverAudit(ctx context.Context) (err error) {
 	unlock, err := s.locks.Lock(ctx, Reference{Kind: auditPrefix})
 	if err != nil {
@@ -238,16 +238,16 @@ func (s *Store) auditCutoff() time.Time {
 	return clock.Now().Add(-s.cache.Settings().Retention()).Truncate(account.Day)
 }
 
-// advanceAuditSince updates and returns the time since which the audit record is complete. That time starts at the mount's first run
-// with auditing, and each call moves it towards auditCutoff by at most step. It cannot be computed from the retention, because
-// raising the retention does not bring pruned events back.
+// advanceAuditSince updates and returns the time since which the audit record is complete. Initially that is when auditing began on the
+// mount. Each call moves the time towards auditCutoff by at most step. The time is stored instead of computed from the retention, because
+// raising the retention does not bring deleted events back.
 func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time.Time, error) {
 	var entry auditSinceEntry
 	if _, err := s.disk.get(ctx, auditSinceKey, &entry); err != nil && !errors.Is(err, ErrDamaged) {
 		return time.Time{}, err
 	}
 	since := cmp.Or(entry.Since, s.started)
-	if entry.Since.IsZero() { // an earlier process may have recorded events without storing its start
+	if entry.Since.IsZero() { // no time is stored yet, but an earlier process may have recorded events
 		ids, err := s.auditIDs(ctx, AuditQuery{To: since})
 		if err != nil {
 			return time.Time{}, err
@@ -264,8 +264,8 @@ func (s *Store) advanceAuditSince(ctx context.Context, step time.Duration) (time
 	return since, s.disk.write(ctx, auditSinceKey, &auditSinceEntry{Since: since})
 }
 
-// PruneAudit deletes events that are older than the retention. One call covers at most a week, so that a clock that jumps
-// ahead cannot erase the record.
+// PruneAudit deletes the events that are older than the retention period. One call deletes at most a week's worth of events, so that a
+// clock that jumps ahead cannot erase the whole audit record.
 func (s *Store) PruneAudit(ctx context.Context) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err

@@ -36,7 +36,7 @@ type Cache struct {
 	invalidations int64
 	mountData
 	pods podLogins
-	// epoch and revision number the changes for incremental reports. Revisions are comparable only within an epoch.
+	// revision numbers the changes for incremental reports. epoch is a random ID that is replaced when earlier revisions become unusable.
 	epoch    string
 	revision int64
 	deleted  map[string]int64
@@ -73,8 +73,8 @@ type CachedIntegration struct {
 // checkResults is the cached form of a recordEntry.
 type checkResults struct {
 	Record account.Record
-	other  *account.Record // the standby's record, or nil
-	Token  *account.Record // the token record, or nil
+	other  *account.Record // the standby account's check results, or nil
+	Token  *account.Record // the results of token checks, or nil
 	// readers lists the clients that had read the password when the record was last stored.
 	readers    []Reader
 	tokenRead  time.Time // the last stored time of a token read
@@ -110,7 +110,7 @@ func (c *Cache) policyLocked(name string) (account.Policy, bool) {
 	return p, found
 }
 
-// Snapshot returns the input for decisions about an integration.
+// Snapshot returns an integration with its policy, login ledger and check results, and reports whether the integration exists.
 func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -121,7 +121,7 @@ func (c *Cache) Snapshot(name string) (account.Snapshot, bool) {
 	return c.snapshotOf(name, k), true
 }
 
-// Cached returns an integration with its records.
+// Cached returns an integration with its check results, and reports whether the integration exists.
 func (c *Cache) Cached(name string) (CachedIntegration, bool) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -142,7 +142,7 @@ func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	return snapshot
 }
 
-// tokenAccess returns an integration's token access, or nil if it has no signer.
+// tokenAccess returns an integration's signer together with the results of its token checks, or nil if it has no signer.
 func (c *Cache) tokenAccess(name string, k CachedIntegration) *account.TokenAccess {
 	if k.Entry.Signer == "" {
 		return nil
@@ -177,7 +177,7 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 	}.ReservingLogin()
 }
 
-// SnapshotWith is like Snapshot for an entry that is not stored yet. The snapshot has no records.
+// SnapshotWith is like Snapshot for an entry that is not stored yet. The snapshot has no check results.
 func (c *Cache) SnapshotWith(name string, entry IntegrationEntry) account.Snapshot {
 	return c.SnapshotOfCached(name, CachedIntegration{Entry: entry})
 }
@@ -225,7 +225,7 @@ func (c *Cache) NamesWith(match func(IntegrationEntry) bool) []string {
 	return names
 }
 
-// Claim reserves an account for an integration during a write. If another integration owns the account, Claim returns its name.
+// Claim reserves an account for the named integration during a write. If the account is taken, Claim returns the owner's name and false.
 func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -328,7 +328,7 @@ func (p *podLogins) add(name string, k CachedIntegration) {
 	}
 }
 
-// endedAt returns the integrations that report that the pod at serverURL no longer accepts passwords.
+// endedAt returns the integrations whose status says that the pod at serverURL no longer accepts passwords.
 func (c *Cache) endedAt(serverURL string) (names []string) {
 	c.mu.RLock()
 	defer c.mu.RUnlock()

@@ -58,7 +58,8 @@ func setSigner(name string, entry *SignerEntry) cacheEdit {
 	}
 }
 
-// setDirectory caches a directory, or removes it if next is nil. This also affects integrations that share its account.
+// setDirectory returns an edit that caches a directory, or removes it if next is nil. The affected entries include an integration that logs
+// in as the same user as the directory.
 func setDirectory(name string, next *CachedDirectory) cacheEdit {
 	return func(c *Cache) []Reference {
 		var before, after account.ID
@@ -90,7 +91,7 @@ func setHealth(name string, health account.Health) cacheEdit {
 	}
 }
 
-// setLedger caches a ledger. This affects the integration and the directories that log in as the user.
+// setLedger returns an edit that caches a user's login ledger. The affected entries are those that log in as the user.
 func setLedger(user account.ID, ledger account.Ledger) cacheEdit {
 	return func(c *Cache) (affected []Reference) {
 		c.ledgers[user] = ledger

@@ -77,8 +77,9 @@ func (c *Cache) LoadCount() int64 {
 	return c.loads
 }
 
-// PartialSnapshot returns the snapshot that a read of creds/ needs, without records, violations or usage. If the cache is not
-// current, it reads only what this integration depends on. If that read fails, the snapshot is built from old or default values.
+// PartialSnapshot returns a snapshot without check results, violations or usage, which is enough for a read of creds/. If the cache is
+// outdated, PartialSnapshot reads only the entries that this integration depends on. If that fails, it returns the error together with a
+// snapshot built from old or default values.
 func (c *Cache) PartialSnapshot(ctx context.Context, name string, entry IntegrationEntry) (snapshot account.Snapshot, err error) {
 	source := c
 	if !c.isLoaded() {
@@ -227,7 +228,7 @@ func (c *Cache) readKeys(ctx context.Context, prefix string, names []string, use
 	return group.Wait()
 }
 
-// readKey reads one storage key and returns the edit that caches it. A damaged entry is left out, so that the mount still opens.
+// readKey reads one storage key and returns the edit that caches it. A damaged entry is left out, so that the other entries still load.
 func (c *Cache) readKey(ctx context.Context, key string) (cacheEdit, error) {
 	noun, name, _ := strings.Cut(key, "/")
 	damaged := false

@@ -53,7 +53,8 @@ func (c *Cache) markStale(key string) {
 	signal(c.dropped)
 }
 
-// refresh reads the stale keys and caches them, unless a write happened meanwhile. Keys that were invalidated again stay stale.
+// refresh reloads the stale keys. If this node writes to the cache in the meantime, refresh changes nothing and returns false. A key that
+// is invalidated again during the reload stays stale.
 func (c *Cache) refresh(ctx context.Context) (done bool, err error) {
 	c.mu.RLock()
 	before, noted := c.writes, maps.Clone(c.stale)

@@ -36,8 +36,8 @@ func changeEvents(old, next versioned, existed bool) (events []account.AuditEven
 // Unchanged reports whether two versions of an integration have the same settings and passwords.
 func Unchanged(old, next IntegrationEntry) bool { return len(changedFields(&old, &next)) == 0 }
 
-// OnlyDisables reports whether a write disables an integration or signer and changes nothing else. In an incident, such a write
-// must succeed even if the entry breaks a rule.
+// OnlyDisables reports whether a write disables an integration or signer and changes nothing else. Such a write must succeed even if the
+// entry fails validation, because operators rely on it in an incident.
 func OnlyDisables(old, next versioned) bool {
 	isOther := func(field string) bool { return field != "disabled" }
 	return string(fieldValues(next)["disabled"]) == "true" && !slices.ContainsFunc(changedFields(old, next), isOther)
@@ -51,7 +51,7 @@ func changedFields(old, next versioned) []string {
 	return slices.DeleteFunc(sortedKeys(all), func(name string) bool { return bytes.Equal(before[name], after[name]) })
 }
 
-// internalFields are the stored fields that only the engine sets. Every other field is audited, so a new one cannot be forgotten.
+// internalFields lists the stored fields that only the engine sets. They are not audited. Any new field is audited unless listed here.
 var internalFields = []string{
 	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
 	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
@@ -107,19 +107,19 @@ func passwordFacts(c *Cache, name string) account.PasswordFacts {
 	}
 	for _, login := range cached.Entry.Logins() {
 		set, byDirectory := user.PasswordSet()
-		// During a rotation, the directory already shows the date of the new password.
+		// Use the date from before the running rotation, because the directory may already show the date of the new password.
 		if progress := cached.Entry.Rotation.progress(); user.Standby == nil && !progress.Served && !progress.SetBefore.IsZero() {
 			set, byDirectory = progress.SetBefore, true
 		}
 		if byDirectory && !set.After(user.Integration.BecameCurrent.Add(clock.MaxStep)) {
 			login.PasswordSetSource = SetByDirectory
-		} else { // a later date belongs to another password
+		} else { // the directory has no date, or its date is too late to be this password's
 			set = login.PasswordSetTime
 		}
 		if facts.SetTime.IsZero() || set.Before(facts.SetTime) {
 			facts.SetTime = set
 		}
-		// Never overwrite SetAssumed: if either password of a pair has an unknown age, the age of the older one is unknown too.
+		// Keep SetAssumed once it is set: if either password of a pair has an unknown age, the pair's greatest age is unknown too.
 		if facts.SetSource != SetAssumed {
 			facts.SetSource = login.PasswordSetSource
 		}

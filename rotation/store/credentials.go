@@ -78,8 +78,8 @@ func (s *Store) credentialOf(owner account.Owner, entry IntegrationEntry) accoun
 	if known, found := s.cache.Snapshot(owner.Name); found {
 		cred.ReplacesExpired = known.ReplacesExpired(time.Now())
 	}
-	// Announce the change if a proxy may be using the password. Always assume so if proxy_url is set, because the proxy may read the
-	// password from a Vault standby node, unseen by this node.
+	// Announce the password change in advance if a proxy may be using the password. Assume that whenever proxy_url is set, because this
+	// node does not learn of a proxy's reads from a Vault standby node.
 	cred.Announce = entry.ProxyURL != "" || s.cache.usage.watched(owner.Name, time.Now())
 	if directory, found := s.cache.Directory(entry.Directory); found {
 		cred.SetBy = directory.Entry.ID + " " + directory.Entry.URL

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// credsCache keeps the passwords that applications read in the active node's memory. Reading storage instead costs a third of the
-// throughput. An entry is removed before each write, and is not cached again until a write has succeeded. A gap between reads clears
-// the whole cache, because this process may have been suspended while another node became active.
+// credsCache keeps the passwords that applications read in the active node's memory. Reading them from storage would cut throughput by a
+// third. An entry is removed before each write, and is not cached again until a write has succeeded. The whole cache is cleared after
+// maxReadGap without reads, because this process may have been suspended while another node became active.
 type credsCache struct {
 	mu              sync.RWMutex
 	on              bool
@@ -53,7 +53,7 @@ func (s *credsCache) forgetOne(name string) {
 	s.changes++
 }
 
-// maxReadGap is the time without reads after which the cache is cleared. Raft cannot elect another leader in less time.
+// maxReadGap is the time without reads after which the cache is cleared. Electing another active Vault node takes at least as long.
 const maxReadGap = time.Second
 
 // elapsed returns the longer of the monotonic and wall-clock intervals, because the monotonic clock may stop during system sleep.

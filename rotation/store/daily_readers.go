@@ -12,15 +12,16 @@ const maxDailyReaders = 50_000
 
 type readerKey struct{ integration, entity, displayName string }
 
-// DailyReaders caches the names of today's readers, so that only a reader's first read of the day costs calls to Vault.
-// The zero value is ready to use.
+// DailyReaders caches the names of the clients that read a credential today, so that only a client's first read of the day has to ask Vault
+// for the name. The zero value is ready to use.
 type DailyReaders struct {
 	mu    sync.Mutex
 	day   time.Time
 	names map[readerKey]string
 }
 
-// Name returns a client's name, and reports whether this is its first read of the integration today. Only then is lookUp called.
+// Name returns a client's name, and reports whether this is the client's first read of the integration today. On that first read, Name
+// calls lookUp to get the name.
 func (d *DailyReaders) Name(integration, entity, displayName string, lookUp func() string) (name string, first bool) {
 	key, today := readerKey{integration, entity, displayName}, time.Now().Truncate(account.Day)
 	d.mu.Lock()

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// directoryRetries is how often a request to a directory is retried. Retries delay a check, and the next check asks again anyway.
+// directoryRetries is the number of retries for a directory request. It is low: retries delay a check, and the next check asks again.
 const directoryRetries = 1
 
 // DirectoryEntry is the stored form of a directory.
@@ -116,7 +116,7 @@ func (c *Cache) Directory(name string) (CachedDirectory, bool) {
 	return k, found
 }
 
-// watcherOf returns the ID of the directory used by the account's integration, or "" if there is none.
+// watcherOf finds the integration that logs in as user, and returns the ID of that integration's directory, or "" if there is none.
 func (c *Cache) watcherOf(user account.ID) string {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -253,7 +253,8 @@ func (c *Cache) directoryPolicyLocked(entry DirectoryEntry) account.Policy {
 	return policy
 }
 
-// DirectorySnapshot returns a directory's own account as a snapshot, so that the rules of integrations apply to it.
+// DirectorySnapshot returns a snapshot that presents a directory's own account as an integration. The code that schedules rotations and
+// holds logins for integrations then works for the directory too.
 func (c *Cache) DirectorySnapshot(name string, k CachedDirectory) account.Snapshot {
 	entry := k.Entry
 	state := entry.Rotation.state(entry.Passwords())
@@ -281,7 +282,7 @@ func ProbeUser(entry DirectoryEntry) string {
 	return entry.User
 }
 
-// SecretOf returns the names of the request fields for the user and the secret of this kind of directory.
+// SecretOf returns the names of the API fields that hold a directory's user and secret, such as "username" and "password".
 func SecretOf(kind oracle.DirectoryKind) (user, secret string) {
 	if kind == oracle.IdentityDomain {
 		return "client_id", "client_secret"

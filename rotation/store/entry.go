@@ -45,7 +45,7 @@ type Reference struct {
 	Name string
 }
 
-// Entry is a stored integration, directory or signer, as the rules in rules.go see it.
+// Entry is a stored integration, directory or signer. Its methods return what is needed to validate a write or deletion.
 type Entry interface {
 	Endpoint() Endpoint
 	Logins() []Login
@@ -67,10 +67,10 @@ type Login struct {
 
 func (r Reference) key() string { return string(r.Kind) + r.Name }
 
-// Label returns the name under which the scheduler and messages refer to the entry.
+// Label returns the entry's name for the scheduler and for messages, such as "signer/prod". An integration's label has no prefix.
 func (r Reference) Label() string { return strings.TrimPrefix(r.key(), integrationPrefix) }
 
-// Noun returns the kind of entry as messages name it.
+// Noun returns the word for the entry's kind in messages, such as "signer".
 func (r Reference) Noun() string { return strings.TrimSuffix(string(r.Kind), "/") }
 
 // plural returns the path that lists entries of this kind.
@@ -131,8 +131,8 @@ func (e DirectoryEntry) References() []Reference { return references(e.Policy, "
 // Endpoint returns the identity domain.
 func (e SignerEntry) Endpoint() Endpoint { return Endpoint{"url", e.Signer.URL, e.CACert, e.Timeout} }
 
-// Logins returns nil, so that CheckSecretsSent does not ask for a signer's secret when its URL changes. The secret is a private key
-// that no operator has. WriteSigner protects the keys by replacing them instead.
+// Logins returns nil, because a signer's only secrets are private keys that no operator has. CheckSecretsSent therefore does not ask for
+// them again when the signer's URL changes. Instead, WriteSigner replaces the keys in that case.
 func (e SignerEntry) Logins() []Login { return nil }
 
 // References returns the directory, if one is named.

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// fingerprinter hashes passwords with a stored key of the mount, so that a ledger alone cannot be used to test guesses.
+// fingerprinter hashes passwords for the login ledger. It uses a secret key, so that a leaked ledger does not help to guess a password.
 type fingerprinter struct {
 	disk    disk
 	reading chan struct{} // a lock, held while the key is read or created

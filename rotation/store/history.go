@@ -28,8 +28,8 @@ func (s *Store) History(ctx context.Context, name string) (account.History, erro
 	return entry.History, err
 }
 
-// auditRoles writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a
-// write fails, it returns the old roles, so that the next check detects the changes again.
+// auditRoles writes an audit event for each change of a user's Oracle roles, and returns the roles and history events to store. If a write
+// fails, auditRoles returns the old roles, so that the next check detects the changes again.
 func (s *Store) auditRoles(ctx context.Context, cached CachedIntegration, snapshot account.Snapshot, now time.Time) (account.Roles, []account.Event) {
 	roles, changes := cached.Roles.Observed(snapshot, now)
 	var events []account.Event
@@ -59,7 +59,7 @@ func (s *Store) announce(ctx context.Context, name string, before, after account
 	s.sendEvent(ctx, eventState, name, after)
 }
 
-// sendEvent publishes a Vault event. Delivery is not guaranteed: consumers that need every event follow event_seq.
+// sendEvent publishes a Vault event. Delivery is not guaranteed, so consumers must use the status field event_seq to detect missed events.
 func (s *Store) sendEvent(ctx context.Context, kind logical.EventType, name string, reported account.ReportedState) {
 	path := "status/" + name
 	if kind != eventState {

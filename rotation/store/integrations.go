@@ -25,7 +25,7 @@ func (s *Store) AccountOf(ctx context.Context, name string, side account.Side) (
 	entry, found := s.cache.EntryOf(name)
 	if !found {
 		var err error
-		if entry, err = s.Integration(ctx, name); err != nil { // returns the not-found error
+		if entry, err = s.Integration(ctx, name); err != nil { // normally fails, and so supplies the not-found error
 			return "", err
 		}
 	}
@@ -111,8 +111,8 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	}, IntegrationRef(name))
 }
 
-// noteLogin marks the stored password as verified. A password must be verified before it can be rotated, or be kept in
-// PasswordsEntry.Previous when it is replaced.
+// noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
+// PasswordsEntry.Previous only if it was verified.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(seen.Integration)
 	if passwords == nil || passwords.verifiedAlready(at) {

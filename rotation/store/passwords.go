@@ -50,7 +50,7 @@ func (e PasswordsEntry) withoutSecrets() PasswordsEntry {
 	return e
 }
 
-// Kept returns the number of candidates other than the stored password.
+// Kept returns how many passwords from earlier change requests may still be valid, not counting the stored password.
 func (e PasswordsEntry) Kept() int {
 	n := 0
 	for _, c := range e.Candidates {
@@ -96,7 +96,7 @@ func (e PasswordsEntry) with(passwords account.Passwords) PasswordsEntry {
 	return e
 }
 
-// verifiedAlready reports whether a successful login would leave the entry unchanged.
+// verifiedAlready reports whether the password is already marked as verified, so that another successful login would change nothing.
 func (e PasswordsEntry) verifiedAlready(now time.Time) bool {
 	verified := e.ToAccount().Verified(now)
 	return e.LoggedIn && e.KnownUser && len(verified.Candidates) == len(e.Candidates) &&
@@ -185,9 +185,9 @@ func (e rotationEntry) credential(owner account.Owner, id string, current Passwo
 	return cred
 }
 
-// KeptPasswords returns a copy of next that includes the old passwords that must survive an operator's write. The "renamed" flag
-// means that the text of the user name or URL changed. The "same" flag means that the Oracle account and CA certificate did not
-// change. Both are true if the write only spells the same account differently.
+// KeptPasswords returns next, the result of an operator's write, together with the old passwords that may still be needed. The caller sets
+// renamed if the text of the user name or URL changed. It sets same if the Oracle account and CA certificate are unchanged. Both are true
+// if the write only spells the same account differently.
 func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) PasswordsEntry {
 	if renamed || !same {
 		next.LoggedIn, next.KnownUser = false, false

@@ -33,9 +33,9 @@ func CheckIntegration(c *Cache, name string, old, next IntegrationEntry) error {
 	return nil
 }
 
-// checkSignerUse returns an error if the integration may not get tokens for the user. If the write leaves the signer, user and URL
-// unchanged, it skips standby users and ignores conflicts with other integrations. Such existing violations appear in the status and
-// must not block unrelated edits.
+// checkSignerUse returns an error if the integration may not get tokens for the user. If the write keeps the signer, user and URL, the
+// function is more lenient: it accepts any standby user, and a user that another integration also has. The status already shows such
+// existing problems, and they must not block unrelated edits.
 func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username string) error {
 	c.mu.RLock()
 	defer c.mu.RUnlock()
@@ -46,8 +46,8 @@ func checkSignerUse(c *Cache, name string, old, next IntegrationEntry, username 
 	if err := SignerServes(signer, name, next, username); err != nil || !isNew {
 		return err
 	}
-	// The signer's tokens also work at signer.Pod. So also reject the user if another integration uses it on that pod, even with only
-	// a password.
+	// The tokens are valid on the signer's own pod (signer.Pod), whatever this integration's URL is. So also reject a user that another
+	// integration has on that pod, even if that integration uses only a password.
 	return cmp.Or(checkSoleUser(name, c.signedUsers[signedUserOf(next.Signer, username)]...),
 		checkSoleUser(name, c.owners[account.IDOf(username, signer.Pod)]))
 }
@@ -65,7 +65,7 @@ func SignerServes(signer account.Signer, name string, entry IntegrationEntry, us
 	return signer.PermitsAddress(entry.ServerURL)
 }
 
-// checkSoleUser returns an error if another integration uses the same Oracle user. The holders are all integrations with that user.
+// checkSoleUser returns an error if holders, the integrations that have a given Oracle user, include any integration other than name.
 func checkSoleUser(name string, holders ...string) error {
 	for _, other := range holders {
 		if other != name && other != "" {
@@ -96,8 +96,8 @@ func (e IntegrationEntry) signedUsers() []signedUser {
 	return users
 }
 
-// indexSignedUsers replaces one integration's users in the index. If they changed, it returns the other integrations that have any
-// of the previous users.
+// indexSignedUsers updates index, which lists for each signer and user the integrations that get their tokens. It moves the named
+// integration from the users in before to the users in after. If those differ, it returns the other integrations listed under before.
 func indexSignedUsers(index map[signedUser][]string, name string, before, after []signedUser) (others []string) {
 	if slices.Equal(before, after) {
 		return nil
@@ -129,8 +129,8 @@ func (c *Cache) NotServed(name string) []string {
 	}))...)
 }
 
-// CheckSameDomain returns an error unless the directory manages the signer's own identity domain. Otherwise the directory would make
-// a second domain trust the signer's key. The server at the signer's URL could then replay assertions to that domain.
+// CheckSameDomain returns an error unless the directory manages the signer's own identity domain. Any other directory would make a second
+// domain trust the signer's key. The server at the signer's URL could then replay signed token requests to that second domain.
 func CheckSameDomain(signer SignerEntry, directory account.Directory) error {
 	if directory.Kind != oracle.IdentityDomain || directory.URL != signer.Signer.URL {
 		return usererror.BadRequest("directory must be of type identity_domain and of the same domain as url")

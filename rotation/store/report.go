@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Counts returns the number of integrations in each state and with each kind of access.
+// Counts returns the number of integrations by state, and by kind of access (password, token or both).
 func (c *Cache) Counts(now time.Time) (states, access map[string]any) {
 	return c.tally.Counts(c, func(s account.Snapshot) account.State {
 		_, verdict := account.StateAt(s, now)
@@ -53,7 +53,7 @@ func (c *Cache) Changed(since string) (Listing, error) {
 	return all, nil
 }
 
-// parseRevision returns the revision in a listing's token, or -1 if it is from another epoch. The caller must hold c.mu.
+// parseRevision returns the revision in a Listing.Token, or -1 if the token is empty or outdated. The caller must hold c.mu.
 func (c *Cache) parseRevision(text string) (revision int64, err error) {
 	if text == "" {
 		return -1, nil

@@ -24,9 +24,9 @@ func CheckSecretsSent(old, next Entry, sent func(field string) bool) error {
 	return nil
 }
 
-// LostLogin returns a login whose password the write would delete, although the operator may have no other copy. That happens if the
-// user changes, or if the URL changes and the engine generated the password. Client secrets are exempt, because Oracle's console
-// shows them.
+// LostLogin reports whether a write would delete a password that may exist only in Vault, and returns the affected login.
+// That happens if the user changes, or if the URL changes and the engine generated the password. Client secrets are exempt,
+// because Oracle's console shows them.
 func LostLogin(old, next Entry) (Login, bool) {
 	from, to := old.Endpoint().URL, next.Endpoint().URL
 	for before, after := range keptLogins(old, next) {
@@ -64,7 +64,7 @@ func CheckEntry(c *Cache, entry Entry) error {
 	return nil
 }
 
-// CheckUnused returns an error if other entries refer to ref. A damaged entry is unusable, so it can always be deleted.
+// CheckUnused returns an error if other entries refer to ref. It returns nil for a damaged entry, which is unusable and may be deleted.
 func CheckUnused(c *Cache, ref Reference) error {
 	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 && exists(c, ref) {
 		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.Noun(), ref.Name, usererror.SomeOf(users))
@@ -129,7 +129,7 @@ func existsLocked(c *Cache, ref Reference) (found bool) {
 	return found
 }
 
-// violations describes the rules that a stored integration breaks but that do not prevent its use. The caller must hold c.mu.
+// violations returns a message for each validation rule that a stored integration breaks while remaining usable. The caller must hold c.mu.
 func violations(c *Cache, name string, entry IntegrationEntry) []string {
 	var found []string
 	for _, ref := range entry.References() {

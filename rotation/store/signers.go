@@ -56,7 +56,8 @@ func (e SignerEntry) StateSince() time.Time {
 	return e.Signer.Health.Since
 }
 
-// WithState returns a copy of the entry updated from s. It drops keys missing from s.Keys, and the private part of destroyed keys.
+// WithState returns a copy of the entry updated from s. It drops the keys that are missing from s.Keys, and erases the private key of each
+// key marked Destroyed.
 func (e SignerEntry) WithState(s account.Signer) SignerEntry {
 	var kept []SigningKey
 	for _, k := range e.Keys {

@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// The storage formats. Each entry is written in the lowest one that can represent it, so that earlier releases can open it.
+// The versions of the storage format. Each entry is written with the lowest version possible, so that earlier releases can read it.
 const (
 	passwordVersion = 1
 	tokenVersion    = 2 // signers, and integrations that have one
@@ -47,13 +47,13 @@ const (
 // header is part of every stored struct.
 type header struct {
 	StorageVersion int `json:"storage_version"`
-	// Audit holds the events of an entry's last change: see audit.go.
+	// Audit holds the audit events of the entry's last change, so that a single write stores both the change and its events.
 	Audit []account.AuditEvent `json:"audit,omitempty"`
 }
 
 func (h *header) stored() *header { return h }
 
-// versioned is a stored struct.
+// versioned is implemented by every stored struct, through its embedded header.
 type versioned interface{ stored() *header }
 
 // Settings are the settings of the mount.
@@ -103,12 +103,12 @@ type IntegrationEntry struct {
 	Disabled          bool              `json:"disabled,omitempty"`
 	NoAutoRotate      bool              `json:"no_auto_rotate,omitempty"`
 	Modified          time.Time         `json:"modified"`
-	// RetiredStandby is the user that was the standby when the passwords were removed. Invalidated reports whether the
-	// removed passwords were then replaced in Oracle.
+	// RetiredStandby is the user that was the standby when the passwords were retired. Invalidated is true if the engine then overwrote the
+	// retired passwords in Oracle.
 	RetiredStandby string `json:"retired_standby,omitempty"`
 	Invalidated    bool   `json:"password_invalidated,omitempty"`
-	// StrictAddress makes the engine refuse tokens if account.Signer.PermitsAddress rejects ServerURL. It is set when a write adds a
-	// signer or changes the URL that tokens are sent to. It is false in entries from earlier releases, so they keep working.
+	// StrictAddress makes the engine refuse tokens unless ServerURL is the signer's pod or a host that the signer lists exactly. It is set
+	// when a write adds a signer or changes the user or URL. It is false in entries from earlier releases, so they keep working.
 	StrictAddress bool `json:"strict_address,omitempty"`
 	// Revision counts the writes of this entry, to detect concurrent ones.
 	Revision int64 `json:"writes"`
@@ -123,8 +123,8 @@ type recordEntry struct {
 	TokenRead  time.Time       `json:"token_read,omitzero"`
 	ReadsSince time.Time       `json:"reads_since,omitzero"` // when the recording of readers began
 	Roles      account.Roles   `json:"roles,omitzero"`
-	// Events holds the latest history events, so that one write stores both them and Record.Reported.Seq. Earlier releases stored all
-	// events in historyEntry.
+	// Events holds the latest history events. They are kept here so that one write stores both the events and their sequence counter,
+	// Record.Reported.Seq. Earlier releases stored all events in historyEntry.
 	Events []account.Event `json:"events,omitempty"`
 }
 
@@ -344,7 +344,7 @@ func (d disk) loadLedger(ctx context.Context, user account.ID) (account.Ledger, 
 	return entry.Ledger, err
 }
 
-// ledgerKey hashes the account because user names may hold any character.
+// ledgerKey returns the storage key of a user's ledger. It hashes the account ID, because user names may hold any character.
 func ledgerKey(user account.ID) string {
 	sum := sha256.Sum256([]byte(user))
 	return ledgerPrefix + hex.EncodeToString(sum[:])

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Vault is the part of Vault that a Store reports to.
+// Vault is the part of Vault that receives a Store's events and log messages.
 type Vault interface {
 	logical.EventSender
 	Logger() hclog.Logger
@@ -49,7 +49,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 // Cache returns the in-memory copy of the mount.
 func (s *Store) Cache() *Cache { return s.cache }
 
-// StartCaching enables the password cache behind Store.Served. Only the active node may call it.
+// StartCaching lets Served keep passwords in memory. Only the active Vault node may call it.
 func (s *Store) StartCaching() { s.creds.start() }
 
 // StopCaching removes all passwords from memory.
@@ -86,7 +86,7 @@ func (s *Store) read(ctx context.Context, ref Reference, target versioned, notFo
 	return err
 }
 
-// Optional wraps a read, and reports a missing entry as false instead of an error.
+// Optional takes the results of a read such as Store.Integration, and reports whether the entry exists. A not-found error becomes nil.
 func Optional[T Entry](entry T, err error) (T, bool, error) {
 	if usererror.CodeOf(err) == usererror.NotFound {
 		return entry, false, nil

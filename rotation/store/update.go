@@ -13,8 +13,8 @@ import (
 // refreshTimeout limits the time to read an entry again after a failed write.
 const refreshTimeout = 2 * time.Second
 
-// Tx writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never
-// rolled back. Write the entry first, and its record or health second.
+// Tx writes entries during an Update. Vault's storage has no transactions, so each write takes effect at once and is never rolled back.
+// Callers must write an entry before its check results or health.
 type Tx struct {
 	store       *Store
 	stale       []Reference          // entries to read again before they are unlocked
@@ -61,7 +61,7 @@ func (tx *Tx) run(ctx context.Context, change func(*Tx) error, refs []Reference)
 // AfterUnlock makes a successful Update call f after it releases the locks, and before it tells the scheduler.
 func (tx *Tx) AfterUnlock(f func()) { tx.afterUnlock = f }
 
-// write stores value under one of ref's keys, or deletes the key if value is nil. Every write of a Tx goes through it.
+// write stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of a Tx use it.
 func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) error {
 	err := tx.store.disk.write(ctx, key, value)
 	if err != nil {
@@ -178,8 +178,8 @@ func (tx *Tx) PutRecords(ctx context.Context, before, after account.Snapshot, ch
 	return err
 }
 
-// writeRecords is PutRecords without the cache update. Events that no longer fit into the record move to the history first, so
-// a crash can leave an event in both places but never loses it.
+// writeRecords is like PutRecords, but does not update the cache. If the check record has too many events, the older events are first
+// written to the history entry. A crash can therefore duplicate an event, but cannot lose it.
 func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, change account.Change) (checkResults, error) {
 	s, name, id := tx.store, after.Integration.Name, after.Integration.ID
 	cached, _ := s.cache.Cached(name)

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// maxPasswordReaders limits the clients remembered per password. It is enough to find applications that do not use tokens yet.
+// maxPasswordReaders limits the clients remembered per password. A short list is enough to find applications that still need the password.
 const maxPasswordReaders = 20
 
 // Reader identifies a client that read a password. Readers are stored with each check.
@@ -60,9 +60,9 @@ func (c *Cache) RecentReaders(name string, now time.Time) (names []string) {
 	return names
 }
 
-// HasUnsavedRead reports whether the last password read is over a day newer than the last read in storage. If a restart lost that
-// read, the password could look unused, and an operator could retire it while a monthly job still needs it. The result is false
-// without a signer, because the password cannot be retired then.
+// HasUnsavedRead reports whether the time of the last password read needs to be stored, because the stored time is over a day behind.
+// Otherwise the password could look unused after a restart, and an operator could retire it while a monthly job still needs it. The result
+// is always false for an integration without a signer, whose password cannot be retired.
 func (c *Cache) HasUnsavedRead(name string) bool {
 	cached, _ := c.Cached(name)
 	var stored time.Time
@@ -264,5 +264,5 @@ func (u *usage) forget(name string) {
 // Usage returns the reads of an integration's password in the last 24 hours.
 func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.report(name, now) }
 
-// RecordWatch records that a reader asked for the state of a password.
+// RecordWatch records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
 func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, time.Now()) }

@@ -18,11 +18,11 @@ type Permit interface {
 
 const (
 	// maxAhead is the number of extra jobs that may start while all permits are taken, so that a released permit is reused at once. It
-	// equals the default number of permits. Keep it small: a job counts its login against the account's lockout budget before it waits
-	// for a permit.
+	// equals the default number of permits. Keep it small, because each waiting job has already reserved one of the few logins that the
+	// lockout guard allows its account.
 	maxAhead = 16
-	// aheadWindow limits when extra jobs (see maxAhead) may start: a permit must have been released within this time. Otherwise the
-	// pods are probably hanging, and new jobs would tie up their accounts' login budgets while they wait.
+	// aheadWindow is how recently a permit must have been released for a job to start while all permits are taken. After a longer gap, the
+	// pods are probably hanging. More jobs would then only reserve logins with the lockout guard and wait.
 	aheadWindow = time.Second
 	// maxPermitWait limits the wait for a permit, so that most of a check's time remains for its login.
 	maxPermitWait = 5 * time.Second
@@ -31,7 +31,7 @@ const (
 // ErrNoPermit is returned by Take if no permit became free in time or the sweeper is stopping.
 var ErrNoPermit = errors.New("too many logins are running: try again later")
 
-// permits counts the jobs that are preparing, sending requests and storing results. Sweeper.mu guards it.
+// permits counts the jobs in each stage: preparing (ready), sending requests (asking) and storing results. Sweeper.mu guards it.
 type permits struct {
 	ready   int // number of jobs that have started but have no permit yet
 	asking  int
@@ -111,7 +111,7 @@ func (s *Sweeper) stopping() bool {
 	}
 }
 
-// tryAcquire takes a permit for the job if one is free. Otherwise it returns a channel that is closed when the job gets one.
+// tryAcquire takes a free permit for the job. If no permit is free, it returns a channel that is closed when the job is given a permit.
 func (s *Sweeper) tryAcquire(p *permit) (free bool, turn chan struct{}) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// schedule orders entries by the earliest of their Times. Unlike dueQueue, it keeps entries that are waiting or running. Queries
-// about a whole mount use it to visit only the entries whose time has come.
+// schedule is a heap of entries, ordered by the earliest of their Times. It lets Due and Backlog find due entries without scanning all
+// entries. Unlike dueQueue, it keeps an entry while the entry's job is waiting or running.
 type schedule struct{ entries scheduleHeap }
 
 func (s *schedule) put(e *entry, times Times) {
@@ -22,7 +22,7 @@ func (s *schedule) remove(e *entry) {
 	}
 }
 
-// upTo returns the names of the entries whose time is not after now, in any order. It skips heap subtrees whose root is after now.
+// upTo returns the names of the entries whose earliest time has been reached, in any order. It skips heap subtrees that lie in the future.
 func (s *schedule) upTo(now time.Time) []string {
 	var names []string
 	for next := []int{0}; len(next) > 0; {

@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// Limits bounds the number of jobs that send requests to Oracle at once. Including jobs that prepare or store results, up to twice
-// Total may be running.
+// Limits bounds the number of jobs that send requests to Oracle at once. Further jobs may be preparing or storing their results, up to
+// 2*Total running jobs in all.
 type Limits struct {
 	Total   int
 	PerHost int
@@ -195,7 +195,7 @@ func (s *Sweeper) startQueues(ctx context.Context, limits Limits, now time.Time)
 // slowJob is how long a job must take for its host to count as slow.
 const slowJob = 10 * time.Second
 
-// share returns the number of workers that a host may use. A slow host gets one, so that hanging pods leave room for the others.
+// share returns how many jobs may run at once for a host. The limit is 1 for a slow host, so that hanging pods leave room for other pods.
 func (s *Sweeper) share(host string, limits Limits) int {
 	if s.slow[host] {
 		return 1

@@ -17,9 +17,10 @@ const (
 	requestInterval = 15 * time.Second
 	// A token is replaced when 1/refreshDivisor of its lifetime is left, so that readers do not notice short outages.
 	refreshDivisor = 3
-	// maxUserTokens limits the size of each map in the cache. It exceeds the number of integrations in any mount.
+	// maxUserTokens limits the size of each map in the cache. It is higher than the number of integrations expected in any mount.
 	maxUserTokens = 100_000
-	// crossCheckPause is the minimum time between a signer's cross-checks. A cross-check retries a refused request with other users.
+	// crossCheckPause is the minimum time between a signer's cross-checks. A cross-check repeats a refused token request for other users,
+	// to learn whether the user or the key is at fault.
 	crossCheckPause = time.Minute
 )
 
@@ -48,7 +49,7 @@ func ownerOf(signer store.SignerEntry, entry store.IntegrationEntry) tokenOwner 
 
 type signerUser struct{ signerID, username string }
 
-// userResult is when the domain issued or refused the last token of a user. At most one of the times is set.
+// userResult holds the time of a user's last token request, in the field that matches the outcome. At most one field is set.
 type userResult struct{ issued, refused time.Time }
 
 type cachedToken struct {
@@ -120,8 +121,8 @@ func (t *userTokens) pacerOf(domainURL string) *pacer {
 	return slotOf(&t.pacers, strings.TrimSuffix(strings.ToLower(domainURL), ":443"))
 }
 
-// claimCrossCheck reports whether crossCheckPause has passed for the signer. If so, it restarts the pause, and the caller must run
-// the cross-check.
+// claimCrossCheck reports whether the caller should repeat a refused token request for other users, to learn whether the key is at fault.
+// It returns true at most once per crossCheckPause for each signer.
 func (t *userTokens) claimCrossCheck(signerID string) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

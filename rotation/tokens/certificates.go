@@ -80,7 +80,8 @@ func (m *Manager) removeCertificate(ctx context.Context, signer store.SignerEntr
 	return m.withDirectoryToken(ctx, signer, key, m.oracle.RemoveCertificate)
 }
 
-// withDirectoryToken runs the callback with the signer's directory. If no token is cached, it logs in and runs the callback again.
+// withDirectoryToken calls do with the signer's directory and the key's certificate. If do returns false, the directory has no cached
+// token, so withDirectoryToken logs in and calls do again.
 func (m *Manager) withDirectoryToken(ctx context.Context, signer store.SignerEntry, key store.SigningKey,
 	do func(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool),
 ) oracle.Answer {

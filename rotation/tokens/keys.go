@@ -22,7 +22,7 @@ const (
 	// signingBits is the RSA key size. It follows the setup guides for identity domains.
 	signingBits = 2048
 	serialBits  = 127
-	// certificateBackdate allows for a domain whose clock is behind Vault's.
+	// certificateBackdate is how long before its creation a certificate becomes valid, in case the identity domain's clock is behind.
 	certificateBackdate = time.Hour
 	// maxAliasName is how many characters of the signer's name go into a certificate alias. Oracle's length limit is unknown, but
 	// aliases of up to 50 characters are safe.

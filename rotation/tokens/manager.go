@@ -22,7 +22,7 @@ type Node interface {
 	WriteSafeReplicationState() bool
 }
 
-// DirectoryLogins logs a directory's client in, under the lockout guard.
+// DirectoryLogins logs in to an identity domain with a directory's OAuth client, if the lockout guard allows it.
 type DirectoryLogins interface {
 	LogIn(ctx context.Context, name string) oracle.Answer
 }

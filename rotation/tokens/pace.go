@@ -64,7 +64,7 @@ func (p *pacer) reserve(now, deadline time.Time) (time.Time, error) {
 	return at, nil
 }
 
-// delayError returns the error for a caller who cannot wait until at: a NoTokenError during an outage, otherwise a PacedError.
+// delayError returns the error for a caller that cannot wait for its send time: a NoTokenError during an outage, or else a PacedError.
 func (p *pacer) delayError(now, at time.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()

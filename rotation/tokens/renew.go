@@ -14,10 +14,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// Key renewal runs in steps. Each is stored before the next starts, so that any process can resume. A trusted key is kept until
-// another key has obtained a token.
+// Key renewal runs in steps. Each step is stored before the next starts, so that any process can resume the renewal. The old key is kept
+// until the identity domain has issued a token for the new key.
 
-// StepSigner runs all due steps of a signer, so that an imported key is tried at once.
+// StepSigner runs the steps of a signer's key renewal until no step is due. A newly imported key is therefore tried in the same call.
 func (m *Manager) StepSigner(ctx context.Context, name string) error {
 	for range len(account.SignerSteps()) {
 		signer, found := m.cache.Signer(name)
@@ -55,7 +55,7 @@ func (m *Manager) runStep(ctx context.Context, name string, step account.SignerS
 	return nil
 }
 
-// makeNextKey creates a signer's next key. It returns ErrSignerChanged if a usable one already exists.
+// makeNextKey creates the key that will replace a signer's current key. It returns ErrSignerChanged if a usable next key already exists.
 func (m *Manager) makeNextKey(ctx context.Context, name string, now time.Time) error {
 	_, err := m.changeSigner(ctx, name, func(s store.SignerEntry) (store.SignerEntry, error) {
 		next, hasNext := s.Key(account.KeyNext)
@@ -152,7 +152,7 @@ func (m *Manager) destroyKeys(ctx context.Context, name string, now time.Time) e
 // interrupted reports whether a step was canceled, for example by a Vault failover. Such a step is retried without a delay.
 func interrupted(ctx context.Context) bool { return errors.Is(ctx.Err(), context.Canceled) }
 
-// SignerTrial is the result of a trial of a signer's keys.
+// SignerTrial is the result of TrySigner, which requests a token to learn whether the identity domain trusts a signer's keys.
 type SignerTrial struct {
 	Warnings []string // why each failed key got no token, or why no request was sent
 }
@@ -163,7 +163,7 @@ func (m *Manager) TrySigner(ctx context.Context, name string) (SignerTrial, erro
 	return m.trySignerAs(ctx, name, "")
 }
 
-// trySignerAs is like TrySigner, but starts with the given user, if any.
+// trySignerAs is like TrySigner. If user is not empty, the first token is requested for that user.
 func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTrial, error) {
 	signer, err := m.store.Signer(ctx, name)
 	if err != nil || !signer.Signer.Configured() {

@@ -31,7 +31,7 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 			return err
 		}
 		if next.Signer.URL != old.Signer.URL {
-			// Replace the keys. Otherwise the server at the new URL could replay signed assertions to the old domain, which trusts them.
+			// Replace the keys, which the old domain still trusts. Otherwise the new server could replay signed token requests there.
 			next.Keys = nil
 		}
 		if len(next.Keys) == 0 {
@@ -44,7 +44,7 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 	}, store.SignerRef(name))
 }
 
-// checkSigner returns an error if a signer does not fit the mount's settings and directories.
+// checkSigner returns an error if a signer's host is not allowed, or if its directory is missing or manages another identity domain.
 func checkSigner(c *store.Cache, s store.SignerEntry) error {
 	if err := store.CheckEntry(c, s); err != nil || s.Signer.Directory == "" {
 		return err
@@ -59,8 +59,8 @@ type LeftoverCertificates struct {
 	Why  string   // why the directory could not remove them; empty without a directory
 }
 
-// DeleteSigner tries to remove a signer's certificates from its domain, and then deletes the signer even if that failed. After a
-// crash in between, the signer still exists and its directory can import a new certificate.
+// DeleteSigner tries to remove a signer's certificates from its identity domain, and then deletes the signer even if the removal failed. A
+// crash between the two steps is harmless: the signer still exists, and its directory can import a new certificate.
 func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertificates, error) {
 	if err := m.cache.Load(ctx); err != nil {
 		return LeftoverCertificates{}, err
@@ -83,9 +83,9 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 	return left, err
 }
 
-// PinPod binds a signer to the first pod that accepted its tokens. It finds that pod in the check results of the signer's
-// integrations. Call it also before writing or deleting an integration, which may discard those results: a crash or upgrade may have
-// left the signer unbound.
+// PinPod records in Signer.Pod the first pod that accepted the signer's tokens. It finds that pod in the check results of the signer's
+// integrations. A crash or upgrade may have left Signer.Pod empty. So call PinPod also before writing or deleting an integration, because
+// either may discard those results.
 func (m *Manager) PinPod(ctx context.Context, name string) error {
 	if signer, found := m.cache.Signer(name); !found || signer.Signer.Pod != "" {
 		return nil
@@ -109,8 +109,8 @@ func (m *Manager) TryPinPod(ctx context.Context, name string) {
 	}
 }
 
-// MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. It only logs a failure. A
-// move requires the exact new host in the signer's allowed_server_hosts, and that alone lets tokens be sent there.
+// MovePod stores a pod's new URL in a signer, once none of the signer's integrations uses the old URL. A failure is only logged, because
+// tokens work at the new URL anyway: a move requires the signer's allowed_server_hosts to list the exact new host.
 func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 	notMoved := func(e store.IntegrationEntry) bool { return e.Signer == name && e.ServerURL == move.From }
 	if signer, _ := m.cache.Signer(name); signer.Signer.Pod != move.From || len(m.cache.NamesWith(notMoved)) > 0 {

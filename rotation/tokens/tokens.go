@@ -105,7 +105,8 @@ func (t *userTokens) await(ctx context.Context, cached *cachedToken, flight <-ch
 	return oracle.UserToken{}, err
 }
 
-// joinRequest joins the user's running token request, or starts one. The channel receives its error; the token goes into the cache.
+// joinRequest starts a token request for the user, unless a request is already running. The returned channel receives only the request's
+// error. The token is stored in cached.
 func (m *Manager) joinRequest(
 	ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken, atLeast time.Duration,
 ) <-chan singleflight.Result {
@@ -125,7 +126,7 @@ func (m *Manager) joinRequest(
 	})
 }
 
-// requestToken requests a token and caches the result, unless a recent failure is cached.
+// requestToken requests a token and caches the result. If a request failed within requestInterval, it returns that error instead.
 func (m *Manager) requestToken(ctx context.Context, name string, entry store.IntegrationEntry, cached *cachedToken) error {
 	if known := m.tokens.peek(cached); time.Since(known.failed) < requestInterval {
 		return known.err
@@ -159,7 +160,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 	return err
 }
 
-// ForgetToken removes a token that the pod refused from the cache.
+// ForgetToken removes a token from the cache after the pod has refused it.
 func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserToken) {
 	signer, found := m.cache.Signer(entry.Signer)
 	if !found {
@@ -173,8 +174,8 @@ func (m *Manager) ForgetToken(entry store.IntegrationEntry, refused oracle.UserT
 	})
 }
 
-// saveTrial updates the stored signer with the decide callback, if this node may write to storage. If the trial got a token,
-// saveTrial also drops the cached failures of the signer's users.
+// saveTrial stores the outcome of trying a signer's keys, if this node may write to storage. The decide callback returns the updated
+// signer. If a token was issued, saveTrial also drops the cached token errors of the signer's users.
 func (m *Manager) saveTrial(ctx context.Context, name string, trial *keyTrial, decide func(account.Signer) (account.Signer, bool)) error {
 	asked := trial.signer.Signer
 	if trial.issued {
@@ -220,7 +221,7 @@ func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
 	return m.tokens.peek(m.tokens.of(ownerOf(signer, entry))).token
 }
 
-// permittedSigner returns an integration's signer, or an error if it may not serve the integration.
+// permittedSigner returns an integration's signer, or an error if the signer may not get tokens for the integration.
 func (m *Manager) permittedSigner(ctx context.Context, name string, entry store.IntegrationEntry) (store.SignerEntry, error) {
 	if err := m.cache.Load(ctx); err != nil {
 		return store.SignerEntry{}, err

@@ -14,11 +14,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// maxTrialUsers limits the users tried in one trial. The next trial starts with the remaining ones.
+// maxTrialUsers limits the number of users for whom a keyTrial requests tokens. The next keyTrial starts with the untried users.
 const maxTrialUsers = 10
 
-// A keyTrial requests tokens with a signer's keys until the domain issues one. It tries other users to distinguish a refused user
-// from a refused key.
+// A keyTrial tries a signer's keys until the identity domain issues a token. After a refusal it can try other users, to learn whether the
+// user or the key is at fault.
 type keyTrial struct {
 	signer  store.SignerEntry
 	cache   *userTokens
@@ -68,9 +68,8 @@ func (t *keyTrial) tryUser(ctx context.Context, username string) (oracle.UserTok
 	return oracle.UserToken{}, cmp.Or(refused, ErrSignerChanged)
 }
 
-// tryUsers tries each user in turn until the domain issues a token or no key is left to try. It stops at any error other than a
-// refusal, such as an outage. In that case it drops the refusals for which it could not tell whether the user or the key is at
-// fault.
+// tryUsers tries each user in turn until the domain issues a token or no key is left to try. It stops at any error other than a refusal,
+// such as an outage. It then drops the refusals that a user may have caused, so that they do not count against a key.
 func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 	for _, username := range usernames {
 		if t.issued || len(t.keys) == 0 || len(t.users) == maxTrialUsers {
@@ -87,7 +86,7 @@ func (t *keyTrial) tryUsers(ctx context.Context, usernames []string) error {
 	return nil
 }
 
-// dropUserRefusals removes the results that may be about a user rather than a key.
+// dropUserRefusals removes from t.results the refusals that may have been caused by the user instead of the key.
 func (t *keyTrial) dropUserRefusals() {
 	for alias, result := range t.results {
 		if result.Refusal.MayConcernUser() {
@@ -169,8 +168,8 @@ func (m *Manager) tokenRequest(s store.SignerEntry, key store.SigningKey, userna
 	}
 }
 
-// EstablishTrust tests a signer's first key with the integration's user. If the signer's allowed user names are all wildcard
-// patterns, the key cannot be tested until an integration supplies a real name.
+// EstablishTrust requests a token for the integration's user, to confirm that the identity domain trusts a new signer's key. A signer that
+// allows only wildcard user names needs this, because it knows no real user until an integration supplies a name.
 func (m *Manager) EstablishTrust(ctx context.Context, entry store.IntegrationEntry) error {
 	signer, _ := m.cache.Signer(entry.Signer)
 	permitted := signer.Signer.Permits(entry.Username, entry.ServerURL) == nil // if false, UserToken reports the error later
