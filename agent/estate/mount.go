@@ -20,7 +20,7 @@ type Mount struct {
 	Access      map[account.Access]int // integrations per kind of access; nil if the engine does not support tokens
 	PasswordEnd *time.Time             // the deadline for password logins, or nil if none is set
 	Sweep       Sweep
-	Revision    string // empty until a complete report has been read
+	Revision    string // identifies the state that was last read; empty until a complete report has been read
 	Version     string
 	Generated   time.Time // the time of the last report, by the engine's clock
 	ReadAt      time.Time // the time of the last complete read, by the agent's clock; zero before the first read

@@ -22,7 +22,7 @@ type Token struct {
 // Usage describes the reads of an integration's password.
 type Usage struct {
 	Since      *time.Time `json:"since"`                // when the plugin process started counting reads
-	ReadsSince *time.Time `json:"password_reads_since"` // when read tracking began; not reset by a restart; nil with older engines
+	ReadsSince *time.Time `json:"password_reads_since"` // like Since, but stored across restarts; nil with older engines
 	LastRead   *time.Time `json:"password_last_read_time"`
 	Readers    []Reader   `json:"password_readers"` // the latest first, at most 20
 }
@@ -56,7 +56,7 @@ const (
 	StepToken   Step = "token"   // the integration has a signer, but its token does not work
 	StepVerify  Step = "verify"  // no check has tested the token yet, or the pod is unreachable
 	StepReaders Step = "readers" // the token works, but clients still read the password
-	StepWait    Step = "wait"    // no password read was seen, but reads have not been counted for long enough
+	StepWait    Step = "wait"    // no password read is known, but reads have been tracked for less than account.UsageWindow
 	StepRemove  Step = "remove"  // the password is no longer read and can be removed
 	StepDone    Step = "done"    // the token works, and no password is stored
 )

@@ -11,8 +11,8 @@ import (
 // Problem lists the integrations of one mount and pod that have the same state, severity and reason. It is never empty.
 type Problem []Status
 
-// GroupProblems groups the statuses whose severity is not ok. Problems are ordered by severity. Within a severity, problems that
-// affect several integrations come first. Otherwise problems and their members are ordered as by ByUrgency.
+// GroupProblems groups the statuses whose severity is not ok, and returns the most severe problems first. Within a severity, problems that
+// affect several integrations come first. Remaining ties, and the statuses within each problem, follow ByUrgency.
 func GroupProblems(statuses []Status) []Problem {
 	type key struct {
 		mount, pod string

@@ -12,7 +12,7 @@ import (
 // Report is one page of a response from a mount's report path. It holds either the full state or only changes.
 type Report struct {
 	Generated   time.Time
-	Revision    string // identifies this state; the next poll sends the first page's Revision as "since"
+	Revision    string // identifies this state; pass the first page's Revision as "since" to get later changes
 	Full        bool   // the report is the full state, not a list of changes; can be true even if only changes were requested
 	Counts      map[account.State]int
 	Statuses    []Status // ordered by name
@@ -53,7 +53,7 @@ type Directory struct {
 
 // States that the agent derives from the rotation of a directory's own secret.
 const (
-	// DirectoryUnresolved means that a rotation left it unclear which secret is valid. It overrides all other states.
+	// DirectoryUnresolved means that it is unknown after a rotation whether the old or new secret is valid. It overrides other states.
 	DirectoryUnresolved = account.DirectoryState(account.StateUnresolved)
 	// DirectoryRotationFailed means that a rotation failed. The old secret works until it expires.
 	DirectoryRotationFailed account.DirectoryState = "rotation_failed"

@@ -36,7 +36,7 @@ type Certificate struct {
 	NotAfter *time.Time       `json:"not_after"`
 }
 
-// Permits reports whether the signer's allowlists cover the integration.
+// Permits reports whether the signer's allowlists include the integration's name, user and pod.
 func (s Signer) Permits(status Status) bool {
 	rule := account.Signer{AllowedUsernames: s.AllowedUsernames, AllowedServerHosts: s.AllowedServerHosts, AllowedIntegrations: s.AllowedIntegrations}
 	return rule.Serves(status.Name, status.Username, status.ServerURL) == nil
@@ -107,7 +107,7 @@ func (s Signer) Since(now time.Time) time.Time {
 	return *since
 }
 
-// SignerSeverity returns the severity of a result of Signer.Standing.
+// SignerSeverity returns the severity of a signer's state, as returned by Signer.Standing.
 func SignerSeverity(standing account.SignerState) account.Severity {
 	switch standing {
 	case account.SignerOK:
@@ -121,8 +121,8 @@ func SignerSeverity(standing account.SignerState) account.Severity {
 	return account.SeverityUnknown
 }
 
-// SignerSeverities returns the severity of each signer by name. When integrations fail because of a signer, the agent reports the
-// signer instead of the integrations. The signer is therefore critical if any such integration is critical.
+// SignerSeverities returns the severity of each signer by name. A signer is raised to critical if it makes any integration critical,
+// because the agent reports the faulty signer in place of the affected integrations.
 func (m Mount) SignerSeverities(now time.Time) map[string]account.Severity {
 	all := make(map[string]account.Severity, len(m.Signers))
 	for _, signer := range m.Signers {

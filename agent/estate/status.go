@@ -60,7 +60,7 @@ type Status struct {
 
 	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
 
-	// Raw is the engine's raw JSON. The agent's JSON outputs use it, so they include fields added by a newer engine.
+	// Raw is the status as the engine sent it. The agent's JSON output is built from Raw, to keep fields that a newer engine adds.
 	Raw json.RawMessage `json:"-"`
 }
 

@@ -20,7 +20,7 @@ const (
 // Reason is the reason for a verdict.
 type Reason string
 
-// The reasons, in order of precedence.
+// The reasons. If several apply, the first in this list is reported.
 const (
 	PasswordTooOld   Reason = "password_too_old"  // a password was older than password_max_age
 	RotationOverdue  Reason = "rotation_overdue"  // a scheduled rotation was late by more than rotationGrace
@@ -43,7 +43,7 @@ func (r Reason) Verdict() Verdict {
 	}
 }
 
-// graver returns the reason that takes precedence.
+// graver returns the more serious of two reasons.
 func graver(a, b Reason) Reason {
 	for _, r := range []Reason{PasswordTooOld, RotationOverdue, RecordIncomplete, AgeAssumed, WithinPolicy, NoLimit} {
 		if r == a || r == b {
@@ -53,7 +53,7 @@ func graver(a, b Reason) Reason {
 	return NoPassword
 }
 
-// rotationGrace is how late a scheduled rotation may be. It allows for the engine staggering and retrying rotations.
+// rotationGrace is how late a scheduled rotation may be and still comply. The engine staggers and retries rotations, which takes time.
 const rotationGrace = account.Day
 
 // Period is the time from From up to, but not including, To.
@@ -82,8 +82,8 @@ func judgeAge(s *account.PasswordFacts, end time.Time) Reason {
 	return WithinPolicy
 }
 
-// overdue reports whether schedule s required a rotation before now. The start argument is when the schedule took effect, and the
-// since argument is when the password became current.
+// overdue reports whether a rotation under schedule s is late by more than its grace period. The start argument is when the schedule took
+// effect, and the since argument is when applications first got the password.
 func overdue(s account.RotationSchedule, start, since, now time.Time) bool {
 	now = now.Add(-max(rotationGrace, time.Duration(s.Window)*time.Second))
 	if s.Cron == "" {

@@ -123,7 +123,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	inventory := newInventory(period, s.CompleteSince, schedules)
 	for {
 		for _, e := range page.Events {
-			// The inventory combines events with mount.Statuses. Skip events that happened after those statuses were read.
+			// Keep events that are newer than mount.Statuses out of the inventory, because the inventory combines the two sources.
 			if e.Time.Before(now) {
 				inventory.add(e)
 			}
@@ -192,8 +192,8 @@ type pager struct {
 	limit  int
 }
 
-// read returns the page after a cursor. It retries with smaller pages, because Vault withholds a response that is too large for an
-// audit device such as syslog.
+// read returns the page that follows the cursor. After a server error it retries with smaller pages, because Vault fails a request if the
+// response is too large for its audit log, as can happen with syslog.
 func (p *pager) read(ctx context.Context, after string) (page, error) {
 	for ; ; p.limit /= 10 {
 		var next page
@@ -207,7 +207,7 @@ func (p *pager) read(ctx context.Context, after string) (page, error) {
 	}
 }
 
-// ParsePeriod parses --from and --to, either of which may be empty. Dates without a time are whole days in UTC, and inclusive.
+// ParsePeriod parses --from and --to, either of which may be empty. For a date without a time, the period includes that whole UTC day.
 func ParsePeriod(from, to string) (Period, error) {
 	start, fromErr := parseBound("--from", from, 0)
 	end, toErr := parseBound("--to", to, 1)

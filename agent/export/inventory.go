@@ -59,7 +59,7 @@ type inventory struct {
 	damaged       bool // an event could not be read, and may have concerned any integration
 }
 
-// A timeline follows one integration from its creation to its deletion.
+// A timeline accumulates the inventory row of one integration, from its creation to its deletion.
 type timeline struct {
 	User
 	judged  time.Time // compliance has been evaluated up to this time
@@ -71,7 +71,7 @@ type timeline struct {
 	// The next two fields allow a password's age to be checked in hindsight. An operator or a directory may supply or correct the age
 	// long after the password was stored.
 	set      time.Time // when the password was really set, or zero if that is not known yet
-	earliest time.Time // the earliest value of t.set that satisfies all age limits so far; zero if there was no limit
+	earliest time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
 }
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
@@ -133,8 +133,8 @@ func (v *inventory) addTo(t *timeline, e Event) {
 	}
 }
 
-// learnAge saves s.SetTime as the time when the password was set, unless s.SetTime is only an estimate. Once the real time is known,
-// learnAge checks whether the password broke an earlier age limit, and puts the real time into the returned copy of s.
+// learnAge records s.SetTime as the time when the password was really set, unless s.SetTime is an estimate. If the real time is known,
+// learnAge checks it against the age limits that applied earlier. It returns a copy of s, with the real time if known.
 func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
 	if s.SetTime.IsZero() {
 		return &s
@@ -189,7 +189,7 @@ func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time
 		return
 	}
 	reason := judgeAge(s, end)
-	// Count the password as compliant for now. learnAge or endPassword corrects this if its age proves too high or stays unknown.
+	// Count the password as compliant for now. Later, learnAge may find it too old, or endPassword may find its age still unknown.
 	if reason == AgeAssumed || reason == WithinPolicy {
 		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
 	}
@@ -254,7 +254,7 @@ type accountStatus struct {
 	Standby     *accountStatus `json:"standby"`
 }
 
-// describe fills in the fields that come from the status, and returns the present state of the password.
+// describe copies the integration's current status into u, and returns the password's set time, policy and age limit.
 func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
 	var a accountStatus
 	if err := json.Unmarshal(status.Raw, &a); err != nil {

@@ -77,8 +77,8 @@ func cellText(field reflect.Value) string {
 	}
 }
 
-// quote returns text as a CSV cell, with an apostrophe before anything that a spreadsheet would run as a formula. That includes
-// text after a semicolon, tab or line break, because a spreadsheet that expects another separator starts a cell there.
+// quote returns text as a CSV cell, with an apostrophe before anything that a spreadsheet would run as a formula. It also looks for
+// formulas after each semicolon, tab or line break, because some spreadsheets start a new cell there.
 func quote(text string) string {
 	var cell strings.Builder
 	atStart := true

@@ -12,11 +12,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// maxClockLead is how far a cutoff may be ahead of Vault's clock. It allows for a local clock that runs slightly fast.
+// maxClockLead is how far the time in --before may be ahead of Vault's clock. It allows for a local clock that runs slightly fast.
 const maxClockLead = 5 * time.Second
 
-// ParseCutoff parses the value of --before, which is "now" or an RFC 3339 time with optional seconds. The zone is required, because
-// guessing the wrong zone could leave leaked passwords in place. The caller passes Vault's current time as now.
+// ParseCutoff parses --before, the cutoff: passwords set before this time are replaced. The text is "now" or an RFC 3339 time with optional
+// seconds. The zone is required, because a wrong guess could leave leaked passwords in place. Pass Vault's time as now.
 func ParseCutoff(text string, now time.Time) (time.Time, error) {
 	if text == "now" {
 		return now, nil
@@ -41,8 +41,8 @@ func WaitPast(ctx context.Context, cutoff, now time.Time) {
 
 func stamp(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// newPasswords returns the kind of each event that stored a new password after the cutoff, oldest first. An event counts only if
-// the credential version increased, because some rotation events merely verify a password that applications could already read.
+// newPasswords returns the kind of each event that stored a new password after the cutoff, oldest first. It looks for an increase in the
+// credential version, because a rotation event may only verify a password that was stored earlier.
 func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind {
 	history = slices.SortedFunc(slices.Values(history), func(a, b estate.Event) int { return cmp.Compare(a.Seq, b.Seq) })
 	var kinds []account.EventKind
@@ -54,9 +54,9 @@ func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind 
 	return kinds
 }
 
-// rotationsSince counts the rotations after the cutoff. If a person has stored a password since then, only later rotations count. A
-// pair rotates its accounts in turn, so a count of two means that both passwords are new. If events are missing from the history,
-// the count may be too low, but never too high.
+// rotationsSince counts the rotations after the cutoff. The count restarts whenever a person stores a password. A pair rotates its accounts
+// in turn, so a count of two means that both passwords are new. If events are missing from the history, the count may be too low, but never
+// too high.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
 	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) {
 		return 0

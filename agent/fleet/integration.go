@@ -61,7 +61,7 @@ func rotationOpen(s estate.Status) bool {
 	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
 }
 
-// writeForStatus writes to a path that responds with the status of the integration s.
+// writeForStatus writes fields to path/NAME for the integration s, and returns the status and warnings from the response.
 func writeForStatus(ctx context.Context, e *engine.Engine, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
 	var data json.RawMessage
 	warnings, err := e.Write(ctx, s.Mount, path+"/"+s.Name, fields, &data)

@@ -9,11 +9,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Move is an administrator's permission to give a pod a new URL or CA certificate.
+// Move is a change of a pod's URL or CA certificate that an administrator has approved by writing moves/NAME.
 type Move struct {
 	Mount string `json:"-"`
 	Name  string `json:"-"`
-	ID    string `json:"id"` // identifies this version of moves/NAME, so that Run fails if the entry changes after it was read
+	ID    string `json:"id"` // the version of moves/NAME; Run fails if that entry has changed since ReadMove
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
 }

@@ -50,15 +50,15 @@ func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
 	return tasks
 }
 
-// Recover is the action that restores an integration after a refresh, which overwrites its pod with a copy of another pod. Recover
-// rotates without testing the stored passwords. Testing a wrong password would bring the account closer to a lockout. A correct
-// password must be replaced anyway, because it also works on the source pod.
+// Recover is the Action that restores an integration after a pod refresh, in which Oracle overwrites the pod with a copy of another. It
+// rotates the stored passwords without first logging in with them. A wrong password would bring the account closer to a lockout. A correct
+// password must be replaced anyway, because it also works on the pod that was copied.
 func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Result {
 	settings, err := readEntry(ctx, r.Engine, s)
 	if err != nil {
 		return Failure(err)
 	}
-	// To change its own password, an Oracle user needs the current one. After a pod refresh, Vault may no longer know it.
+	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
 	if advice := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
@@ -71,7 +71,7 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
 	if s.Invalidated && result.Outcome.Succeeded() {
-		// The pod refresh gave this user a working password again. Clear the flag, so that Retire invalidates that password too.
+		// The pod refresh replaced the invalidated password with a working password. Clear the flag, so that Retire invalidates it again.
 		s.Invalidated = false
 		result = result.and(Retire(r.Engine, RetireOptions{Force: true, Invalidate: true})(ctx, s, dryRun))
 	}
@@ -81,7 +81,7 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	return result.and(r.verifyAccess(ctx, s))
 }
 
-// verifyAccess fails if the user lacks access despite its new password. That can happen because a pod refresh also replaces roles.
+// verifyAccess fails if the user lacks access despite its new password. Refreshing a pod from another pod also overwrites roles.
 func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
 	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
 	// If no rotation ran just now, the status may be outdated. Check again, in case someone has restored the user's access.
@@ -122,7 +122,8 @@ func (r Rotator) directoryAdvice(ctx context.Context, s estate.Status) string {
 		"vault write %s/%s/reconcile action=adopt password=@FILE, and run this command again", s.Mount, path)
 }
 
-// explainFailure returns more specific advice than the engine's if a pod refresh probably caused the rotation to fail.
+// explainFailure replaces the result of a failed rotation with repair advice if the directory cannot log in or the user no longer exists.
+// Both are likely after the pod was overwritten with a copy of another pod.
 func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Result) Result {
 	if advice := r.directoryAdvice(ctx, s); advice != "" {
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
@@ -136,7 +137,7 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 		"or run vault delete %s/integrations/%s", cmp.Or(missing.Username, s.Username), s.Mount, s.Name)
 }
 
-// verifyToken tests that tokens work. It forces a check, because the engine otherwise delays tests after a token was refused.
+// verifyToken checks that the integration's tokens work. It forces the check, which the engine would delay after a refused token.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	works := func(token *estate.Token) bool {
 		return token == nil || (s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)

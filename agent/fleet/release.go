@@ -62,8 +62,8 @@ func accountOn(side account.Side, s estate.Status) estate.Status {
 	return s
 }
 
-// ReleaseDirectories returns a task for each directory that the selected integrations use and whose logins are on hold. An operator
-// can lift the hold only for a directory of type fusion, and only by selecting every integration on its pod.
+// ReleaseDirectories returns a task to release each held directory of the selected integrations. A task is skipped unless the directory has
+// type fusion and every integration on its pod is selected, because operators can release directories only pod by pod.
 func ReleaseDirectories(e *engine.Engine, all estate.Snapshot, selected []estate.Status, countReset bool) []Task {
 	var tasks []Task
 	for _, d := range directoriesOf(all, selected) {

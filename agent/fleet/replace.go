@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// Replace returns the action that replaces every secret that a client of an integration may have read: the proxy's password and
-// each account's password. The action warns about credentials that it cannot revoke.
+// Replace returns the action that replaces an integration's secrets after a leak: the password for logging in to its proxy, and the Oracle
+// password of each account. The action warns about credentials that it cannot revoke.
 func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 	replaced := map[string]map[string]bool{}
 	for _, mount := range mounts {

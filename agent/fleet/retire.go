@@ -20,7 +20,7 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 			Result      string `json:"result"`
 			Invalidated bool   `json:"invalidated"`
 		}
-		// Do not send force if the password is already invalidated, or the engine would invalidate it again.
+		// With force, the engine would invalidate an already invalidated password again, so send force only for other passwords.
 		fields := engine.Fields{"force": o.Force && !s.Invalidated, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
 		if err != nil {

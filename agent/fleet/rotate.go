@@ -37,7 +37,7 @@ func (r Rotator) Rotate(ctx context.Context, s estate.Status, dryRun bool) Resul
 	return r.ensureRotations(ctx, s, 1, dryRun)
 }
 
-// replacePasswords replaces the password of each account of an integration, or explains how to do that in Fusion.
+// replacePasswords rotates each account of an integration. If the engine cannot rotate them, the result gives the manual steps.
 func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings entry, dryRun bool) Result {
 	if !settings.HasPassword {
 		return Resultf(Unchanged, "has no password")
@@ -98,7 +98,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	return result
 }
 
-// advance starts or continues a rotation with a write to path, waits for its end, and returns the new status.
+// advance starts or continues a rotation by writing to path. It waits up to settleTime for the rotation, and returns the new status.
 func (r Rotator) advance(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
 	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
 	deadline := time.Now().Add(settleTime)

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
-// Task is the work of a bulk command for one entry.
+// Task is the work of a bulk command for one integration, directory or signer.
 type Task struct {
 	Mount string
 	Name  string
@@ -76,8 +76,8 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	return results
 }
 
-// The delay after a rate limit doubles from firstBackoff to lastBackoff. An identity domain's rate limit resets within a minute, so
-// the delays add up to more than a minute.
+// The delay before retrying a rate-limited task doubles from firstBackoff to lastBackoff. The delays add up to more than a minute, which is
+// enough for an identity domain's rate limit to reset.
 const (
 	firstBackoff = 2 * time.Second
 	lastBackoff  = 32 * time.Second

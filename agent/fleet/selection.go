@@ -120,7 +120,7 @@ func (s Selection) criteria() []criterion {
 	}, func(c criterion) bool { return len(c.values) == 0 })
 }
 
-// describe refers to the value at index i without quoting it, as in "--pod number 2".
+// describe names the value at index i by its position, as in "--pod number 2", because the value could be a misplaced secret.
 func (c criterion) describe(i int) string {
 	if len(c.values) == 1 {
 		return c.flag

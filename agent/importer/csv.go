@@ -49,8 +49,8 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 	return source, err
 }
 
-// findHeader detects the separator and the header row. It picks the combination that matches the most field names, but prefers a
-// row with both a user name column and a password column.
+// findHeader detects the separator and the header row by trying each separator on the first rows. It prefers a row with both a user name
+// column and a password column, and then the row that matches the most field names.
 func (o Options) findHeader(text string) sheet {
 	separators := []string{",", ";", "\t", "|"}
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
@@ -143,8 +143,8 @@ func (s *sheet) readRows(o Options) (Source, error) {
 	return source, nil
 }
 
-// usualWidth returns the expected number of cells in a row. That is the header's width, unless trailing separators make every row
-// wider. In that case it is the width of the shortest row.
+// usualWidth returns the expected number of cells in a row, which is normally the header's width. If trailing separators make every row
+// wider than the header, usualWidth returns the width of the shortest row.
 func (s *sheet) usualWidth() int {
 	width := maxColumns
 	for ahead := s.scanner; ahead.text != "" && width > s.width; {
@@ -188,8 +188,8 @@ func (s *sheet) checkShape(cells []string, broken, width int) error {
 	for !hasText(s.header[named-1]) {
 		named--
 	}
-	// Text beyond the last named column suggests that an unquoted separator has shifted the cells. Accept such text as a mere note only
-	// if the row has exactly as many cells as the header.
+	// Text beyond the last named column suggests that an unquoted separator has shifted the cells, so reject the row. But if the row is
+	// exactly as wide as the header, the text is just a remark in an unnamed column.
 	if len(cells) > width || len(cells) != s.width && slices.ContainsFunc(cells[min(named, len(cells)):], hasText) {
 		return fmt.Errorf("%s: the row has more cells than the header: enclose values that contain the separator in quotes", columnName(named))
 	}

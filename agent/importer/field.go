@@ -75,8 +75,8 @@ func fold(label string) string {
 	}, norm.NFKC.String(label))
 }
 
-// match returns, for each field, the indexes of the labels that refer to it. It uses the label in Options.Map if there is one, or
-// else the field's name, or else its aliases. More than one index means that the labels are ambiguous.
+// match returns, for each field, the indexes of the labels (column headings or KV keys) that name the field. It looks for the label given
+// in Options.Map, or else the field's name, or else its aliases. Several indexes mean that the labels are ambiguous.
 func (o Options) match(labels []string) map[string][]int {
 	indexes := map[string][]int{}
 	for i, label := range labels {

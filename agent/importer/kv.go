@@ -50,8 +50,8 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 	if err != nil {
 		return Source{}, err
 	}
-	// The root path may be a single secret rather than a folder. If so, drop any error that r.list recorded in r.source.Users, because
-	// importing a single secret does not require permission to list.
+	// The root path may itself be a secret. If so, and nothing is listed below it, drop any listing error from r.source.Users. Importing a
+	// single secret needs no permission to list.
 	if data, err := r.read(ctx, folder); err == nil && len(data) > 0 {
 		if r.entries == 0 {
 			r.source.Users = nil
@@ -132,7 +132,7 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 	return secrets, nil
 }
 
-// read returns the latest version of a secret, or nil if that is deleted. An older version would have an outdated password.
+// read returns the latest version of a secret, or nil if that version is deleted. It ignores older versions as outdated.
 func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error) {
 	secret, err := r.vault.ReadWithContext(ctx, r.apiPath("data", name))
 	if err != nil || secret == nil {
@@ -145,7 +145,7 @@ func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error
 	return data, nil
 }
 
-// fail handles a failed request. If Vault refused it, fail adds a User with Err set and returns nil. Other errors are returned.
+// fail records a request that Vault refused as a User with Err set, and returns nil so the import continues. It returns other errors.
 func (r *kvReader) fail(name, action string, err error) error {
 	if login.Unavailable(err) != nil || !errors.As(err, new(*api.ResponseError)) {
 		return kvError(action, err)

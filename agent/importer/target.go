@@ -22,7 +22,7 @@ type Engine interface {
 	Write(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
 }
 
-// A target is the mount that receives the users, as it was at the start of the import.
+// A target is the mount to import into. It holds the mount's state from the start of the import.
 type target struct {
 	engine   Engine
 	mount    string
@@ -32,8 +32,8 @@ type target struct {
 	lists    map[string][]string   // the names in a folder, or nil if it cannot be listed
 }
 
-// An entry holds the allowlists read from one Vault path: the mount's config, a directory or a signer. A policy has no allowlists,
-// so its entry only records whether the read failed.
+// An entry holds the allowlists of the mount's config, a directory or a signer. An entry is also read for a policy, but only to learn from
+// err whether the policy exists.
 type entry struct {
 	Hosts        []string             `json:"allowed_hosts"`
 	Kind         oracle.DirectoryKind `json:"type"`
@@ -155,8 +155,8 @@ func (e entry) serves(name, username, serverURL string) error {
 	}.Serves(name, username, serverURL)
 }
 
-// lacks reports whether the Vault folder is known to have no entry with this name. The name may be a misplaced password, and reading
-// the entry would put the name into Vault's audit log, so lacks lists the folder instead.
+// lacks reports whether name is missing from the Vault folder, or false if the folder cannot be listed. It lists the folder because reading
+// the entry would put the name, which may be a misplaced password, into Vault's audit log.
 func (t *target) lacks(ctx context.Context, folder, name string) bool {
 	names, found := t.lists[folder]
 	if !found {
@@ -179,7 +179,7 @@ func (t *target) entry(ctx context.Context, path string) entry {
 	return e
 }
 
-// adviceToSkipLogin ends the engine's error for an unreachable pod. An import has no such option, so it replaces this sentence.
+// adviceToSkipLogin is the end of the engine's error for an unreachable pod. create replaces it, because import has no such option.
 const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
 
 func (t *target) create(ctx context.Context, u User) fleet.Result {

@@ -37,14 +37,14 @@ func (s *Source) noteIgnored(names []string) {
 	s.Notes = append(s.Notes, fmt.Sprintf("ignored %s: to import one, add --map FIELD=LABEL", strings.Join(names, ", ")))
 }
 
-// A User is one row of a file, or one secret.
+// A User is an Oracle user to import, read from one CSV row or one KV secret.
 type User struct {
 	Where string // "row 7", or the secret's path
 	Err   error  // why the user cannot be imported
 
 	values  map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
 	places  map[string]string       // the column or key that each field was read from
-	namedBy string                  // the field that the name came from; empty if it came from a secret's path
+	namedBy string                  // the field that supplied the integration's name; empty if a KV path supplied it
 	aligned bool                    // the cells seem to be in the right columns, because the password cell looks like a password
 }
 
@@ -124,7 +124,7 @@ func (o Options) expandName(name, username, pod string) string {
 var (
 	notInName = regexp.MustCompile(`[^\w.-]+`)
 	accents   = regexp.MustCompile(`\p{Mn}`)
-	// usernameShape matches text without digits (payables), in capitals (GL01), or in parts (svc.ap01@example.com).
+	// usernameShape matches typical user names: without digits (payables), in capitals (GL01), or with separators (svc.ap01@example.com).
 	usernameShape = regexp.MustCompile(`^(\pL[\pL-]*|\p{Lu}[\p{Lu}\d-]*|\pL[\pL\d-]*([_.@][\pL\d-]+)+)$`)
 )
 
@@ -174,7 +174,7 @@ func (u User) checkFields() error {
 	return nil
 }
 
-// accounts yields the field and ID of each of the user's accounts.
+// accounts yields the user's main account and any standby account, each as the name of its user name field and its account ID.
 func (u User) accounts(yield func(string, account.ID) bool) {
 	for _, field := range []string{fieldUsername, fieldStandbyUsername} {
 		if u.get(field) != "" && !yield(field, account.IDOf(u.get(field), u.serverURL())) {

@@ -63,8 +63,8 @@ func parseUsername(text string) (string, error) {
 	return norm.NFC.String(text), nil
 }
 
-// checkPassword returns a valid password unchanged. It repeats the engine's checks for typing mistakes, so that a dry run can report
-// those mistakes too.
+// checkPassword returns text unchanged, or an error if it has invisible characters or surrounding spaces. The engine rejects such passwords
+// too, but checking here lets a dry run report them.
 func checkPassword(text string) (string, error) {
 	switch {
 	case strings.ContainsFunc(text, isInvisible):
@@ -75,7 +75,7 @@ func checkPassword(text string) (string, error) {
 	return text, nil
 }
 
-// parseLine joins the lines of a cell.
+// parseLine collapses line breaks and other white space into single spaces, and rejects control characters.
 func parseLine(text string) (string, error) {
 	text = norm.NFC.String(strings.Join(strings.Fields(text), " "))
 	if strings.ContainsFunc(text, unicode.IsControl) {

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 )
 
-// Resolve converts arguments of the form NAME or MOUNT/NAME to distinct names. With several mounts, it looks up each bare NAME,
-// which must exist in exactly one of them.
+// Resolve converts arguments of the form NAME or MOUNT/NAME to Names, without duplicates. If several mounts are configured, a bare NAME
+// must exist in exactly one mount.
 func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Name, error) {
 	var names []Name
 	for _, text := range texts {

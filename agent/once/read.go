@@ -33,8 +33,8 @@ func readPages(ctx context.Context, e Engine, mount string) ([]estate.Report, er
 		}
 		read = append(read, page)
 		rows += len(page.Statuses)
-		// The row count alone cannot show that the report is complete, because deleting an integration that was already read lowers the
-		// total. So also require that the page is not full.
+		// Stop when the rows reach the total and the page is not full. The count alone could stop too early, because the total drops if
+		// someone deletes an integration that was already read.
 		if len(page.Statuses) == 0 || engine.IsLast(page) && rows >= total(page) {
 			return read, nil
 		}

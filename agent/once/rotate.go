@@ -20,7 +20,7 @@ type Outcome string
 const (
 	Rotated    Outcome = "rotated"    // applications now get a new password
 	NotRotated Outcome = "nothing"    // applications still get the old password
-	Unresolved Outcome = "unresolved" // an operator must name the valid password
+	Unresolved Outcome = "unresolved" // it is unknown which password is valid, and an operator must decide
 	Running    Outcome = "goes_on"    // the command stopped waiting, but the engine continues the rotation
 )
 
@@ -66,8 +66,8 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 	}
 }
 
-// classifyError handles an error from the rotate path. If the status records the same error, the rotation started and failed,
-// and the outcome is NotRotated. Otherwise classifyError returns the error.
+// classifyError returns the outcome NotRotated if the integration's status also records rotateErr, which shows that the rotation started
+// and failed. Otherwise it returns rotateErr.
 func classifyError(ctx context.Context, e Engine, name Name, report func(Update), rotateErr error) (Rotation, error) {
 	if !engine.IsKind(rotateErr, engine.Refused) {
 		return Rotation{}, rotateErr
@@ -90,7 +90,7 @@ func outcome(before, now estate.Status) Outcome {
 		return Running
 	case account.PhaseIdle:
 	}
-	// A rotation that was already running may have raised Version earlier. It counts as successful if it ended without an error.
+	// If the rotation was already running, before.Version may include its new password. So also count an end without error as success.
 	resumed := before.Phase != account.PhaseIdle && before.Phase != ""
 	if now.Version > before.Version || promoted(before, now) || resumed && now.RotationError == "" {
 		return Rotated

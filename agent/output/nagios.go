@@ -19,7 +19,7 @@ import (
 const (
 	// maxHeadlineNames limits the names in the first line, because pagers show little text.
 	maxHeadlineNames = 5
-	// maxPerfSeries is the number of integrations above which the performance data contains only totals.
+	// maxPerfSeries is the most integrations that the performance data lists individually. With more, it contains only totals.
 	maxPerfSeries = 100
 )
 
@@ -97,7 +97,7 @@ func service(code int) string {
 	return "ORACLE-FINANCIALS " + word
 }
 
-// nagiosText is like plain, but also replaces "|", which would start the performance data.
+// nagiosText returns text as one printable line. It replaces "|", which Nagios reads as the start of the performance data.
 func nagiosText(text string) string { return strings.ReplaceAll(plain(text), "|", "/") }
 
 func (e Estate) headline() string {
@@ -164,7 +164,7 @@ func perfLabel(label string) string {
 	return "'" + strings.NewReplacer("'", "''", "=", "_").Replace(nagiosText(label)) + "'"
 }
 
-// warnFrom returns the integration's expiry_warning as a Nagios range in days, or "" if it is unknown.
+// warnFrom returns the integration's expiry_warning as a Nagios threshold, such as "14:" for under 14 days, or "" if it is unknown.
 func warnFrom(s estate.Status) string {
 	var result struct {
 		Rules struct {

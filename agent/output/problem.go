@@ -19,7 +19,7 @@ func shortList(items []string, limit int) string {
 	return fmt.Sprintf("%s, and %d more", strings.Join(items[:limit], ", "), len(items)-limit)
 }
 
-// names returns a short list of the integrations' labels.
+// names joins the names of the first maxListed integrations, and counts the rest.
 func (e Estate) names(statuses []estate.Status) string {
 	var labels []string
 	for _, s := range statuses {
@@ -28,7 +28,7 @@ func (e Estate) names(statuses []estate.Status) string {
 	return shortList(labels, maxListed)
 }
 
-// subject returns the integration's label if p affects only one, and otherwise a phrase such as "3 integrations on HOST".
+// subject returns the integration's name if p affects a single integration, and otherwise a phrase such as "3 integrations on HOST".
 func (e Estate) subject(p estate.Problem) string {
 	if len(p) == 1 {
 		return e.names(p)

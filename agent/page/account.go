@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// accountCard is the view of an integration's active or standby account.
+// accountCard is the template data for an integration's current or standby account.
 type accountCard struct {
 	Mark       mark
 	Username   string
@@ -21,7 +21,7 @@ type accountCard struct {
 	Checklist  []checkItem
 	Modules    []moduleLine
 	Excess     []string
-	ExcessRead bool // Excess is valid: a check has tested access to the modules that the integration does not use
+	ExcessRead bool // Excess, the unneeded modules that the user can access, has been determined by a check
 	View       []fact
 	Facts      []fact // set only for a standby account
 }
@@ -52,7 +52,7 @@ func accountOf(r row, s details, now time.Time) accountCard {
 	return a
 }
 
-// items returns the checklist in a fixed order, followed by any items added by a newer engine.
+// items returns the account's setup checklist in a fixed order, followed by any items added by a newer engine.
 func (s details) items() []checkItem {
 	words := map[string]string{
 		"account_active": "The account is active", "role_assigned": "A role is assigned", "rest_privilege": "The user can use the REST API",

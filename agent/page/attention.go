@@ -8,10 +8,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// maxItems limits the integration problems shown above the list. A link leads to the rest.
+// maxItems is the most integration problems that the index page shows in its Problems section. A link leads to the rest.
 const maxItems = 12
 
-// item is the view of an estate.Problem. The embedded line describes the most urgent integration with that problem.
+// item is the template data for a problem that integrations share. The embedded line describes the most urgent of them.
 type item struct {
 	line
 	Message    string
@@ -25,11 +25,11 @@ type item struct {
 	OthersLink string // a link to the list of all affected integrations
 }
 
-// maxNamed limits the lengths of item.Others and item.Owners.
+// maxNamed is the most owners, and the most further integrations, that the page names for one problem.
 const maxNamed = 8
 
-// attention returns the problems to show and the number of integrations that need attention. It omits problems that are caused
-// only by a signer, because the signer has its own entry.
+// attention returns the problems to show and the number of integrations that need attention. An integration that fails only because of its
+// signer is counted but left out of the problems, because the page reports the signer instead.
 func attention(all []row, signers []signerLine) (problems []estate.Problem, integrations int) {
 	failing := map[[2]string]bool{}
 	for _, signer := range signers {

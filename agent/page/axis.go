@@ -42,13 +42,13 @@ type pin struct {
 	time   time.Time
 }
 
-// pinGap is the minimum distance between two pins in a lane, in percent of the width.
+// Markers (pins) are drawn in a fixed number of rows (lanes). pinGap is their minimum distance in a row, in percent of the width.
 const (
 	pinGap = 7.0
 	lanes  = 4
 )
 
-// placePins sorts the pins by time, numbers them and assigns their lanes. It drops pins without a time.
+// placePins sorts the markers by time, numbers them, and spreads them over rows to avoid overlaps. It drops markers without a time.
 func (a axis) placePins(pins []pin) []pin {
 	pins = slices.DeleteFunc(pins, func(p pin) bool { return !p.At.Known })
 	slices.SortStableFunc(pins, func(x, z pin) int { return x.time.Compare(z.time) })
@@ -115,7 +115,7 @@ func (a axis) ticks() []tick {
 	})
 }
 
-// marks returns a tick for each time in a series, except those near the ends of the axis.
+// marks returns a tick for each of the times first, next(first) and so on, except for times near either end of the axis.
 func (a axis) marks(first time.Time, next func(time.Time) time.Time, label func(time.Time) string) []tick {
 	var marks []tick
 	for t := first; t.Before(a.to); t = next(t) {
@@ -155,7 +155,7 @@ func toneHeight(t tone) int {
 	return 4
 }
 
-// states returns a segment for each event. A segment ends at the next event, or at the current time if there is none.
+// states returns a bar segment for the state after each event. Each segment ends at the next event, and the last ends at now.
 func (a axis) states(events []estate.Event, now time.Time) []segment {
 	events = slices.Clone(events)
 	slices.SortStableFunc(events, func(x, z estate.Event) int { return cmp.Or(x.Time.Compare(z.Time), cmp.Compare(x.Seq, z.Seq)) })

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
-// chart is a timeline with a legend that repeats its pins as text.
+// chart is a timeline with numbered markers (pins), and a legend that explains each marker.
 type chart struct {
 	ID      string // the HTML id of the legend
 	Summary string // a description for screen readers
@@ -105,7 +105,7 @@ func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 	return c.layout()
 }
 
-// distinct returns its first argument, or nil if the two times are less than gap apart. This avoids two pins for one event.
+// distinct returns its first argument, or nil if the two times are less than gap apart, so that a chart marks one event only once.
 func distinct(at, other *time.Time, gap time.Duration) *time.Time {
 	if at == nil || other == nil || at.Sub(*other).Abs() >= gap {
 		return at

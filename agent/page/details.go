@@ -15,7 +15,7 @@ type details struct {
 	PasswordSet *time.Time        `json:"password_set_time"`
 	SetBy       string            `json:"password_set_source"`
 	HeldSince   *time.Time        `json:"held_since"`
-	Excess      *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if no check has tested that
+	Excess      *[]string         `json:"excess_modules"` // unneeded modules that the user can access; nil if not checked yet
 	Checklist   map[string]string `json:"checklist"`
 	View        map[string]any    `json:"directory_view"`
 	Usage       *usage            `json:"usage"`
@@ -84,7 +84,7 @@ func (s details) observations(now time.Time) []fact {
 	return facts
 }
 
-// observation formats one field of directory_view.
+// observation formats one field of the directory's data about the user, and highlights a value that indicates a problem.
 func observation(name string, value any, now time.Time) fact {
 	f := fact{Term: humanize(strings.TrimSuffix(name, "_time"))}
 	switch v := value.(type) {

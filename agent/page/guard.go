@@ -14,7 +14,7 @@ type guard struct {
 	Tone   tone
 }
 
-// The ranks of a guard, the most urgent first.
+// The states of the lockout guard, numbered so that the most urgent sorts first.
 const (
 	guardWaits = iota // logins are suspended until an operator releases the hold
 	guardHolds        // logins are suspended until HeldUntil
@@ -22,8 +22,8 @@ const (
 	guardFree
 )
 
-// guardRank returns the urgency of the lockout guard's state. The engine does not send a new status when a hold on logins simply
-// runs out, so guardRank compares HeldUntil with the current time.
+// guardRank returns the lockout guard's state as a sort key. It compares r.HeldUntil with now, because r.Held can be stale: the engine
+// sends no new status when a hold expires.
 func guardRank(r row, now time.Time) int {
 	switch {
 	case r.Held && r.HeldUntil == nil:

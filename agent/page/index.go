@@ -45,7 +45,7 @@ type mountLine struct {
 	Late     bool   // the lag is at least lateLag
 }
 
-// lateLag is the scheduler lag at which the page shows a warning.
+// lateLag is how long one of the engine's checks or rotations may be overdue before the page shows a warning.
 const lateLag = 15 * time.Minute
 
 func mountLines(s estate.Snapshot, now time.Time) []mountLine {

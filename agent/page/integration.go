@@ -83,8 +83,8 @@ func integrationOf(r row, p historyResult, now time.Time, f frame) integrationVi
 	return v
 }
 
-// The history shows the newest events, up to recentEvents, and collapses the older ones. If the older events number at most fewMore,
-// collapsing them is not worthwhile, and all events are shown.
+// The page shows the newest recentEvents events of a history and collapses the rest. It shows all events if collapsing would hide only
+// fewMore events or fewer.
 const (
 	recentEvents = 20
 	fewMore      = 5
@@ -140,7 +140,7 @@ func eventLines(events []estate.Event, now time.Time) []eventLine {
 			if e.Result != string(account.ResultRotated) {
 				o.Result.Tone = toneWarning
 			}
-			if toneRank(o.Result.Tone) < toneRank(o.Tone) { // a failed rotation can leave the state ok
+			if toneRank(o.Result.Tone) < toneRank(o.Tone) { // highlight a failed rotation even if the state stayed ok
 				o.Tone = o.Result.Tone
 			}
 		}

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// line is the view of an integration in the list.
+// line is the template data for one row in the table of integrations.
 type line struct {
 	Mark               mark
 	Name, Link         string

@@ -102,7 +102,7 @@ func pageLinks(q query, here, pages int) []pageLink {
 	return links
 }
 
-// namedReaders limits the password readers listed in a row.
+// namedReaders limits how many of the Vault clients that read a password are named in a table row.
 const namedReaders = 3
 
 func headings(q query) []heading {

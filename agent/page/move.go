@@ -54,13 +54,13 @@ type readerLine struct {
 	Link   string
 }
 
-// readerID identifies a reader. Different entities can have the same display name.
+// readerID identifies a Vault client that reads passwords. It includes the entity ID, because display names need not be unique.
 type readerID struct{ name, entity string }
 
 const (
 	// soonEnd is how far in advance the page warns of the deadline for password logins. The Prometheus alerts use the same period.
 	soonEnd = 60 * account.Day
-	// The index lists at most maxReaders password readers. Only openReaders of them are visible until the list is expanded.
+	// The index page lists at most maxReaders clients that read passwords. It shows the first openReaders and collapses the rest.
 	openReaders, maxReaders = 8, 200
 )
 
@@ -146,7 +146,7 @@ func stepLines(counts map[estate.Step]int, q query) []stepLine {
 	return lines
 }
 
-// readerLines returns up to maxReaders readers, ordered by the number of passwords that they read.
+// readerLines returns a line for each of up to maxReaders Vault clients. Clients that read the most passwords come first.
 func readerLines(counts map[readerID]int, q query) []readerLine {
 	ids := slices.SortedFunc(maps.Keys(counts), func(a, z readerID) int {
 		return cmp.Or(counts[z]-counts[a], cmp.Compare(a.name, z.name), cmp.Compare(a.entity, z.entity))

@@ -144,7 +144,7 @@ func (q query) sortText() string {
 	return string(q.Sort)
 }
 
-// sorted returns the first page of q sorted by a column. If q is already sorted by that column, the order is reversed.
+// sorted returns a query for the first page, sorted by the given column. If q already sorts by that column, the order is reversed.
 func (q query) sorted(by column) query {
 	q.Down = q.Sort == by && !q.Down
 	q.Sort, q.Page = by, 1
@@ -160,7 +160,7 @@ func (q query) filtered() bool {
 	return q.Text != "" || q.State != "" || q.Severity != "" || q.Mount != "" || q.Step != ""
 }
 
-// unfiltered returns the first page of q without its filters.
+// unfiltered returns a copy of q that has no filters and asks for the first page.
 func (q query) unfiltered() query {
 	return query{Sort: q.Sort, Down: q.Down, Page: 1, Size: q.Size, Refresh: q.Refresh}
 }

@@ -100,7 +100,7 @@ func (q query) matches(r row, words []string, now time.Time) bool {
 	return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(text, word) && !r.hasKeyword(word) })
 }
 
-// Search keywords select integrations by a property that is not text.
+// Typed into the search box, these keywords select integrations whose scheduled rotation is off or whose roles changed.
 const (
 	keywordRotationOff = "rotation:off"
 	keywordRoles       = "roles:changed"
@@ -118,7 +118,7 @@ func (q query) matchesStep(r row, now time.Time) bool {
 	return string(step) == q.Step || q.Step == stepOpen && step != estate.StepDone && step != estate.StepUnknown
 }
 
-// needsAttention reports whether r is critical, has a warning, or is unverified with no check scheduled.
+// needsAttention reports whether r's severity is critical or warning, or is unknown while no check is scheduled.
 func needsAttention(r row) bool {
 	switch severityOf(r) {
 	case account.SeverityCritical, account.SeverityWarning:

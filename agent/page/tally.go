@@ -1,6 +1,6 @@
 package page
 
-// tally counts the integrations of one tone.
+// tally is one section of the summary bar: the number of integrations that are critical, paused, OK and so on.
 type tally struct {
 	Tone  tone
 	Word  string
@@ -13,7 +13,7 @@ type tally struct {
 // minTallyWidth keeps small counts visible in the bar. It is a percentage of the bar's width.
 const minTallyWidth = 1.5
 
-// talliesOf counts the integrations by tone, the most severe first, and omits counts of zero.
+// talliesOf counts the integrations by severity, the worst first. It counts paused integrations separately and omits counts of zero.
 func talliesOf(all []row, q query) []tally {
 	kinds := []struct {
 		tone tone
@@ -50,7 +50,7 @@ func talliesOf(all []row, q query) []tally {
 	return tallies
 }
 
-// note counts the integrations with a property that does not affect their severity.
+// note is an informational count of integrations, such as "3 with changed roles", with a link to their list.
 type note struct{ Count, Text, Link string }
 
 // notesOf counts the integrations whose scheduled rotation is off, and the integrations whose roles changed.

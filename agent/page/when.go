@@ -87,8 +87,8 @@ type expiry struct {
 	Tone tone
 }
 
-// expiryOf returns the view of the password's expiry. It recomputes the days left, because the engine does not send a new status
-// just because a day has passed.
+// expiryOf returns the template data for the password's expiry. It recomputes the days left, because r.ExpiryDays can be stale: the engine
+// sends no new status when only the date changes.
 func expiryOf(r row, now time.Time) expiry {
 	if r.Access == account.AccessToken {
 		return expiry{Word: "no password", Tone: toneQuiet}

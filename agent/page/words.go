@@ -233,7 +233,7 @@ func kindWords(k account.EventKind) string {
 	return humanize(string(k))
 }
 
-// stateTone returns the tone of a state when no severity is available, as for history events.
+// stateTone chooses the colour and icon from the state alone. It is for history events, which have no severity.
 func stateTone(s account.State) tone {
 	switch s {
 	case account.StateUnresolved, account.StateLocked, account.StateDisabled, account.StateMustChange, account.StateExpired, account.StateRejected,

@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	// smallBody is how many bytes of a body may be read without waiting for a share of bufferBudget. Short requests can then proceed
-	// even if large uploads have used up the budget.
+	// smallBody is how many bytes of a request body are read without reserving memory from the shared bufferBudget. Short requests can
+	// therefore proceed even if large uploads have used up that budget.
 	smallBody = 4 << 10
 	// normalBuffer is how many bytes of a body are buffered, for inspection and for a retry after a 401. The rest is streamed.
 	normalBuffer = 256 << 10
-	// largeBuffer is the buffer size for a message whose login lies beyond normalBuffer, and for a service description.
+	// largeBuffer is the size limit, in bytes, for buffering a WSDL, a feed, or a SOAP request whose login may lie beyond normalBuffer.
 	largeBuffer = 8 << 20
 )
 
@@ -33,11 +33,11 @@ type body struct {
 	damaged atomic.Bool
 
 	mu       sync.Mutex
-	attempt  int  // number of the latest attempt; earlier attempts must not read beyond head
-	streamed bool // an attempt has read beyond head
+	attempt  int  // number of the latest attempt to send the body; only that attempt may read beyond head
+	streamed bool // bytes beyond head have been read, so the body cannot be sent again
 }
 
-// read buffers the beginning of the body, and finds the logins in it.
+// read buffers the beginning of the body. If the body is SOAP, read also finds the user names and passwords in it.
 func (b *body) read(ctx context.Context, t *ticket, service message.Service, header http.Header) error {
 	if b.whole = b.upload.length == 0; b.whole {
 		return nil
@@ -91,7 +91,7 @@ func (b *body) fill(ctx context.Context, limit int) error {
 	return ctx.Err()
 }
 
-// inspect looks for logins in up to limit decompressed bytes.
+// inspect decompresses up to limit bytes of the buffered body. If the body is SOAP, inspect stores its logins in b.soap.
 func (b *body) inspect(service message.Service, header http.Header, limit int) error {
 	coding, known := message.CodingOf(header)
 	if !known {
@@ -125,7 +125,7 @@ func decode(coding message.Coding, raw []byte, limit int) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(r, int64(limit)+1))
 }
 
-// open returns the body for one attempt, with the program's SOAP login replaced by the given login. The length is -1 if unknown.
+// open returns the body for one attempt to send it, and its length or -1. In a SOAP body, login replaces the program's own login.
 func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	r, length, err := b.rewind()
 	if err != nil || b.soap == nil {
@@ -152,8 +152,8 @@ func (b *body) open(login message.Login) (io.Reader, int64, error) {
 	return bytes.NewReader(packed), int64(len(packed)), err
 }
 
-// checked wraps the decompressor r so that its errors mark the body as damaged. The transport would otherwise report them as a
-// broken connection.
+// checked wraps the decompressor r so that a read error sets b.damaged. Without that flag, a corrupt body would be reported as a broken
+// connection.
 func (b *body) checked(r io.Reader) io.Reader {
 	if b.coding == "" {
 		return r

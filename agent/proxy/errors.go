@@ -78,7 +78,7 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 func (x *exchange) fail(w http.ResponseWriter, err error) {
 	p, r := x.proxy, x.request
 	if errors.Is(err, context.Canceled) {
-		// Abort, because a plain return would send a 200. A program that closed only its sending side would read that as success.
+		// Abort, because a plain return would send a 200. A program that only half-closed its connection would read the 200 as success.
 		p.log.Info("a program closed its connection before the answer", "method", r.Method, "path", r.URL.EscapedPath())
 		panic(http.ErrAbortHandler)
 	}

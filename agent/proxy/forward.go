@@ -14,11 +14,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/client"
 )
 
-// newReverseProxy returns the settings that all requests share.
+// newReverseProxy returns a ReverseProxy with the shared settings. Each request uses its own copy.
 func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 	return httputil.ReverseProxy{
-		// Unlike Director, Rewrite adds no X-Forwarded-For. Hop-by-hop headers are removed in both directions, a missing
-		// User-Agent stays missing, redirects are not followed, and a response that breaks off aborts the program's connection.
+		// Use Rewrite, because Director would add X-Forwarded-For. ReverseProxy itself removes hop-by-hop headers in both directions, adds
+		// no User-Agent, follows no redirects, and aborts the program's connection if the response breaks off.
 		Rewrite: rewrite,
 		// Without an interval, a response of known length would be flushed only when the buffer is full.
 		FlushInterval: 50 * time.Millisecond,
@@ -31,8 +31,8 @@ func newReverseProxy(log hclog.Logger) httputil.ReverseProxy {
 func (x *exchange) forward(ctx context.Context, w http.ResponseWriter) (err error) {
 	reverse := x.proxy.reverse
 	reverse.Transport = roundTripFunc(func(r *http.Request) (*http.Response, error) {
-		// Replace r's context with ctx to drop ReverseProxy's hook that relays 1xx responses. The proxy sends its own 100 Continue, and
-		// some programs fail if they also get one from the pod.
+		// Use ctx instead of r's context, which carries ReverseProxy's hook for relaying 1xx responses. The proxy sends its own 100
+		// Continue, and some programs fail on a second 100 Continue from the pod.
 		return x.roundTrip(r.WithContext(context.WithValue(ctx, exchangeKey{}, x)))
 	})
 	reverse.ErrorHandler = func(_ http.ResponseWriter, _ *http.Request, cause error) { err = cause }
@@ -74,8 +74,8 @@ func rewrite(r *httputil.ProxyRequest) {
 	r.Out.Host, r.Out.Body = "", nil // set later by package client and by upstream.RoundTrip
 }
 
-// roundTrip returns the pod's response. It turns a 401 into an error, because a forwarded 401 would tell the program that its own
-// login is wrong. The pod only saw the integration's credential.
+// roundTrip sends r to the pod and returns the response. It turns a 401 into an error. The pod rejected the integration's credential, but a
+// forwarded 401 would tell the program that its own login is wrong.
 func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 	var transport http.RoundTripper = x.proxy.client
 	if x.anonymous {
@@ -105,7 +105,7 @@ func (x *exchange) roundTrip(r *http.Request) (*http.Response, error) {
 
 type exchangeKey struct{}
 
-// exchangeOf returns the exchange of an outgoing request, or nil if package client sent the request to test a credential.
+// exchangeOf returns the proxy's state for an outgoing request, or nil if package client created r to verify a credential.
 func exchangeOf(r *http.Request) *exchange {
 	x, _ := r.Context().Value(exchangeKey{}).(*exchange)
 	return x

@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	// connectorAge is how long the login from Vault's connector/ path is cached.
+	// connectorAge is how long the proxy caches the login that programs must send, which it reads from Vault's connector/ path.
 	connectorAge = 10 * time.Second
 	// connectorGap is the minimum time between two reads of Vault, however many wrong logins arrive.
 	connectorGap = time.Second
@@ -49,7 +49,7 @@ func (x *exchange) authenticate(ctx context.Context) error {
 	now := time.Now()
 	known := c.get(ctx, now.Add(-connectorAge))
 	if !slices.ContainsFunc(sent, known.accepts) && (!known.unreachable || known.err != nil) {
-		known = c.get(ctx, now) // the program may have a newer login than the proxy
+		known = c.get(ctx, now) // read Vault again, because the login may have changed since it was cached
 	}
 	if known.err == nil && !slices.ContainsFunc(sent, known.accepts) {
 		return x.proxy.errDenied()
@@ -79,8 +79,8 @@ func (l *connectorLogin) accepts(sent message.Login) bool {
 	return l.err == nil && strings.EqualFold(sent.Username, l.Username) && l.Password.Equal(sent.Password)
 }
 
-// get returns the login, and reads Vault if the last read was before the given time. If Vault was unreachable a moment ago, get
-// returns the cached login without waiting for the read.
+// get returns the cached login, after refreshing it from Vault if it was read before since. If Vault was unreachable a moment ago, get
+// returns the old login at once and refreshes it in the background.
 func (c *connector) get(ctx context.Context, since time.Time) *connectorLogin {
 	for {
 		last := c.last.Load()

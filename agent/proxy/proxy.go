@@ -22,7 +22,7 @@ type Options struct {
 	Vault  client.Vault
 	// Transport is the result of NewTransport.
 	Transport *http.Transport
-	// Local restricts the Host header to names of this machine. It is for a proxy on a loopback address without a login.
+	// Local rejects requests whose Host header does not name this machine. Set it for a loopback proxy that requires no login.
 	Local bool
 	Log   hclog.Logger
 	// Count, if not nil, is called once for each request.
@@ -84,8 +84,8 @@ type exchange struct {
 	ticket    *ticket
 	body      *body
 	anonymous bool // the request is sent without the credential
-	attempts  int  // attempts by the transport during the current upstream.RoundTrip
-	doubted   bool // the password is in doubt, because the response looks like a failed login
+	attempts  int  // how often http.Transport has tried the current send; used to stop its retries
+	doubted   bool // the SOAP response looks like a failed login, so the password may be wrong
 	echoed    bool // the response contains the password
 }
 

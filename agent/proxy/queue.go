@@ -15,11 +15,13 @@ const (
 	maxWait    = time.Minute
 	// slowWait is how long a request may wait in the queue before a warning is logged.
 	slowWait = 2 * time.Second
-	// bufferBudget is the total bytes for buffering bodies larger than smallBody. One body at a time may also use largeBuffer.
+	// bufferBudget is the memory, in bytes, shared by the buffers of all request bodies longer than smallBody. On top of this budget, one
+	// request at a time may buffer up to largeBuffer bytes.
 	bufferBudget = 6 << 20
 )
 
-// A queue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client orders them.
+// A queue limits how many requests wait to be sent, how long they wait, and how much memory they use. Package client decides which request
+// is sent next.
 type queue struct {
 	log     hclog.Logger
 	logged  rate.Sometimes

@@ -62,7 +62,7 @@ func readShort(response *http.Response, coding message.Coding, limit int) (text 
 	return text, len(text) <= limit, err
 }
 
-// setShort replaces the response body with the edited content, unless that content equals the original text.
+// setShort replaces the response body with edited, compressed with coding. It does nothing if edited equals the original text.
 func setShort(response *http.Response, coding message.Coding, text []byte, edited io.Reader) error {
 	buffer := bytes.NewBuffer(make([]byte, 0, len(text)+bytes.MinRead))
 	_, err := buffer.ReadFrom(edited)

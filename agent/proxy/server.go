@@ -92,7 +92,7 @@ func (s *Server) audience() string {
 	return who
 }
 
-// readRoots returns the machine's certificate authorities and those in file, or nil if no file is named.
+// readRoots returns the system's CA certificates plus the certificates in file. It returns nil if file is "".
 func readRoots(file string) (*x509.CertPool, error) {
 	if file == "" {
 		return nil, nil

@@ -24,7 +24,7 @@ const faultBuffer = 64 << 10
 // errBroken is returned when the transport tries to repeat a request because a reused connection broke.
 var errBroken = errors.New("the server closed it")
 
-// NewTransport returns the transport to the pod. If roots is nil, it trusts the machine's authorities.
+// NewTransport returns the transport for requests to the pod. If roots is nil, the transport trusts the system's CA certificates.
 func NewTransport(roots *x509.CertPool) *http.Transport {
 	// Avoid HTTP/2: all requests would share one connection, and would hang together if a firewall dropped it.
 	var http1 http.Protocols
@@ -41,9 +41,10 @@ func NewTransport(roots *x509.CertPool) *http.Transport {
 			}
 			return http.ProxyFromEnvironment(r)
 		},
-		// Close idle connections before Apache does (5 seconds by default), because a request on a closed connection is not retried.
+		// Close idle connections before the pod's Apache server does (by default after 5 seconds). A request on a connection that the
+		// server has closed would fail, because the proxy does not retry.
 		IdleConnTimeout:     4 * time.Second,
-		MaxIdleConnsPerHost: maxWaiting, // the default of 2 costs a handshake for most parallel requests
+		MaxIdleConnsPerHost: maxWaiting, // with the default of 2, most parallel requests would need a new TLS handshake
 		// There is no ResponseHeaderTimeout, because a report may take any time. The dialer's TCP keep-alives detect a dead peer.
 		DialContext:            (&net.Dialer{Timeout: 30 * time.Second}).DialContext,
 		TLSHandshakeTimeout:    10 * time.Second,
@@ -64,7 +65,7 @@ func (u upstream) RoundTrip(r *http.Request) (*http.Response, error) {
 	if x == nil {
 		return u.transport.RoundTrip(r)
 	}
-	if !x.anonymous && !x.ticket.leave() { // anonymous requests bypass MaxInFlight, so they stay queued to limit their number
+	if !x.anonymous && !x.ticket.leave() { // anonymous requests stay in the queue, as MaxInFlight does not limit them
 		return nil, errWaitedTooLong
 	}
 	x.attempts, x.doubted = 0, false
@@ -108,8 +109,8 @@ func (x *exchange) setBody(r *http.Request, login message.Login) error {
 		r.Body, r.TransferEncoding = http.NoBody, []string{"identity"} // keeps Content-Length: 0 on a DELETE
 	}
 	if !x.body.whole {
-		// A streamed body can be sent only once, so let the pod refuse the credential before the body is sent. Without Close, the
-		// transport would send the body even after a refusal.
+		// Ask for 100 Continue, so that the pod can refuse the credential before the body is sent: a streamed body cannot be sent twice.
+		// Without r.Close, the transport would send the body even after a refusal.
 		r.Header.Set("Expect", "100-continue")
 		r.Close = true
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// stallLimit is how long an upload may send nothing.
+	// stallLimit is how long the proxy waits for the next bytes of a request body.
 	stallLimit = 30 * time.Second
 	// lingerLimit is how long the proxy keeps reading and discarding an upload after an error. Many programs do not read the response
 	// until they have sent the whole request.
@@ -53,7 +53,7 @@ func (u *upload) Read(p []byte) (int, error) {
 	return n, u.update(err, time.Time{})
 }
 
-// update sets the read deadline, and records and returns the upload's first error.
+// update sets the read deadline and records err, unless an error is already recorded. It returns the recorded error.
 func (u *upload) update(err error, deadline time.Time) error {
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -84,7 +84,7 @@ func (u *upload) failure() error {
 	return u.err
 }
 
-// close ends all reads, and limits the time that the server spends on the rest of the body.
+// close makes later calls of Read fail, and gives net/http at most lingerLimit to drain the rest of the body.
 func (u *upload) close() {
 	u.mu.Lock()
 	defer u.mu.Unlock()

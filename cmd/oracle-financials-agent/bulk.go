@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// bulkTime is the default time limit of a bulk command.
+// bulkTime is the default time limit of a bulk command, which acts on many integrations.
 const bulkTime = time.Hour
 
 const selectionHelp = `Select integrations by NAME, by a quoted pattern such as 'gl-*', or with --pod, --owner,
@@ -49,7 +49,7 @@ func (s *settings) dryRunFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&s.dryRun, "dry-run", false, "show what would happen, without a change or a login to Oracle")
 }
 
-// bulk logs in to Vault and calls work. It prints the report that work returns, and ends with the report's exit code.
+// bulk logs in to Vault, calls work and prints the resulting report. It returns a nonzero exit code as an exitError.
 func (s *settings) bulk(cmd *cobra.Command, work func(context.Context, *connection) (fleet.Report, error)) error {
 	if s.output == string(output.Nagios) {
 		return errors.New("a bulk command has no output for Nagios: use --output text or json")
@@ -83,7 +83,7 @@ func (c *connection) runTasks(ctx context.Context, tasks []fleet.Task) []fleet.R
 	return runner.Run(ctx, tasks)
 }
 
-// readMounts reads the report of every mount. It fails if one cannot be read, because a selection would then be incomplete.
+// readMounts reads the report of every mount. It fails if any mount cannot be read, because a command could then miss integrations.
 func (c *connection) readMounts(ctx context.Context) (estate.Snapshot, error) {
 	mounts := once.Read(ctx, c.engine, c.config.Mounts)
 	for _, mount := range mounts {
@@ -94,7 +94,7 @@ func (c *connection) readMounts(ctx context.Context) (estate.Snapshot, error) {
 	return estate.Snapshot{Mounts: mounts}, nil
 }
 
-// selectionArgs returns an argument check that adds the names to the selection and validates it.
+// selectionArgs returns a cobra argument validator that stores the arguments in selection.Names and validates the selection.
 func selectionArgs(selection *fleet.Selection) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		selection.Names = args

@@ -55,8 +55,8 @@ The time limit is 15 minutes, or the value of --timeout.`,
 	return cmd
 }
 
-// checkTargets returns the integrations to check. If the selection has only exact names, checkTargets does not read the mount's
-// report, so the command also works with a Vault token that may not read reports.
+// checkTargets returns the integrations to check. It resolves a selection of exact names without the mount's report path, so that the
+// command also works with a Vault token that has no access to that path.
 func (c *connection) checkTargets(ctx context.Context, selection fleet.Selection) (output.Estate, error) {
 	if !selection.OnlyNames() {
 		return c.readSelected(ctx, selection)

@@ -47,7 +47,7 @@ func (s *settings) confirm(ctx context.Context, question, verb string) error {
 	return fmt.Errorf("nothing was %s, because %w", verb, errDeclined)
 }
 
-// confirmRotations parses the value of --before, asks for confirmation, and returns a Rotator with that cutoff.
+// confirmRotations asks for confirmation, and returns a Rotator that replaces the passwords set before the time in --before.
 func (c *connection) confirmRotations(ctx context.Context, t targets, before, question string) (fleet.Rotator, error) {
 	cutoff, err := fleet.ParseCutoff(before, t.vaultTime())
 	if err == nil {

@@ -24,7 +24,7 @@ type notifyingAgent struct {
 	log      hclog.Logger
 
 	mu      sync.Mutex
-	targets []notify.To // the current receivers; a reload reuses those with unchanged settings, so that they keep their state
+	targets []notify.To // the current receivers; a reload keeps each unchanged receiver, with its state
 }
 
 func newNotifyingAgent(daemon *agent.Agent, log hclog.Logger) (*notifyingAgent, error) {
@@ -86,7 +86,7 @@ func (a *notifyingAgent) known(settings config.Receiver) (notify.To, bool) {
 	return notify.To{}, false
 }
 
-// link returns the URL of an integration's page, or of the index if name is not an integration. It returns "" without external_url.
+// link returns the URL of an integration's status page, or of the index for any other name. It returns "" if external_url is unset.
 func (a *notifyingAgent) link(mount, name string) string {
 	base := a.Config().ExternalURL
 	switch {

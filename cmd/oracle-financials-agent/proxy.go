@@ -103,7 +103,7 @@ func (s *settings) proxy(ctx context.Context, p config.Proxy) error {
 	return server.Run(ctx)
 }
 
-// mergeProxy returns the configured proxy of the integration, overridden by the flags in p. If none is configured, it returns p.
+// mergeProxy applies the flag values in p to the configuration file's entry for the same integration. Without an entry, it returns p.
 func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy {
 	if len(loaded.Mounts) == 1 {
 		p.Mount = loaded.Mounts[0]
@@ -135,7 +135,7 @@ func (s *settings) mergeProxy(p config.Proxy, loaded config.Config) config.Proxy
 	return known
 }
 
-// openProxies opens the configured proxies, and returns a function that runs each. Vault need not be available yet.
+// openProxies opens the listeners of the configured proxies, and returns one run function per proxy. Vault need not be available yet.
 func openProxies(
 	ctx context.Context, configured []config.Proxy, vault *sessionReader, registry prometheus.Registerer, log hclog.Logger,
 ) ([]func(context.Context) error, error) {

@@ -100,7 +100,7 @@ func rootCommand(s *settings) *cobra.Command {
 	return root
 }
 
-// commandPattern matches text that could be a command. Errors do not quote other text, which may be a misplaced secret.
+// commandPattern matches a plausible command name. Errors quote only matching arguments, because others may be misplaced secrets.
 var commandPattern = regexp.MustCompile(`^[a-z]{1,16}$`)
 
 func noSuchCommand(cmd *cobra.Command, args []string) error {

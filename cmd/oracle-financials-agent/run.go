@@ -106,7 +106,7 @@ func (s *settings) run(ctx context.Context) error {
 	return nil
 }
 
-// connector returns the function with which the daemon opens a Vault session. The proxies share each new session.
+// connector returns the function that opens the daemon's Vault sessions. That function also stores each session for the proxies.
 func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agent.Connection, error) {
 	return func(c config.Config) (agent.Connection, error) {
 		session, err := login.New(c.Vault, log.Named("login"))
@@ -119,8 +119,8 @@ func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agen
 	}
 }
 
-// runAll runs the parts until ctx ends or one part returns. It then calls onStop, cancels the others and waits for them. It
-// returns the error of the part that caused the stop, if any.
+// runAll runs the functions in parts concurrently until ctx ends or any function returns. It then calls onStop and cancel, and waits for
+// the remaining functions. It returns the error of the function that caused the stop, if any.
 func runAll(ctx context.Context, cancel context.CancelFunc, parts []func(context.Context) error, onStop func()) error {
 	ended := make(chan error, len(parts))
 	var running sync.WaitGroup

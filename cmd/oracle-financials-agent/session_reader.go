@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// sessionReader reads from Vault with the current token of the newest session.
+// sessionReader reads from Vault for the proxies. It uses the latest session, because a configuration reload can replace the session.
 type sessionReader struct{ session atomic.Pointer[login.Session] }
 
 // ReadWithContext implements client.Vault.

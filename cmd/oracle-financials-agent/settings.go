@@ -21,7 +21,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
 
-// settings holds the process and the flags that commands share.
+// settings holds what all commands share: the environment, the standard streams and the common flags.
 type settings struct {
 	proc  process
 	flags *pflag.FlagSet // the flags of the running command

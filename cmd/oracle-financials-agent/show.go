@@ -24,8 +24,8 @@ func (c *connection) estateOfMounts(mounts []estate.Mount) output.Estate {
 	return shown
 }
 
-// readSelected returns the selected integrations of the mounts that can be read, and a fault for each other mount. With --all,
-// a mount without integrations is not an error.
+// readSelected returns the statuses of the selected integrations, and an output.Fault for each mount that cannot be read. With --all, the
+// result may be empty.
 func (c *connection) readSelected(ctx context.Context, selection fleet.Selection) (shown output.Estate, err error) {
 	shown = c.estateOfMounts(once.Read(ctx, c.engine, c.config.Mounts))
 	if !selection.All {
@@ -37,7 +37,7 @@ func (c *connection) readSelected(ctx context.Context, selection fleet.Selection
 	return shown, err
 }
 
-// estateOfAnswers returns the status or fault of each answer.
+// estateOfAnswers splits the answers into statuses and failed requests, for printing.
 func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 	shown := output.Estate{Mounts: c.config.Mounts, Now: time.Now()}
 	for _, answer := range answers {
@@ -50,7 +50,7 @@ func (c *connection) estateOfAnswers(answers []once.Answer) output.Estate {
 	return shown
 }
 
-// show prints the statuses and faults, and ends with the exit code of the worst severity.
+// show prints the statuses and failed requests. It returns an exitError for the worst severity, or nil if all is ok.
 func (c *connection) show(shown output.Estate) error { return c.showWithCode(shown, shown.ExitCode()) }
 
 func (c *connection) showWithCode(shown output.Estate, code int) error {

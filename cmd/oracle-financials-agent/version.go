@@ -17,7 +17,7 @@ var version, commit, buildTime string
 // unreleased is the version of a build without version information.
 const unreleased = "v0.1.0-dev"
 
-// buildVersion returns the version that the linker set, or else the one that Go recorded.
+// buildVersion returns the version that the linker set, or else the version in Go's build information.
 func buildVersion() output.Version {
 	v := output.Version{Name: program, Version: version, Commit: commit, BuildTime: buildTime, Go: runtime.Version()}
 	if info, ok := debug.ReadBuildInfo(); ok {

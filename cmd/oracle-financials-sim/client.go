@@ -32,7 +32,7 @@ func (c *client) call(ctx context.Context, method, path string, body, answer any
 	if err != nil {
 		return usagef("control address %q is not HOST:PORT", c.address)
 	}
-	direct := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // no proxy: the port is on this machine
+	direct := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // no network proxy: the port is on this machine
 	response, err := direct.Do(request)
 	if err != nil {
 		return fmt.Errorf("no simulator answers on %s: start one with \"%s serve\" or name its port with --control: %w",

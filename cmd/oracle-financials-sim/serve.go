@@ -142,7 +142,7 @@ func (o serveOptions) applications(stdin io.Reader) ([]oraclesim.Application, er
 	return []oraclesim.Application{{ID: o.application, Secret: secret}}, nil
 }
 
-// writeFiles writes the CA file and then the ready file, so the CA file exists once the ready file appears.
+// writeFiles writes --ca-file and then --ready-file, so that a script that waits for the ready file can rely on the CA file.
 func (o serveOptions) writeFiles(sim *oraclesim.Server) error {
 	if o.caFile != "" {
 		if err := replaceFile(o.caFile, sim.CACertPEM()); err != nil {

@@ -14,8 +14,8 @@ func main() {
 		return
 	}
 	if err := plugin.Serve(os.Args[1:]); err != nil {
-		// Print to standard output: Vault logs its first line and shows it to the operator who enables the engine. Plain text on
-		// standard error is logged only at debug level.
+		// Print to standard output, because Vault logs the first line of that output and shows it to whoever enables the engine. Vault logs
+		// plain text from standard error only at debug level.
 		fmt.Println(plugin.Name + ": " + err.Error())
 		os.Exit(1)
 	}

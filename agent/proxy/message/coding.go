@@ -48,7 +48,7 @@ func (c Coding) Decode(r io.Reader) (io.Reader, error) {
 	return gzip.NewReader(r)
 }
 
-// Encode returns the compressed content of r. If reading r fails, the compressed stream is left unterminated.
+// Encode returns the compressed content of r. If reading r fails, the output lacks its end marker, so it cannot pass as complete.
 func (c Coding) Encode(r io.Reader) io.Reader {
 	f := &filter{src: r}
 	var w interface {
@@ -77,8 +77,8 @@ func (c Coding) Encode(r io.Reader) io.Reader {
 	return f
 }
 
-// Verify returns a reader that passes r through unchanged while checking that it can be decompressed. If it cannot, the reader fails
-// before the last byte, so that the receiver never gets the complete damaged body.
+// Verify returns a reader that yields the bytes of r unchanged and checks that they decompress. If they are corrupt, the reader fails
+// before the last byte, so that the receiver never gets a complete body.
 func (c Coding) Verify(r io.Reader) io.Reader {
 	if c == "" {
 		return r

@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// An Edit replaces the bytes from From up to To by Text.
+// An Edit replaces the byte range [From, To) with Text.
 type Edit struct {
 	From, To int
 	Text     secret.Value // may contain the integration's password
@@ -36,7 +36,7 @@ func Splice(r io.Reader, edits []Edit) io.Reader {
 	return io.MultiReader(append(parts, r)...)
 }
 
-// discard is an empty reader that consumes n bytes of r.
+// discard is a reader that skips n bytes of r and returns no data.
 type discard struct {
 	r io.Reader
 	n int64

@@ -30,8 +30,8 @@ var (
 	invalidLogin = regexp.MustCompile(`validateLoginReturn[^>]*>\s*false`)
 )
 
-// MayRefuseLogin reports whether a response looks like a SOAP fault for a failed login. The beginning of the body is enough. The
-// match is loose, because Oracle does not document the fault's wording for a login in the SOAP body.
+// MayRefuseLogin reports whether a SOAP response may mean that Oracle refused the login. The beginning of the response is enough. If the
+// login was in the SOAP body, many wordings match, because Oracle does not document that fault.
 func (s *SOAP) MayRefuseLogin(status int, response []byte) bool {
 	if status != http.StatusInternalServerError {
 		return s.BodyLogin && invalidLogin.Match(response)

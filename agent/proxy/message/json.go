@@ -13,8 +13,8 @@ func (l Links) JSON(service Service, r io.Reader) io.Reader {
 	return f
 }
 
-// A jsonTokenizer copies JSON and tracks the current object member. Packages encoding/json and jsontext are unsuitable because they
-// hold each token in memory, and Oracle returns whole files as one Base64 string.
+// A jsonTokenizer copies a JSON stream, and tracks member names to find and rewrite links. Packages encoding/json and jsontext are
+// unsuitable because they hold each token in memory, and Oracle returns whole files as one Base64 string.
 type jsonTokenizer struct {
 	links             Links
 	out               *bytes.Buffer
@@ -29,7 +29,7 @@ type jsonTokenizer struct {
 
 type container struct {
 	object, wantsName bool
-	name              string // name of the current member, or empty if isLink does not need it
+	name              string // name of the current member if it helps to identify a link, and otherwise empty
 }
 
 type jsonState int

@@ -39,7 +39,7 @@ func (l Links) replace(address string) string {
 	return replacement + address[n:]
 }
 
-var linkTarget = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|<[^>]*>`) // quoted parameters match too, so that they are skipped
+var linkTarget = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|<[^>]*>`) // matches <URL> in a Link header, and quoted strings to skip
 
 // Header replaces the pod's URL with the proxy's in the Location, Content-Location and Link headers.
 func (l Links) Header(header http.Header) {

@@ -30,7 +30,7 @@ func parameter(contentType, name string) string {
 	return ""
 }
 
-// A part is the piece of a body that contains the envelope.
+// A part locates the SOAP envelope in a request body. It covers one MIME part, or the entire body if that is not multipart.
 type part struct {
 	offset, size int
 	whole        bool
@@ -40,8 +40,8 @@ type part struct {
 
 var contentLength = regexp.MustCompile(`(?im)^content-length:[ \t]*(\d+)`)
 
-// rootPart returns the part of a multipart body that the start parameter names, or else the first. The error is
-// io.ErrUnexpectedEOF if head ends before that part.
+// rootPart returns the MIME part that holds the SOAP envelope: the part named by the "start" parameter of contentType, or else the first
+// part. It returns io.ErrUnexpectedEOF if head ends before that part.
 func rootPart(head []byte, contentType string) (part, error) {
 	lines := &lineReader{text: head}
 	parts := multipart.NewReader(lines, parameter(contentType, "boundary"))

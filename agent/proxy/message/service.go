@@ -7,12 +7,12 @@ import (
 	"strings"
 )
 
-// A Service is a request path as a servlet container resolves it: cleaned and without parameters. It is in lower case.
+// A Service is a request path in lower case, cleaned and stripped of ";name=value" parameters as a Java servlet container would do.
 type Service string
 
 var pathParameter = regexp.MustCompile(`;[^/]*`)
 
-// ServiceOf returns the service at a decoded path.
+// ServiceOf returns the Service for a URL path, which must already be percent-decoded.
 func ServiceOf(urlPath string) Service {
 	if strings.Contains(urlPath, ";") {
 		urlPath = pathParameter.ReplaceAllString(urlPath, "")
@@ -26,7 +26,7 @@ func (s Service) ends(suffix string) bool { return strings.HasSuffix(string(s), 
 
 func (s Service) isREST() bool { return s.has("restapi/") || s.has("/rest/") || s.under("/api/") }
 
-// isFile reports whether the bodies of this service are users' files: attachments, or documents in UCM.
+// isFile reports whether the path transfers users' files: attachments, or documents in Oracle's content server (UCM).
 func (s Service) isFile() bool { return s.isREST() && s.has("/enclosure/") || s.under("/cs/") }
 
 func (s Service) isPublisher() bool { return s.under("/xmlpserver/") }
@@ -40,15 +40,15 @@ func (s Service) DeclaresSOAP(header http.Header) bool {
 		(strings.HasSuffix(media, "xml") || media == "multipart/related" || strings.Contains(media, "soap") || strings.Contains(media, "fastinfoset")))
 }
 
-// MayBeSOAP reports whether a request body has to be inspected for a login. The media type matters only on REST paths, because curl
-// and scripts send SOAP with arbitrary media types.
+// MayBeSOAP reports whether a request body may be SOAP, and so must be searched for a login. Outside REST paths it ignores the media type,
+// because curl and scripts send SOAP with arbitrary media types.
 func (s Service) MayBeSOAP(header http.Header) bool {
 	return !s.isFile() && (!s.isREST() || s.DeclaresSOAP(header) || strings.Contains(strings.ToLower(header.Get("Content-Type")), "xml"))
 }
 
 var loginParameter = regexp.MustCompile(`(?i)(^|[&;])(nqpassword|passwd|_xpass|j_password)=`)
 
-// HasLoginParameter reports whether a query or form contains the password of a login page.
+// HasLoginParameter reports whether a query string or form body submits a password to one of Oracle's login pages.
 func (s Service) HasLoginParameter(form []byte) bool {
 	return (s.isPublisher() || s.isAnalytics() || s.ends("/j_security_check")) && loginParameter.Match(form)
 }

@@ -31,7 +31,7 @@ type Login struct {
 type SOAP struct {
 	// Logins lists the logins that the program put in the message.
 	Logins []Login
-	// BodyLogin reports whether the operation has the login among its parameters.
+	// BodyLogin reports whether a login is passed in the SOAP body, as parameters of the operation.
 	BodyLogin bool
 	// NeedsPassword reports whether the operation requires a password, because Oracle documents no way to call it with a token.
 	NeedsPassword bool
@@ -77,7 +77,7 @@ func Inspect(service Service, header http.Header, head []byte, whole bool) (*SOA
 	return nil, err
 }
 
-// mayHideLogin reports whether Oracle might find a login in a body in which no envelope was found.
+// mayHideLogin reports whether a body that failed to parse as SOAP could still contain a login that Oracle would use.
 func mayHideLogin(service Service, header http.Header, head []byte, err error) bool {
 	if service.DeclaresSOAP(header) && !errors.Is(err, errNotSOAP) {
 		return true
@@ -108,7 +108,7 @@ type inspection struct {
 	doc                *document
 	service            Service
 	inEnvelope, inBody bool
-	readsAll           bool // the whole SOAP body must be read, because a login may follow the data
+	readsAll           bool // the whole SOAP body must be read, because a login may be at its end
 }
 
 func (in *inspection) result() *SOAP {
@@ -162,7 +162,7 @@ func (in *inspection) read(contentType string, head []byte, whole bool) (err err
 	return err
 }
 
-// section reads a child of the envelope.
+// section searches one child of the SOAP envelope for logins. It treats any child other than Body as a header.
 func (in *inspection) section(e *element) error {
 	if !strings.EqualFold(e.Name.Local, "Body") {
 		in.inBody = false
@@ -172,8 +172,8 @@ func (in *inspection) section(e *element) error {
 	return in.doc.children(e, in.operation)
 }
 
-// header marks the logins inside e for removal. If that empties a Security element, the whole element is marked, because Oracle
-// refuses an empty Security element.
+// header marks the logins inside the SOAP header element e for removal. If a Security element holds only logins, header marks the whole
+// element, because Oracle refuses an empty Security element.
 func (in *inspection) header(e *element) error {
 	security, others, first := e.Name.Local == "Security", 0, len(in.slots)
 	err := in.doc.children(e, func(child *element) error {
@@ -222,8 +222,8 @@ func (in *inspection) plainText(e *element) error {
 	return in.doc.children(e, func(*element) error { return err })
 }
 
-// loginParameters returns the parameters, in lower case, with which an operation of BI Publisher or Analytics logs in. Other
-// passwords, such as that of a new user or an FTP delivery, are business data.
+// loginParameters returns the lower-case names of the parameters that carry the login in a BI Publisher or Analytics operation. It omits
+// other passwords, such as a new user's or an FTP server's, because those are business data.
 func loginParameters(service Service, operation xml.Name) (parameters map[string]field, needsPassword bool) {
 	name := strings.ToLower(operation.Local)
 	session := strings.HasPrefix(name, "logon") || strings.HasPrefix(name, "impersonate") || strings.HasSuffix(name, "login")
@@ -239,7 +239,7 @@ func loginParameters(service Service, operation xml.Name) (parameters map[string
 	return parameters, session
 }
 
-// operation finds the login among the parameters of an operation.
+// operation finds the user name and password among the parameters of the SOAP operation e, and marks them for replacement.
 func (in *inspection) operation(e *element) error {
 	parameters, needsPassword := loginParameters(in.service, e.Name)
 	if parameters == nil {
@@ -277,7 +277,7 @@ func (in *inspection) operation(e *element) error {
 	return nil
 }
 
-// fill marks the content of e for replacement by the login field f. The replacement expands <a/> to <a></a> and drops xsi:nil.
+// fill marks the content of e to be replaced by the user name or password, as f selects. It expands <a/> to <a></a> and drops xsi:nil.
 func (in *inspection) fill(e *element, f field) {
 	tag := string(in.doc.text[e.from:e.content])
 	s := slot{from: e.from, to: e.to, field: f}

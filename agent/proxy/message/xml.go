@@ -112,7 +112,7 @@ func (d *document) next() (xml.Token, int, error) {
 	return token, from, err
 }
 
-// An element is a start tag with its byte offsets in document.text. The end offset is 0 until the whole element has been read.
+// An element is an XML element with the offsets in document.text of its start tag, content and end. The end is 0 until it is read.
 type element struct {
 	xml.StartElement
 	from, content, to int
@@ -191,6 +191,6 @@ func escape(text string) string {
 	return b.String()
 }
 
-// attribute matches the name and the quoted value of each attribute in a well-formed start tag. The decoder reports no offsets
-// within a tag.
+// attribute matches the name and the quoted value of each attribute in a well-formed start tag. It is needed because xml.Decoder does not
+// report the offsets of attributes.
 var attribute = regexp.MustCompile(`\s*([^\s=<]+)\s*=\s*("[^"]*"|'[^']*')`)
