@@ -12,7 +12,7 @@ import (
 // ErrIntegrationNotAllowed reports that a signer or directory is reserved for other integrations.
 var ErrIntegrationNotAllowed = errors.New("allowed_integrations does not match the name of this integration: ask an administrator to add it")
 
-// allowsIntegration matches the name case-sensitively, as Vault's policies do. An empty list allows every name.
+// allowsIntegration returns an error unless patterns is empty or one of them matches name. Case matters, as in Vault policies.
 func allowsIntegration(patterns []string, name string) error {
 	if len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool { return glob.Glob(pattern, name) }) {
 		return nil

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// AuditKind is the subject of an audit event.
+// AuditKind is the kind of action that an audit event records.
 type AuditKind string
 
 // The kinds of audit event.
@@ -28,7 +28,7 @@ const (
 	ResultFailed     AuditResult = "failed"     // the rotation ended without a verified new password
 	ResultUnverified AuditResult = "unverified" // Oracle confirmed the change, but no login has verified it yet
 	ResultUnresolved AuditResult = "unresolved" // it is unknown which password is valid
-	ResultCreated    AuditResult = "created"    // the signer has a next key
+	ResultCreated    AuditResult = "created"    // a new key was created for the signer, but is not in use yet
 	ResultActivated  AuditResult = "activated"  // the signer uses the new key
 	ResultRequested  AuditResult = "requested"  // the deletion was interrupted, so the entry may still exist
 	ResultDeleted    AuditResult = "deleted"    // the entry is gone
@@ -61,7 +61,7 @@ type PasswordFacts struct {
 	Policy         string    `json:"policy"`
 	MaxAgeSeconds  int64     `json:"password_max_age"`
 	DirectoryLimit bool      `json:"directory_limit,omitempty"`  // MaxAgeSeconds comes from the directory, not the policy
-	SetTime        time.Time `json:"password_set_time,omitzero"` // for a pair, the earlier of the two times; zero without a password
+	SetTime        time.Time `json:"password_set_time,omitzero"` // for a pair, when the older password was set; zero without a password
 	SetSource      string    `json:"password_set_source,omitempty"`
 }
 
@@ -119,11 +119,12 @@ type Roles struct {
 	LastChange *RolesChange    `json:"last_change,omitempty"`
 }
 
-// Observed updates r with the roles that the directory last reported, and lists the changes. A user's initial roles are not listed.
+// Observed returns r updated with the roles that the directory last reported, and the changes. The first report about a user does not count
+// as a change.
 func (r Roles) Observed(s Snapshot, now time.Time) (next Roles, changes []RolesChange) {
 	next.LastChange, next.Directory = r.LastChange, cmp.Or(s.Integration.DirectoryID, r.Directory)
 	if next.Directory != r.Directory {
-		r.ByUser = nil // another directory may be on another pod
+		r.ByUser = nil // forget the old roles, because the new directory may serve another pod
 	}
 	for user := &s; user != nil; user = user.Standby {
 		id := IDOf(user.Integration.Username, "")

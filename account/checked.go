@@ -6,17 +6,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A Change describes an update to a record.
+// A Change describes an update to an integration's Record, and the history event that goes with it.
 type Change struct {
 	At    time.Time
 	Kind  EventKind
 	Actor string
-	// Result and Account describe a rotation.
+	// Result and Account are set for a rotation: how it ended, and whose password it rotated.
 	Result  AuditResult
 	Account string
 	// Always forces a history event, even if the visible status stays the same.
 	Always bool
-	// LoggedIn is when the stored password logged in, or zero if it did not.
+	// LoggedIn is the time of a successful login with the stored password, or zero if there was none.
 	LoggedIn time.Time
 	Decide   func(Snapshot) Record
 }
@@ -29,7 +29,8 @@ func (v Verification) LoggedIn() time.Time {
 	return v.Began
 }
 
-// Barred reports whether an unfinished rotation may have replaced this account's password. If so, only that rotation may log in.
+// Barred reports whether checks must not log in to this account, because an unfinished rotation may have replaced its password. Only that
+// rotation may log in.
 func (s Snapshot) Barred() bool {
 	r := s.Integration.Rotation
 	return r.Open() && r.Pair == r.Standby
@@ -48,8 +49,8 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 	return r
 }
 
-// AcceptedElsewhere returns the record after the stored password logged in outside a check. This happens when a write is verified
-// by a login but then discarded. A check of the modules becomes due at once. The verdict is not updated.
+// AcceptedElsewhere returns the record after Oracle accepted the stored password outside a check. This happens when the engine logs in to
+// verify a write, but then discards the write. A check of the modules becomes due at once. The verdict is not updated.
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	r.Login, r.LastSuccess, r.Failures, r.Cause, r.CauseDetail = LoginAccepted, now, 0, "", ""
@@ -79,7 +80,7 @@ func foreignAfter(verification Verification) *int {
 	return &n
 }
 
-// Checked returns the record with a check's findings. It does not update the verdict.
+// Checked returns the integration's record, updated with the results of a check. It does not update the verdict.
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
 	r, f := s.Current(), verification.Findings
 	r.LastCheck = now
@@ -153,9 +154,9 @@ func NeverVerified(s Snapshot, now time.Time) Record {
 
 // A Verification is the result of a login attempt.
 type Verification struct {
-	Decision          Decision        // if it is a denial, no login was sent and Findings is empty
-	Findings          oracle.Findings // after a failed ping, Login is LoginUnproved and Cause holds the failure
-	Ledger            Ledger          // as stored at the end
+	Decision          Decision        // the lockout guard's answer; after a denial, no login was sent and Findings is empty
+	Findings          oracle.Findings // if a preliminary request without the password failed, Login is LoginUnproved and Cause says why
+	Ledger            Ledger          // the account's ledger as stored after the attempt
 	Asked             bool            // the directory was asked before the login
 	DirectoryAnswered bool            // the directory answered
 	Began             time.Time       // just before the login was sent

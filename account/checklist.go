@@ -22,7 +22,7 @@ type Checklist struct {
 	AccountActive, RoleAssigned, RESTPrivilege, APITested, ModulesAccessible, BaseURLConfirmed Mark
 }
 
-// ChecklistOf returns an integration's checklist. An item is Unknown unless a login or a directory lookup has decided it.
+// ChecklistOf returns an integration's checklist. An item stays Unknown until a login or a directory lookup shows its result.
 func ChecklistOf(s Snapshot) Checklist {
 	r := s.Current()
 	list := Checklist{Unknown, Unknown, Unknown, Unknown, Unknown, Unknown}
@@ -41,8 +41,8 @@ func ChecklistOf(s Snapshot) Checklist {
 	return list
 }
 
-// integrationRole is Oracle's Financial Integration Specialist job role (security reference for Financials). Other roles can
-// grant the same privileges, so if a user lacks this role, the modules' responses decide the RoleAssigned item.
+// integrationRole is Oracle's Financial Integration Specialist job role (security reference for Financials). A user with this role passes
+// Checklist.RoleAssigned. So does a user who can read every selected module, since other roles can grant the same privileges.
 const integrationRole = "financial integration specialist"
 
 // fromDirectory updates the items that a directory lookup answers more reliably than a login.

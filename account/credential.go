@@ -46,8 +46,8 @@ const (
 type Rotations struct {
 	// Revision counts changes of passwords and phase, to detect concurrent writes.
 	Revision int64 `json:"step,omitempty"`
-	// VerifiedBy identifies the directory and URL through which a rotation last set a password that then logged in. It is a copy of
-	// Credential.SetBy, and is empty until a rotation has succeeded.
+	// VerifiedBy identifies the directory and URL that the last successful rotation used to set the password. It is copied from
+	// Credential.SetBy when a login verifies the new password, and is empty before the first success.
 	VerifiedBy string `json:"proven_by,omitempty"`
 	Retry      Retry  `json:"retry,omitzero"`
 	KeptWait   Retry  `json:"kept_wait,omitzero"` // backoff after unanswered logins with candidate passwords
@@ -112,7 +112,7 @@ func (c Credential) Served(username string) secret.Value {
 // Account returns the ID of the account that the passwords belong to.
 func (c Credential) Account(p Passwords) ID { return IDOf(p.Username, c.ServerURL) }
 
-// Subject returns the ID and revision under which logins with p's stored password are recorded.
+// Subject returns the key that links a login's result to p's stored password.
 func (c Credential) Subject(p Passwords) Subject {
 	return Subject{IntegrationID: c.ID, LoginRevision: p.LoginRevision}
 }
@@ -127,7 +127,7 @@ func (c *Credential) NextLoginRevision() int64 {
 	return c.LastLoginRevision
 }
 
-// Cloned returns a copy that a transition can modify without affecting the original.
+// Cloned returns a copy of c with its own Standby, so that setting the copy's fields does not affect c.
 func (c Credential) Cloned() Credential {
 	if c.Standby != nil {
 		other := *c.Standby
@@ -142,7 +142,7 @@ func (c Credential) Prepared(password secret.Value, drawn int, by Initiator, act
 	return c
 }
 
-// Sent returns the credential that must be stored before the password change is sent.
+// Sent returns the credential in PhaseSent. The caller must store it before sending the password change to Oracle.
 func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credential {
 	if c.Progress.Sends == 0 {
 		c.Progress.UserID, c.Progress.SetBefore = status.ID, status.PasswordSet
@@ -152,7 +152,7 @@ func (c Credential) Sent(status oracle.UserStatus, deadline time.Time) Credentia
 	return c
 }
 
-// Promoted returns the credential with the new password as the stored one. The accounts of a pair change places.
+// Promoted returns the credential after a successful rotation, with the new password stored. In a pair, the standby becomes current.
 func (c Credential) Promoted(password secret.Value, verified, now time.Time) Credential {
 	c = c.Cloned()
 	passwords := c.Rotating()
@@ -173,9 +173,9 @@ func (c Credential) Promoted(password secret.Value, verified, now time.Time) Cre
 // verifiedOnce reports whether a login has ever verified a password set by the current method.
 func (c Credential) verifiedOnce() bool { return c.VerifiedBy != "" && c.VerifiedBy == c.SetBy }
 
-// Awaited reports whether anyone is left without a working password until a login verifies the new one. That is always true for a
-// directory, which is unusable until then. It is also true for a single account that has never had a verified rotation, because its
-// applications still read the old password.
+// Awaited reports whether verifying the new password is urgent, because someone has no working password until then. A directory is always
+// unusable until then. For an integration it is urgent if there is no standby and no earlier rotation was verified, because applications
+// then still read the old password.
 func (c Credential) Awaited() bool {
 	return c.Owner.Kind == OwnerDirectory || c.Standby == nil && !c.verifiedOnce()
 }
@@ -201,9 +201,9 @@ func (c *Credential) swap() {
 	}
 }
 
-// Unverified returns the credential after Oracle confirmed a new password that has not logged in yet. Applications get the new
-// password right away only if an earlier rotation proved that passwords set this way work on the pod. If the integration has a pair
-// of accounts, applications keep using the account that is not being rotated.
+// Unverified returns the credential after Oracle confirmed a password change that no login has verified yet. Applications get the new
+// password right away only if an earlier rotation proved that passwords set this way work on the pod. If the integration has a pair of
+// accounts, applications keep using the account that is not being rotated.
 func (c Credential) Unverified(refused bool, now time.Time) Credential {
 	c = c.Cloned()
 	if c.verifiedOnce() && c.Standby == nil && !c.Progress.Served {
@@ -253,7 +253,8 @@ func (c Credential) Waits(jitter float64, now time.Time) Credential {
 	return c
 }
 
-// CandidatesPostponed delays the next login with a candidate password, at most until the next scheduled check.
+// CandidatesPostponed delays the next login with a Candidate, a password that an earlier rotation may have set. The delay ends no later
+// than the next scheduled check.
 func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credential {
 	c.KeptWait = c.KeptWait.Failed(now, jitter)
 	if slot := c.Policy.NextSlot(c.Integration.Name, now); !slot.IsZero() {
@@ -262,8 +263,8 @@ func (c Credential) CandidatesPostponed(jitter float64, now time.Time) Credentia
 	return c
 }
 
-// Stated stores a password that has just logged in: either a candidate, or the password that an operator stated to be valid. The
-// old password is retained as a fallback.
+// Stated stores a password that Oracle has just accepted. The password is either a Candidate left by an earlier rotation, or was stated to
+// be valid by an operator. The old password is retained as a fallback.
 func (c Credential) Stated(side Side, password secret.Value, own bool, set, verified, now time.Time) Credential {
 	c = c.Cloned()
 	if c.Rotating() == c.Side(side) {
@@ -281,7 +282,7 @@ func (c Credential) Stated(side Side, password secret.Value, own bool, set, veri
 	return c
 }
 
-// Watcher returns the ID of the directory whose observations apply to the account.
+// Watcher returns the ID of the directory in which the engine looks up this account's status.
 func (c Credential) Watcher() string {
 	if c.Owner.Kind == OwnerDirectory {
 		return c.Directory.WatchedBy

@@ -14,7 +14,7 @@ import (
 // A Directory holds the settings for using the service that manages a pod's users.
 type Directory struct {
 	Name string
-	// ID is unique to each creation, so that observations are never attributed to another directory.
+	// ID is new each time a directory is created, so that a deleted directory's lookup results never apply to its successor.
 	ID string
 	// LoginRevision changes with every setting that affects the directory's login.
 	LoginRevision int64
@@ -23,8 +23,8 @@ type Directory struct {
 	User          string      // the user name or OAuth client ID with which the engine logs in
 	Fingerprint   Fingerprint // hash of the password or client secret; empty if the secret was not loaded
 	Written       bool        // the secret is being written by the current request and is not stored yet
-	// WatchedBy is the ID of the directory that monitors User. It is set only if an integration also logs in as User. If the
-	// monitoring directory reports a problem such as a lock, the logins configured here are blocked too.
+	// WatchedBy is set only if an integration also logs in as User. It is the ID of that integration's directory. If a lookup there shows a
+	// problem with User, such as a lock, this directory's logins are blocked too.
 	WatchedBy             string
 	Phase                 Phase // the rotation phase of User's password
 	Rotating              bool  // a rotation has not yet determined which password is valid
@@ -74,7 +74,7 @@ func (d Directory) Serves(integration, username, serverURL string) error {
 	return cmp.Or(allowsIntegration(d.AllowedIntegrations, integration), d.Permits(username, serverURL))
 }
 
-// matchesAny matches the user name case-insensitively, as Oracle does.
+// matchesAny reports whether one of the globs matches the user name. It ignores case, as Oracle does.
 func matchesAny(globs []string, username string) bool {
 	for _, pattern := range globs {
 		if glob.Glob(folded(pattern), folded(username)) {

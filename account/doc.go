@@ -41,7 +41,7 @@
 //	prepared   -> idle         the rotation failed before anything was sent
 //	sent       -> idle         Oracle refused the change, or a login showed which password is valid; without an answer, the
 //	                           logins wait for the request's deadline
-//	sent       -> unverified   Oracle confirmed the change, but the new password has not logged in; see Credential.Unverified
+//	sent       -> unverified   Oracle confirmed the change, but no login has verified the new password; see Credential.Unverified
 //	sent       -> unresolved   no login can tell which password is valid, so an operator has to name it
 //	unverified -> idle         a later login verified the new password, or Oracle refused it again
 //
@@ -55,7 +55,7 @@
 //	                                  Snapshot.Due adds rotations
 //	how a check is recorded           checked.go
 //	which passwords are kept          passwords.go and credential.go
-//	token access                      token.go (records), token_verdict.go, token_guard.go (when to test), reason_token.go
+//	token access                      token.go (records), token_verdict.go, token_guard.go (when to check), reason_token.go
 //	the end of password logins        passwords_ended.go
 //	signers and key renewal           signer.go and signer_keys.go; package rotation/tokens runs the steps and caches tokens
 //	the audit record                  audit.go defines events; in rotation/store, changes.go derives them and audit.go stores them

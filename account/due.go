@@ -42,7 +42,8 @@ func (s Snapshot) DirectoryDue(now time.Time) time.Time {
 	return s.beginsAt(now)
 }
 
-// keptAt returns when to try logging in with a candidate password of either account, or zero if no attempt is due.
+// keptAt returns when to try a Candidate, a password that an earlier rotation may have set. It returns zero if neither the current nor the
+// standby account needs such a login.
 func (s Snapshot) keptAt(now time.Time) time.Time {
 	if !s.keptDue(now) && (s.Standby == nil || !s.Standby.keptDue(now)) {
 		return time.Time{}
@@ -77,9 +78,9 @@ func (s Snapshot) StoredRefused() bool {
 	return refused
 }
 
-// keptDue reports whether to try a candidate password, even though logins are on hold. When Oracle first refuses the stored
-// password, it may have applied an earlier password change late, so the candidate is worth one login. After a second refused login
-// with any password, keptDue is false.
+// keptDue reports whether to log in with a Candidate, a password that an earlier rotation may have set. When Oracle first refuses the
+// stored password, it may have applied that change late, so the candidate is worth one login even during a hold. After a second refused
+// login with any password, keptDue returns false.
 func (s Snapshot) keptDue(now time.Time) bool {
 	charges, r := s.Ledger.Charges, s.Integration.Rotation
 	if r.Kept == 0 || len(charges) == 0 || len(s.Ledger.Rejections) > 1 || s.Ledger.refusals() > 1 {
@@ -93,8 +94,8 @@ func (s Snapshot) rotates() bool {
 	return s.Integration.Rotation.Method != MethodNone && s.Policy.RotationKey() != ""
 }
 
-// NextRotation returns the next scheduled rotation, allowing for pauses and backoff, or zero if there is none. A password that never
-// logged in or cannot be set is not rotated.
+// NextRotation returns the time of the next scheduled rotation, allowing for pauses and backoff, or zero if there is none. A rotation is
+// scheduled only if the engine can set the password and has logged in as this user before.
 func (s Snapshot) NextRotation(now time.Time) time.Time {
 	r := s.Integration.Rotation
 	if !s.rotates() || !r.KnownUser || r.Shared || !s.HostAllowed || s.Integration.NotServed != nil || s.Integration.NoPassword || s.PasswordLoginsEnded() {
@@ -165,8 +166,8 @@ func (s Snapshot) ResumeAt(now time.Time) time.Time {
 	return time.Time{}
 }
 
-// unresolvedTry returns when to retry an unresolved rotation, which is normally the given time. It returns zero if a retry cannot
-// help: Oracle has refused both the old and the new password, and there is no directory to ask.
+// unresolvedTry returns when to try again to find the valid password after a rotation, which is normally the given time. It returns zero if
+// a retry cannot help: Oracle has refused both the old and the new password, and there is no directory to ask.
 func (s Snapshot) unresolvedTry(at time.Time) time.Time {
 	if ledger := s.rotating().Ledger; s.Integration.Directory == "" && len(ledger.Rejections) >= 2 && ledger.refusals() > 0 {
 		return time.Time{}

@@ -28,11 +28,11 @@ import "time"
 //     counted them and shows how many attempts are left. The block ends with an accepted login, a directory's report, or an
 //     operator's statement that Oracle's count is 0 again.
 
-// maxInFlight exceeds the timeout of any login. A deadline further in the future was written by a wrong clock.
+// maxInFlight exceeds the timeout of any login, so a login deadline more than maxInFlight away must come from a wrong clock.
 const maxInFlight = 2 * time.Minute
 
-// maxInARow limits consecutive refused or unanswered logins by all initiators, because Oracle locks an account at about five. The
-// budgets alone are not enough, since the operator budget resets with each window.
+// maxInARow limits consecutive refused or unanswered logins by the engine and operators together, because Oracle locks an account at about
+// five. The policy's login budgets are not enough, since operators get new attempts after each OperatorLoginWindow.
 const maxInARow = 4
 
 // loginMargin is the extra wait after an unanswered login's deadline, so that a request sent at the last moment can reach Oracle.
@@ -45,15 +45,15 @@ type Denial string
 const (
 	Allowed          Denial = ""
 	DenyInFlight     Denial = "login_in_flight"      // another login of this user may still arrive
-	DenyHeld         Denial = "held"                 // refused, and the hold has not ended
-	DenyWaits        Denial = "held_for_person"      // the engine has spent its budget
-	DenyPeopleBudget Denial = "operator_budget"      // operators have spent their budget in this window
-	DenyUnanswered   Denial = "unanswered_too_often" // the engine spent its budget, at least partly on unanswered logins
+	DenyHeld         Denial = "held"                 // Oracle refused the stored password, and the hold has not ended
+	DenyWaits        Denial = "held_for_person"      // the engine has used up LoginFailureBudget, or the hold has no end time
+	DenyPeopleBudget Denial = "operator_budget"      // operators have used up OperatorLoginBudget within OperatorLoginWindow
+	DenyUnanswered   Denial = "unanswered_too_often" // LoginFailureBudget is used up, at least partly by unanswered logins
 	DenyRejected     Denial = "password_refused"     // Oracle refused this password recently
 	DenyLocked       Denial = "locked"               // the directory shows the user locked
-	DenyLastAttempt  Denial = "last_attempt"         // the directory shows that one more refusal would lock
-	DenyUnable       Denial = "account_unable"       // the directory shows why a login is refused
-	DenyUnlocked     Denial = "unlocked_waiting"     // unlocked or active again, and the API may lag behind
+	DenyLastAttempt  Denial = "last_attempt"         // the directory shows that one more refusal would lock the account
+	DenyUnable       Denial = "account_unable"       // the directory shows a problem that would make the login fail
+	DenyUnlocked     Denial = "unlocked_waiting"     // the user was just unlocked or reactivated, and Oracle may still refuse it
 	DenyRotating     Denial = "rotation_under_way"   // a rotation may have replaced the stored password
 	DenyInARow       Denial = "refused_in_a_row"     // maxInARow consecutive logins failed
 	DenyReplaced     Denial = "password_replaced"    // a rotation has replaced this password
@@ -64,7 +64,7 @@ func (d Denial) NeedsPerson() bool {
 	return d == DenyWaits || d == DenyUnanswered || d == DenyInARow
 }
 
-// Decision is the guard's answer.
+// A Decision is the lockout guard's answer to whether a login may be sent.
 type Decision struct {
 	Denial Denial
 	Until  time.Time // when to ask again, or zero to wait for an operator or the directory
@@ -126,8 +126,8 @@ func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) De
 	return Decision{By: ByEngine, Ping: ping}
 }
 
-// inARowSpent reports whether maxInARow logins have failed since the last lock ended, so that one more could lock the account. It
-// returns false if a directory counts these failures and knows the lock threshold, because the directory's count then decides.
+// inARowSpent reports whether maxInARow logins have failed since the last lock ended, so that one more could lock the account. It returns
+// false if a directory counts these failures and reports the lock threshold, because the guard then uses those numbers.
 func (l Ledger) inARowSpent(unlocked time.Time) bool {
 	status, fresh := l.Evidence()
 	counted := fresh && l.DirectoryCountedRefusal && status.LoginAttempts != nil && status.Rules.LockAfter != nil
@@ -148,7 +148,8 @@ func (l Ledger) budgetSpent(p Policy) bool {
 	return l.countBy(ByEngine, time.Time{}) >= p.LoginFailureBudget
 }
 
-// spentUnanswered reports whether the engine's login budget was used up at least partly by unanswered logins, with none in flight.
+// spentUnanswered reports whether the engine has used up LoginFailureBudget, at least partly on logins that got no answer. It returns false
+// while a login is still in flight.
 func (l Ledger) spentUnanswered(p Policy, now time.Time) bool {
 	return l.budgetSpent(p) && l.refusals() < p.LoginFailureBudget && !now.Before(l.InFlightUntil(now))
 }
@@ -180,7 +181,7 @@ func (l Ledger) allowPerson(p Policy, ping bool, now time.Time) Decision {
 	return Decision{Denial: DenyPeopleBudget, Until: l.oldestBy(ByPerson, since).Add(p.OperatorLoginWindow)}
 }
 
-// heldIndefinitely reports whether only an operator or a directory can end the hold.
+// heldIndefinitely reports whether the engine's logins stay blocked until an operator acts or a directory shows that they are safe.
 func (s Snapshot) heldIndefinitely(now time.Time) bool {
 	return Allow(s.Ledger, s.Policy, ByEngine, now).Denial.NeedsPerson()
 }
@@ -212,7 +213,7 @@ func HoldOf(l Ledger, p Policy, now time.Time) Hold {
 	return hold
 }
 
-// Hold returns the hold on password logins. It is never active if the integration has no password or password logins have ended.
+// Hold returns the hold on password logins. Held is false if the integration has no password or Oracle has ended password logins.
 func (s Snapshot) Hold(now time.Time) Hold {
 	if s.Integration.NoPassword {
 		return Hold{Refused: s.Ledger.refusedTokens()}
@@ -224,8 +225,8 @@ func (s Snapshot) Hold(now time.Time) Hold {
 	return hold
 }
 
-// NeedsRelease reports whether the engine has suspended its tests of the password or of tokens. An operator can then force a test
-// by calling reconcile with action=release.
+// NeedsRelease reports whether the engine has suspended password checks or token checks. An operator can then force a check by calling
+// reconcile with action=release.
 func (s Snapshot) NeedsRelease(now time.Time) bool {
 	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
 }

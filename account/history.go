@@ -34,9 +34,9 @@ const ActorEngine = "engine"
 // MaxEvents limits an integration's history. Rotations and changes are also in the audit record, which is limited by age.
 const MaxEvents = 100
 
-// MaxRecent is the number of recent events stored with the record, where they are saved in the same write as the status. Each such
-// event adds about 200 bytes to every check's write, and 2 MB of memory per 10,000 integrations. In return, the full history needs
-// a separate write only for every eighth event.
+// MaxRecent is how many recent events are stored together with an integration's status. Buffering them there means that the full history
+// needs a separate write only for every eighth event. Each buffered event adds about 200 bytes to every check's write, and 2 MB of memory
+// per 10,000 integrations.
 const MaxRecent = 8
 
 // An Event records a change in an integration's status. It holds no secret.
@@ -87,9 +87,9 @@ func (h History) Of(integrationID string) []Event {
 	return h.Events
 }
 
-// Recently adds events to h, the short list stored with the record. If the list outgrows MaxRecent, its older events are removed
-// and returned as the second result. The caller must write them to the full history before storing the record. Newly added events
-// always stay in the short list, so that they never reach the full history if storing the record fails.
+// Recently adds events to h, the short list of recent events that is stored with the status. If the list outgrows MaxRecent, its older
+// events move to leaving, which the caller must write to the full history before storing the status. The added events always stay in the
+// short list, so that they never reach the full history if storing the status fails.
 func (h History) Recently(integrationID string, added ...Event) (recent History, leaving []Event) {
 	all := h.With(integrationID, added...)
 	all.order(len(added))
@@ -100,7 +100,7 @@ func (h History) Recently(integrationID string, added ...Event) (recent History,
 	return History{IntegrationID: integrationID, Events: slices.Clone(all.Events[older:])}, all.Events[:older]
 }
 
-// order keeps the times of the last n events ascending, unless the clock was set back.
+// order adjusts the times of the last n events so that none is earlier than the event before it, unless the clock was set back.
 func (h History) order(n int) {
 	for i := max(1, len(h.Events)-n); i < len(h.Events); i++ {
 		above, newest := h.Events[i-1].Time, h.Events[len(h.Events)-1].Time
@@ -151,7 +151,7 @@ func timeKind(from, to ReportedState) EventKind {
 	return EventCheck
 }
 
-// kindOf returns the event kind for a change. A hold or pause takes precedence over the check or write that caused it.
+// kindOf returns change.Kind, or EventHold for a check that started a hold, or EventPause for a write that changed the pause.
 func kindOf(before, after Snapshot, change Change) EventKind {
 	_, heldBefore := before.Ledger.hold(before.Policy, change.At)
 	_, heldAfter := after.Ledger.hold(after.Policy, change.At)

@@ -7,7 +7,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// ID names one Oracle user on one pod: the unit in which Oracle counts refused logins.
+// An ID identifies one Oracle user on one pod. Oracle counts refused logins separately for each such account.
 type ID string
 
 // IDOf returns the ID of an account. It ignores the case of the user name, as Oracle does when it counts failed logins.

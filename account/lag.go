@@ -14,7 +14,7 @@ import (
 // assumed if the domain's policy cannot be read.
 const longestLock = 24 * time.Hour
 
-// lockEnds returns when the domain's policy ends the observed lock, or zero if there is no lock or its end is unknown.
+// lockEnds returns when the account's lock expires under the identity domain's rules, or zero if no lock or no end time is known.
 func (l Ledger) lockEnds() time.Time {
 	status, fresh := l.Evidence()
 	if !fresh || status.Locked != oracle.Yes || status.LockedSince.IsZero() {
@@ -47,7 +47,8 @@ func (l Ledger) refusedFrom(at time.Time) bool {
 	return slices.ContainsFunc(l.Charges, func(c Charge) bool { return c.State == ChargeRefused && !c.Time.Before(at) })
 }
 
-// triedAfterLock reports whether a login was refused after the last lock expired, which used up the one retry that follows a lock.
+// triedAfterLock reports whether the one retry allowed after a lock has failed: Oracle refused a login at least UnlockDelay after the lock
+// expired.
 func (l Ledger) triedAfterLock(p Policy) bool {
 	end := l.lockEnds()
 	return !end.IsZero() && l.refusedFrom(end.Add(p.UnlockDelay))
@@ -67,22 +68,23 @@ func (l Ledger) Lagging(before Ledger, p Policy, released bool, now time.Time) L
 	return l
 }
 
-// LagsUntil returns when the delay after an unlock ends, and reports whether it is still running.
+// LagsUntil returns the time until which Oracle's API may refuse logins after an unlock, and reports whether that time is still ahead.
 func (l Ledger) LagsUntil(p Policy, now time.Time) (until time.Time, lags bool) {
 	l = l.at(p, now)
 	return l.Lifted.Add(p.UnlockDelay), l.waitsAfterUnlock(p, now)
 }
 
 const (
-	// faultTime is the wait before an early retry. It is longer than the reported outages in which a pod refused all logins.
+	// faultTime is the wait before retrying a login that a pod may have refused because of an outage. Reported outages were shorter.
 	faultTime = time.Hour
-	// sparedAttempts is a safety margin for other clients. The engine retries early only if, should the retry fail, this many further
-	// logins could fail without locking the account.
+	// sparedAttempts is the number of failed logins reserved for other clients. The engine retries before a hold ends only if the account
+	// would stay unlocked after a failed retry plus this many further failures.
 	sparedAttempts = 2
 )
 
-// faultEnds returns when to retry a refused login early, in case an outage caused the refusal. It returns zero unless a directory
-// counted the refusal and shows enough attempts left. It also returns zero if Oracle's API may still lag behind an unlock.
+// faultEnds returns when to retry a refused login before the hold ends, in case an outage caused the refusal. Such a retry requires a
+// directory that counted the refusal and shows enough attempts left before a lock. Without that, or if Oracle's API may still be refusing
+// logins after an unlock, faultEnds returns zero.
 func (l Ledger) faultEnds() time.Time {
 	status, fresh := l.Evidence()
 	if !fresh || !l.DirectoryCountedRefusal || l.LagsOn || status.Rules.LockAfter == nil {
@@ -94,7 +96,7 @@ func (l Ledger) faultEnds() time.Time {
 	return l.storedRefusal().Add(faultTime)
 }
 
-// holdUntil is like hold, but ends the hold early if faultEnds allows a retry.
+// holdUntil is like hold, but shortens the hold if an outage may have caused the refusal and a retry is safe; see faultEnds.
 func (l Ledger) holdUntil(p Policy, now time.Time) (end time.Time, held bool) {
 	end, held = l.hold(p, now)
 	if fault := l.faultEnds(); held && !end.IsZero() && !fault.IsZero() {

@@ -31,8 +31,8 @@ func (s Snapshot) ReplacesExpired(now time.Time) bool {
 		Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
 }
 
-// ReservingLogin turns off automatic retries of a refused, expired password if a scheduled rotation will replace it. A retry
-// would use up the login budget that the rotation needs to verify the new password.
+// ReservingLogin returns s with automatic login retries turned off if Oracle refused an expired password that a scheduled rotation will
+// replace. Only a few failed logins are allowed, and the rotation needs one attempt to verify the new password.
 func (s Snapshot) ReservingLogin() Snapshot {
 	at, refused := s.Ledger.refusalOf(s.Integration.Subject())
 	if refused && s.rotates() && s.Integration.Rotation.Method == MethodDirectory && s.expired(at) {
@@ -115,8 +115,8 @@ func (s Snapshot) ConfigurationWarnings(now time.Time) []string {
 	return warnings
 }
 
-// ClientCheckAt returns when to test an identity domain's OAuth client next: a day after its last use or failure. Unlike a user, a
-// client cannot be locked, so daily failures are harmless. It returns zero after a failure if the policy disables automatic retries.
+// ClientCheckAt returns when to check an identity domain's OAuth client next: a day after its last use or failure. A client cannot be
+// locked like a user, so daily failures are harmless. After a failure, the result is zero if the policy disables automatic retries.
 func ClientCheckAt(h Health, l Ledger, p Policy, modified time.Time) time.Time {
 	if p.HoldPeriod == 0 && len(l.Charges) > 0 {
 		return time.Time{}

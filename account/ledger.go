@@ -19,14 +19,14 @@ const (
 	BySettling Initiator = "settling"
 )
 
-// ChargeState is the outcome of a charged login.
+// ChargeState is the outcome of a login that Oracle may count towards locking the account.
 type ChargeState string
 
 // The states of a charge.
 const (
 	ChargePending    ChargeState = "pending"    // no outcome stored yet
 	ChargeRefused    ChargeState = "refused"    // Oracle answered 401
-	ChargeUnanswered ChargeState = "unanswered" // it may have arrived, and no answer came
+	ChargeUnanswered ChargeState = "unanswered" // the login may have reached Oracle, but no answer came
 )
 
 // A Charge is a login that Oracle may count towards a lock.
@@ -39,7 +39,8 @@ type Charge struct {
 	State    ChargeState `json:"state"`
 	Time     time.Time   `json:"time"`
 	Deadline time.Time   `json:"deadline"` // the login's requests are never sent after this time
-	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the login budgets do not.
+	// Token marks a request with a fresh access token. Oracle may count its refusal towards a lock, but the refusal does not use up the
+	// policy's login budgets.
 	Token bool `json:"token,omitempty"`
 	// TokenSince is set if the pod has accepted a token for the user since this login failed. The failure then still counts when
 	// deciding whether to send a password, but not when deciding whether to send a token.
@@ -65,15 +66,17 @@ type Rejection struct {
 	Time        time.Time   `json:"time"`
 }
 
-// maxRejections exceeds the number of passwords that the budgets allow Oracle to refuse within a window.
+// maxRejections limits Ledger.Rejections. The policy's login budgets allow fewer refusals than this within one OperatorLoginWindow.
 const maxRejections = 8
 
-// A Ledger records a user's logins on one pod since the last accepted one, and a directory's observations of that user.
+// A Ledger is the lockout guard's state for one user on one pod. It holds the logins since Oracle last accepted a login, and the
+// directory's last report about the user.
 type Ledger struct {
 	Charges []Charge `json:"charges,omitempty"`
 	// Ping is set after an unanswered request. The next attempt then starts with a request without the password.
 	Ping bool `json:"knock,omitempty"`
-	// NewPassword is set if an operator wrote a password during a hold. One scheduled login may try it on the operator budget.
+	// NewPassword is set if an operator wrote a password during a hold. One scheduled check may try that password, and the login counts
+	// against OperatorLoginBudget.
 	NewPassword bool `json:"new_password,omitempty"`
 	// Rejections are the passwords that were refused since the last accepted login or unlock.
 	Rejections []Rejection `json:"rejections,omitempty"`
@@ -83,12 +86,12 @@ type Ledger struct {
 	LoggedIn Fingerprint   `json:"logged_in,omitempty"`
 	Replaced []Replacement `json:"replaced,omitempty"`
 
-	// Revision increases with each accepted login or new password, to mark earlier observations as outdated. A timestamp would not
-	// do, because clocks can jump.
+	// Revision increases with each accepted login or new password. A directory's report (Observation) from an earlier revision is outdated.
+	// Comparing timestamps would not work, because clocks can jump.
 	Revision    int64        `json:"generation,omitempty"`
 	Observation *Observation `json:"sighting,omitempty"`
-	// DirectorySeesLogins is set once a login has shown up in the directory's data. Until then the directory's failure count is not
-	// trusted, because a domain that the pod does not use always shows 0.
+	// DirectorySeesLogins is set once a login has changed the user's last login time or failure count in the directory. Until then the
+	// failure count is not trusted, because an identity domain that the pod does not use always shows 0.
 	DirectorySeesLogins bool `json:"counts,omitempty"`
 	// DirectoryCountedRefusal is set if a refused login in Charges raised the directory's failure count. Otherwise a count of 0
 	// proves nothing, because Oracle may count such refusals elsewhere.
@@ -99,7 +102,7 @@ type Ledger struct {
 	// Lifted is when a block on logins last ended: the user was unlocked or reactivated, or an operator released the hold. The next
 	// login with the stored password resets Lifted to zero.
 	Lifted time.Time `json:"lifted,omitzero"`
-	// LagsOn is set if a login was refused even after UnlockDelay, which suggests that the API lags for longer.
+	// LagsOn is set if Oracle still refused a login UnlockDelay after an unlock, which suggests that its API needs longer to catch up.
 	LagsOn bool `json:"lags_on,omitempty"`
 	// ReaderFailures is the highest number of failed logins in a row that an application has reported.
 	ReaderFailures int `json:"reader_failures,omitempty"`
@@ -128,7 +131,7 @@ func (l Ledger) WithChargesOf(other Ledger) Ledger {
 	return l
 }
 
-// Refunded removes a charge, for a login that was not sent or was answered with a status other than 401.
+// Refunded removes the login with this ID. Use it if the login cannot count towards a lock: it was not sent, or the answer was not 401.
 func (l Ledger) Refunded(id string) Ledger {
 	l.Charges = slices.DeleteFunc(slices.Clone(l.Charges), func(c Charge) bool { return c.ID == id })
 	return l
@@ -141,7 +144,7 @@ func (l Ledger) Kept(charge Charge, state ChargeState, now time.Time) Ledger {
 	charge.State, charge.Time, charge.Deadline = state, now, clock.Earlier(charge.Deadline, now)
 	l.Charges = append(l.Charges, charge)
 	l.Ping = l.Ping || state == ChargeUnanswered
-	if !charge.Other { // this login used the stored password, so its one extra attempt is spent
+	if !charge.Other { // the stored password was tried, which uses up the extra login allowed after a password write or an unlock
 		l.NewPassword, l.Lifted = false, time.Time{}
 	}
 	return l
@@ -172,7 +175,7 @@ func (l Ledger) Accepted() Ledger {
 func (l Ledger) acceptedAt(id string) Ledger {
 	at := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.ID == id })
 	switch {
-	case at < 0: // a later login cleared the charge
+	case at < 0: // a later login has already removed this login from the ledger
 		return l
 	case at < len(l.Charges)-1:
 		l.Charges = slices.Clone(l.Charges[at+1:])
@@ -181,8 +184,8 @@ func (l Ledger) acceptedAt(id string) Ledger {
 	return l.Accepted()
 }
 
-// PasswordWritten records that an operator wrote another password. Even during a hold, one login on the operator budget may try it,
-// unless Oracle has already refused that password.
+// PasswordWritten records that an operator wrote another password. The engine may try that password once even during a hold, unless Oracle
+// has already refused it. The login counts against OperatorLoginBudget.
 func (l Ledger) PasswordWritten(fingerprint Fingerprint, p Policy, now time.Time) Ledger {
 	_, known := l.KnowsRejected(fingerprint, p, now)
 	l.NewPassword, l.StoredRejected = len(l.Charges) > 0 && !known, known
@@ -201,7 +204,7 @@ func (l Ledger) RejectedSince(fingerprint Fingerprint, since time.Time) bool {
 	})
 }
 
-// PasswordSet returns the ledger after the engine may have changed the password, which invalidates earlier observations.
+// PasswordSet marks the directory's last report as outdated, because the engine may have changed the password since.
 func (l Ledger) PasswordSet() Ledger {
 	l.Revision++
 	return l
@@ -265,7 +268,7 @@ func (l Ledger) Empty() bool {
 		!l.SeenLocked && !l.SeenInactive && l.Lifted.IsZero() // needed to delay the first login after an unlock
 }
 
-// InFlightUntil returns the time after which no unanswered login can still reach Oracle.
+// InFlightUntil returns the latest time at which a pending or unanswered login could still reach Oracle.
 func (l Ledger) InFlightUntil(now time.Time) time.Time {
 	var end time.Time
 	for _, c := range l.Charges {
@@ -337,7 +340,7 @@ func (l Ledger) storedRefusal() time.Time {
 	return last
 }
 
-// Settled returns the ledger updated with the outcome of a charged login.
+// Settled returns the ledger updated with the outcome of a login that Ledger.Charged added before it was sent.
 func Settled(l Ledger, charge Charge, f oracle.Findings, pinged bool, now time.Time) Ledger {
 	if pinged {
 		l.Ping = false

@@ -44,12 +44,12 @@ func inARowText(s Snapshot, now time.Time) string {
 	return fmt.Sprintf(" No login is allowed: %s.", inARow("reconcile/"+reconcileArgs(s)))
 }
 
-// inARow explains DenyInARow and how to end it by writing to the given reconcile path.
+// inARow returns the message for logins blocked after maxInARow failures. It tells the operator to end the block by writing to path.
 func inARow(path string) string {
 	return fmt.Sprintf("the last %d logins failed or got no answer, and about five lock an account; unlock it in Oracle, or sign in once with the right password, so that Oracle counts from 0 again, then write %s action=release count_reset=true", maxInARow, path)
 }
 
-// waitsText returns the advice to release the hold if the engine's budget is spent, or "" otherwise.
+// waitsText returns the advice to release the hold if the engine will not log in again by itself, or "" otherwise.
 func waitsText(s Snapshot, now time.Time) string {
 	switch Allow(s.Ledger, s.Policy, ByEngine, now).Denial {
 	case DenyWaits, DenyUnanswered:
@@ -84,8 +84,8 @@ func notAsked(reason Reason, serverURL, detail string) string {
 	return fmt.Sprintf("%s %s, so the password could not be verified: %s.", oracle.Host(serverURL), cause, next)
 }
 
-// NoResultWarning returns a warning if the last check had no result but the status does not show that, because failure_threshold has
-// not been reached. Otherwise it returns "".
+// NoResultWarning returns a warning if the last check got no usable answer but the status still shows the earlier state. That happens until
+// failure_threshold checks have failed. Otherwise it returns "".
 func NoResultWarning(s Snapshot, now time.Time) string {
 	r := s.Current()
 	if _, verdict := StateAt(s, now); r.Failures == 0 || r.Cause == "" || verdict.State == StateUnreachable {
@@ -143,7 +143,7 @@ func AnswerText(answer oracle.Answer) string {
 	return text
 }
 
-// refusedOn formats the time of the password's last refusal. Later checks without a result do not change it.
+// refusedOn formats the time when Oracle last refused the password. Later checks that got no usable answer do not change that time.
 func refusedOn(s Snapshot, r Record) string {
 	if at, found := s.Ledger.refusalOf(s.Integration.Subject()); found {
 		return clock.Stamp(at)

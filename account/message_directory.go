@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// observedText returns the message for a reason that is based on a directory's observation.
+// observedText returns the status message for a reason that comes from a directory's report about the user.
 func observedText(s Snapshot, r Record, reason Reason, now time.Time) string {
 	user := s.Integration.Username
 	status, observed, _ := s.UserStatus()
@@ -119,8 +119,8 @@ func DirectoryText(l Ledger) string {
 	return ""
 }
 
-// signOnText suggests that a sign-on policy refused the login, if the directory shows a healthy account with no failed logins. A
-// directory that sees the user's logins would have counted a wrong password as a failure.
+// signOnText returns a hint that a sign-on policy refused the login, if the directory shows a healthy account with no failed logins. The
+// directory must be known to record this user's logins, so that a wrong password would have raised its failure count.
 func signOnText(s Snapshot) string {
 	status, fresh := s.Ledger.Evidence()
 	well := status.Active == oracle.Yes && status.Locked == oracle.No && status.Expired == oracle.No && status.MustChange == oracle.No

@@ -60,7 +60,7 @@ func renewText(s Snapshot, now time.Time) string {
 	return fmt.Sprintf("Write rotate/%s, or set rotate_before_expiry in the policy.", name)
 }
 
-// keptText lists the reconcile actions that select a candidate or the previous password, if Oracle refuses the stored password.
+// keptText returns advice for when Oracle refuses the stored password: how to switch to another password that the engine has kept.
 func keptText(s Snapshot, v Verdict) string {
 	r := s.Integration.Rotation
 	if v.byToken || v.State != StateRejected && v.Reason != ReasonRefusedPastAge || r.Kept == 0 && !r.Previous {

@@ -135,7 +135,7 @@ func nextText(name string, s Signer, next SigningKey, waits bool, now time.Time)
 	return fmt.Sprintf(" Import the next certificate, %s, within %d days, as signers/%s/certificate describes.", next.Alias, left, name) + trialText(name, s, next)
 }
 
-// trialText returns why the next key is not in use yet.
+// trialText returns a sentence that explains why the signer's new key is not in use yet, or "".
 func trialText(name string, s Signer, next SigningKey) string {
 	switch {
 	case s.Health.NeedsUser:

@@ -35,7 +35,7 @@ func (l Ledger) PasswordRules() *oracle.PasswordRules {
 	return l.Observation.Status.Rules.Password
 }
 
-// ObservedBy returns the ledger without the observations of other directories.
+// ObservedBy returns the ledger without anything learned from a directory other than the one with the given ID.
 func (l Ledger) ObservedBy(directory string) Ledger {
 	if l.Observation != nil && l.Observation.Directory != directory {
 		l.Observation, l.SeenLocked, l.SeenInactive, l.Lifted, l.DirectorySeesLogins, l.DirectoryCountedRefusal = nil, false, false, time.Time{}, false, false
@@ -50,14 +50,14 @@ func (l Ledger) NeedsSecondLookup() bool {
 	return !fresh || len(l.Charges) > 0 || status.LoginAttempts != nil && !l.DirectorySeesLogins
 }
 
-// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, the ledger is
-// trimmed to that count in two cases: a locked user is now unlocked, or the count is 0 and no hold is active. If an inactive user
-// is now active, the engine may log in again, within its budget. A report of a changed password does not clear any failed logins.
+// Observed records a directory's report about the user. If the directory is known to count this user's failed logins, Observed drops the
+// failed logins that exceed the directory's count. It does so only after an unlock, or if the count is 0 and no hold is active. A report of
+// a changed password drops none. If the user was reactivated, the engine may log in again, within LoginFailureBudget.
 func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	if s.LedgerRevision != l.Revision || now.Before(l.InFlightUntil(now)) {
 		return l // a login or write overlapped the lookup, or a login is still in flight
 	}
-	l.Ping = l.Ping || l.anyPending() // an unanswered login calls for a ping, even if its charge is removed below
+	l.Ping = l.Ping || l.anyPending() // remember that a login got no answer, even if it is removed from Charges below
 	_, held := l.hold(p, now)
 	attempts := s.Status.LoginAttempts
 	counts := attempts != nil && l.DirectorySeesLogins
@@ -97,8 +97,8 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	return l
 }
 
-// NotAnswered returns the ledger after a failed lookup, which invalidates the last observation. SeenLocked and SeenInactive are kept
-// so that a later unlock is noticed.
+// NotAnswered returns the ledger after a failed directory lookup, with the directory's last report marked as outdated. SeenLocked and
+// SeenInactive are kept so that a later unlock is noticed.
 func (l Ledger) NotAnswered() Ledger {
 	if _, fresh := l.Evidence(); fresh {
 		l.Revision++
@@ -106,7 +106,8 @@ func (l Ledger) NotAnswered() Ledger {
 	return l
 }
 
-// AfterLogin compares the lookups before and after a login, and records whether the directory saw that login.
+// AfterLogin records whether a login changed the user's last login time or failure count in the directory. Such a change proves that the
+// directory tracks this user's logins.
 func (l Ledger) AfterLogin(before, after oracle.UserStatus, login oracle.LoginResult) Ledger {
 	counted := before.LoginAttempts != nil && after.LoginAttempts != nil
 	switch login {
@@ -160,9 +161,9 @@ func (l Ledger) unable() bool {
 	return status.Active == oracle.No || l.refusals() > 0 && hasProblem(status)
 }
 
-// afterAcceptance returns the observation to keep after an accepted login. Such a login resets Oracle's failure count to 0 (OCI
-// SDK, ExtUserState loginAttempts). An observation that already showed no failures and no other problem is therefore still up to
-// date. Any other observation becomes outdated.
+// afterAcceptance returns the directory's report to keep after an accepted login. Such a login resets Oracle's failure count to 0 (OCI SDK,
+// ExtUserState loginAttempts). A report that already showed no failures and no other problem therefore stays up to date. Any other report
+// becomes outdated.
 func (l Ledger) afterAcceptance() *Observation {
 	status, fresh := l.Evidence()
 	if !fresh || !clean(status) {

@@ -7,11 +7,11 @@ type PasswordState string
 
 // The password states.
 const (
-	PasswordUsable   PasswordState = "usable"   // nothing is known against it
-	PasswordVerified PasswordState = "verified" // it logged in after the reader reported a refusal
+	PasswordUsable   PasswordState = "usable"   // the password has no known problem
+	PasswordVerified PasswordState = "verified" // Oracle accepted it after the reader had reported a refusal
 	PasswordRotating PasswordState = "rotating" // Oracle may replace it at any moment
 	PasswordReplaced PasswordState = "replaced" // an unfinished rotation has probably replaced it
-	PasswordRefused  PasswordState = "refused"  // Oracle refused it, or a directory shows that it would
+	PasswordRefused  PasswordState = "refused"  // Oracle refused it, or a directory shows that a login would fail
 )
 
 // RotationNotice is how long a rotation is announced before the password changes. It allows one second for a proxy's cached

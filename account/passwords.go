@@ -13,8 +13,8 @@ type Passwords struct {
 	Username      string
 	LoginRevision int64        // changes with every setting that affects this user's login
 	Stored        secret.Value // the password believed to be valid
-	// LoggedIn is set once the stored password has logged in. KnownUser is set once any stored password has, for this user and server.
-	// Rotation requires KnownUser; otherwise the author of an integration could take over any user.
+	// LoggedIn is set once Oracle has accepted Stored. KnownUser is set once Oracle has accepted any password stored for this user and
+	// server. Rotation requires KnownUser; otherwise the author of an integration could take over any user.
 	LoggedIn  bool
 	KnownUser bool
 	// Previous is the most recent earlier password that is known to have worked.
@@ -30,22 +30,22 @@ type Passwords struct {
 type Candidate struct {
 	Password secret.Value
 	Deadline time.Time // the deadline of the password change request
-	// Own marks a generated password that applications never got. Only such candidates are sent to Oracle again, so that an operator
-	// cannot choose the password that a rotation sets.
+	// Own marks a password that the engine generated and applications never got. A later rotation may reuse only such candidates, so that
+	// an operator cannot choose the password that a rotation sets.
 	Own bool
-	// Acknowledged is set if Oracle confirmed the change. Such a candidate is kept until a day after another password logs in.
+	// Acknowledged is set if Oracle confirmed the change. The candidate is then kept until a day after Oracle accepts another password.
 	Acknowledged bool
 }
 
 const (
 	// candidateLife is how long Oracle might take to apply an unanswered request. It exceeds every known queue or batch window.
 	candidateLife = 24 * time.Hour
-	// maxCandidates is the number of candidates at which no further rotation starts.
+	// maxCandidates limits the passwords per user that Oracle may still set. At the limit, no further rotation starts.
 	maxCandidates = 5
 )
 
-// replaced stores a new password. The old password becomes Previous if it ever logged in, and a candidate otherwise. The verified
-// argument is the time just before the new password logged in, or zero if it has not logged in.
+// replaced stores a new password. The old password becomes Previous if it ever worked, and joins Candidates otherwise. The verified
+// argument is the time just before a successful login with the new password, or zero if there was no such login.
 func (p Passwords) replaced(password secret.Value, verified, now time.Time, revision int64) Passwords {
 	loggedIn := !verified.IsZero()
 	before, set, wasProved, own := p.Stored, p.Set, p.LoggedIn, p.Own
@@ -68,7 +68,7 @@ func (p Passwords) replaced(password secret.Value, verified, now time.Time, revi
 	return p
 }
 
-// IsOwn reports whether password is a stored password or candidate that the engine generated.
+// IsOwn reports whether the engine generated password. It looks only at Stored and Candidates.
 func (p Passwords) IsOwn(password secret.Value) bool {
 	return p.Own && p.Stored.Equal(password) ||
 		slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Own && c.Password.Equal(password) })
@@ -85,9 +85,9 @@ func (p Passwords) full(now time.Time) bool {
 	return open >= maxCandidates
 }
 
-// Verified records a successful login with the stored password; now is the time just before that login. It drops expired
-// candidates, which is safe only once a login has shown that none of them is the valid password. It also starts the expiry period
-// of the candidates that Oracle acknowledged.
+// Verified records a successful login with the stored password; now is the time just before that login. The login shows that no other
+// password is valid, so expired candidates can now be dropped safely. Candidates that Oracle had confirmed setting expire candidateLife
+// from now.
 func (p Passwords) Verified(now time.Time) Passwords {
 	p.LoggedIn, p.KnownUser = true, true
 	p.Candidates = slices.DeleteFunc(slices.Clone(p.Candidates), func(c Candidate) bool { return c.over(now) })
@@ -121,7 +121,8 @@ func (p Passwords) stillSent(deadline time.Time) Passwords {
 	return p
 }
 
-// served keeps a candidate on the list after it becomes the stored password, because a delayed request could set it again.
+// served updates Candidates after password has become the stored password. If password is a candidate, it remains one, because a delayed
+// request could set it again.
 func (p Passwords) served(password secret.Value) Passwords {
 	at := slices.IndexFunc(p.Candidates, func(c Candidate) bool { return c.Password.Equal(password) })
 	if at < 0 {
@@ -133,7 +134,7 @@ func (p Passwords) served(password secret.Value) Passwords {
 // Others returns the candidates that are not the stored password, the newest first.
 func (p Passwords) Others() []Candidate { return newestFirst(without(p.Candidates, p.Stored)) }
 
-// Resendable returns the generated passwords that may be sent again, newest last.
+// Resendable returns the unexpired, generated candidates that a rotation may ask Oracle to set again, newest last.
 func (p Passwords) Resendable(now time.Time) []Candidate {
 	return slices.DeleteFunc(without(p.Candidates, p.Stored), func(c Candidate) bool { return !c.Own || c.over(now) })
 }
@@ -153,12 +154,12 @@ func (p Passwords) hasFutureTimestamps(now time.Time) bool {
 	return slices.ContainsFunc(p.Candidates, func(c Candidate) bool { return c.Deadline.After(now.Add(SetTime + clock.MaxStep)) })
 }
 
-// over reports whether the candidate has expired, so that it can be dropped once another password has logged in.
+// over reports whether the candidate has expired. An expired candidate is dropped once Oracle accepts another password.
 func (c Candidate) over(now time.Time) bool {
 	return !c.Acknowledged && now.After(c.Deadline.Add(candidateLife))
 }
 
-// forever is the lifetime of an acknowledged candidate, which does not expire until another password logs in.
+// forever is the lifetime of a candidate that Oracle confirmed setting. Its real expiry starts when Oracle accepts another password.
 const forever = 100 * 365 * Day
 
 // KeptUntil returns when the last candidate expires. If the list is full, the second result is when it will have room again.

@@ -7,8 +7,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// PasswordLoginsEnded reports whether Oracle seems to have turned off password logins: it refuses the user's password, accepts
-// the user's token, and nothing else explains the refusal. These results take precedence over password_end_date.
+// PasswordLoginsEnded reports whether Oracle seems to have turned off password logins: it refuses the user's password, accepts the user's
+// token, and nothing else explains the refusal. This can be true before password_end_date, and false after it.
 func (s Snapshot) PasswordLoginsEnded() bool {
 	if s.Token == nil || s.Integration.NoPassword {
 		return false
@@ -46,11 +46,11 @@ func (s Snapshot) triedAgainAt() time.Time {
 	return at.Add(longestLock + clock.MaxStep + s.Policy.UnlockDelay)
 }
 
-// PasswordChecksSuspended reports whether password logins seem to have ended and the user's tokens are now refused too. The
-// account may be locked in that case, so the password is not tested until tokens work again.
+// PasswordChecksSuspended reports whether Oracle seems to have turned off password logins and now refuses the user's tokens too. The
+// account may be locked in that case, so the password is not checked until tokens work again.
 func (s Snapshot) PasswordChecksSuspended() bool { return s.PasswordLoginsEnded() && s.userRefused() }
 
-// userRefused reports whether the domain denies the user a token or the pod refuses it.
+// userRefused reports whether the identity domain refuses to issue a token for the user, or the pod refuses the user's token.
 func (s Snapshot) userRefused() bool {
 	r := s.TokenRecord()
 	return s.Token != nil && (r.Login == LoginRefused || r.Cause == ReasonTokenDenied)

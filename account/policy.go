@@ -15,9 +15,10 @@ const (
 	// MinPeriod is the shortest period or window. Oracle's own monitoring pages probe each module once a minute, and Vault's
 	// schedules do not run more often either.
 	MinPeriod = time.Minute
-	// MaxPeriod keeps dates from overflowing. It is generous because service accounts are often set to 9,999 days.
+	// MaxPeriod keeps dates from overflowing. It is generous because passwords of service accounts are often set to last 9,999 days.
 	MaxPeriod = 36500 * Day
-	// MaxLoginBudget keeps the sum of the engine's and the operators' budgets below Oracle's usual lock threshold of five.
+	// MaxLoginBudget caps LoginFailureBudget and OperatorLoginBudget, so that their sum stays below the five failed logins at which Oracle
+	// usually locks an account.
 	MaxLoginBudget = 2
 	// MaxFailureThreshold limits failure_threshold, because a higher value would only hide an outage.
 	MaxFailureThreshold = 1000
@@ -133,8 +134,8 @@ const (
 	DefaultPasswordLength = 24
 )
 
-// passwordPolicyName matches names of Vault password policies. Vault accepts more, but other names would not be found or would be
-// read as paths.
+// passwordPolicyName matches the values allowed for password_policy. Vault's own naming rules are looser, but a lookup of any other name
+// would fail or treat the name as a path.
 var passwordPolicyName = regexp.MustCompile(`^\w[\w.-]*(/\w[\w.-]*)*$`)
 
 // maxPasswordPolicyName bounds the name, in characters.
@@ -196,7 +197,7 @@ func (p Policy) validateBeforeExpiry() error {
 	return nil
 }
 
-// orZero adds the meaning of 0 to the range error of an optional field.
+// orZero appends a hint such as ", or 0 for never" to a range error. It returns nil if err is nil.
 func orZero(err error, meaning string) error {
 	if err == nil {
 		return nil

@@ -33,8 +33,8 @@ type Progress struct {
 	Password secret.Value `json:"-"`                 // the new password; cleared once Served is set
 	Served   bool         `json:"served,omitempty"`  // applications already read the new password, although no login has verified it
 	Deadline time.Time    `json:"deadline,omitzero"` // the latest change request must be sent by this time
-	// UserID and SetBefore are the directory's ID of the user and the time of the last password change, as looked up before the
-	// first request. They are zero if the directory did not report them.
+	// UserID is the user's ID in the directory, and SetBefore is when the password last changed. Both are looked up before the first
+	// request to set the password, and are zero if the directory did not report them.
 	UserID    string    `json:"user_id,omitempty"`
 	SetBefore time.Time `json:"set_before,omitzero"`
 	Sends     int       `json:"sends,omitempty"` // the number of requests sent to set this password
@@ -83,5 +83,6 @@ func (p Progress) rebased(now time.Time) Progress {
 	return p
 }
 
-// SetTime is the time allowed between storing and sending a password change. It covers a login, a ping and waiting for the directory.
+// SetTime is the time allowed between storing a password change and sending it. It covers a login, a request to see whether the pod
+// answers, and waiting for the directory.
 const SetTime = 40 * time.Second

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// State is the overall condition of an integration. If several states apply, the first one is reported.
+// State is the overall condition of an integration. If several states apply, the first in the list below is reported.
 type State string
 
 // The states, most severe first.
@@ -49,7 +49,7 @@ const (
 	SeverityOK       Severity = "ok"       // nothing to do
 )
 
-// Confidence is where a verdict comes from.
+// Confidence is how certain the engine is of an integration's state.
 type Confidence string
 
 // The confidences.
@@ -242,7 +242,7 @@ func (r Reason) row() reasonRow {
 	return reasonRow{text: func(messageInput) string { return "" }}
 }
 
-// ShownAs returns the state and the usual severity of a reason. See Verdict.Raised for the exception.
+// ShownAs returns the state and the usual severity that the status shows for r. Verdict.Raised can make the severity critical.
 func (r Reason) ShownAs() (State, Severity) {
 	row := r.row()
 	return row.state, row.severity

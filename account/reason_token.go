@@ -40,12 +40,13 @@ func tokenReasons() []reasonRow {
 	}
 }
 
-// signerText refers to the signer's status, because the problem affects all of its integrations.
+// signerText returns a message that points to the signer's status, because the problem affects every integration with that signer.
 func (t messageInput) signerText() string {
 	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. All integrations with this signer have the same problem.", t.Token.Name, t.Token.Name)
 }
 
-// endedText returns the message for ReasonPasswordsEnded. Before password_end_date, it names a changed password as the likelier cause.
+// endedText returns the message for a user whose token works but whose password is refused. Before password_end_date, the message says that
+// a changed password is more likely than the end of password logins.
 func (t messageInput) endedText() string {
 	name := t.Integration.Name
 	move := fmt.Sprintf("et applications read token/%s, then remove the password with %s.", name, removalCommand(t.Snapshot))
@@ -66,7 +67,7 @@ func (s Snapshot) newPasswordRefused() bool {
 	return len(s.Ledger.Rejections) > 1 || r.Refusals > 0 || r.Error == NotProved
 }
 
-// tokenAdvice suggests switching to tokens if they work and even a new password was refused, whatever the apparent cause.
+// tokenAdvice returns the advice to switch to tokens if they work and Oracle refused even a new password, whatever the apparent cause.
 func tokenAdvice(s Snapshot, v Verdict) string {
 	if v.byToken || v.Severity != SeverityCritical || v.Reason == ReasonPasswordsEnded || !s.newPasswordRefused() || s.TokenRecord().Login != LoginAccepted {
 		return ""
@@ -87,7 +88,7 @@ func removalCommand(s Snapshot) string {
 	return command
 }
 
-// tokenRetryText says when and how a refused token is tested again.
+// tokenRetryText returns advice on when and how token checks resume after the pod refused a token.
 func tokenRetryText(s Snapshot, now time.Time) string {
 	const held = " The engine stopped testing tokens, because refused ones may count towards a lock"
 	name := s.Integration.Name

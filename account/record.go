@@ -9,7 +9,7 @@ import (
 // An Integration holds the non-secret settings of one Oracle user on one pod.
 type Integration struct {
 	Name string
-	// ID is unique to each creation, so that results for a deleted integration never apply to a new one with the same name.
+	// ID is new each time an integration is created, so that results for a deleted integration never apply to one with the same name.
 	ID                string
 	CredentialVersion int
 	// BecameCurrent is when this user name and password were stored.
@@ -49,7 +49,7 @@ type RotationStatus struct {
 	Last      time.Time // when a rotation last replaced the password
 	Error     Failure
 	Detail    string
-	// KnownUser and LoggedIn are copied from Passwords.
+	// KnownUser is set once any stored password of this user has worked. LoggedIn is set once the password stored now has worked.
 	KnownUser, LoggedIn bool
 	Shared              bool // a directory logs in as this user, too
 	Pair                bool
@@ -68,7 +68,7 @@ func (r RotationStatus) progress() Progress {
 // Open reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
 func (r RotationStatus) Open() bool { return r.progress().open() }
 
-// Subject returns the ID and revision under which logins with the stored password are recorded.
+// Subject returns the key that links a login's result to the stored password.
 func (i Integration) Subject() Subject {
 	return Subject{IntegrationID: i.ID, LoginRevision: i.LoginRevision}
 }
@@ -76,10 +76,10 @@ func (i Integration) Subject() Subject {
 // Account returns the ID of the integration's Oracle user.
 func (i Integration) Account() ID { return IDOf(i.Username, i.ServerURL) }
 
-// Plans returns the probes of the selected modules.
+// Plans returns the requests with which a check probes the selected modules.
 func (i Integration) Plans() []oracle.Plan { return i.plansOf(i.Modules) }
 
-// ExcessPlans returns the probes of the modules that were not selected.
+// ExcessPlans is like Plans for the modules that are not selected. A check uses them to find privileges that the user does not need.
 func (i Integration) ExcessPlans() []oracle.Plan {
 	selected := map[oracle.Module]bool{}
 	for _, m := range i.Modules {
@@ -153,6 +153,6 @@ type ReportedState struct {
 	Since  time.Time `json:"since"`
 	Seq    int64     `json:"seq"`
 	Raised bool      `json:"raised,omitempty"` // see Verdict.Raised
-	// ChangesAt is when the verdict changes by time alone; zero if never.
+	// ChangesAt is when the passage of time may next change the state, as when a password expires; zero if never.
 	ChangesAt time.Time `json:"changes_at,omitzero"`
 }

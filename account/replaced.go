@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// A Replacement records a password that was valid until another one logged in.
+// A Replacement records a user's former password. A password counts as replaced once Oracle accepts a login with a different password.
 type Replacement struct {
 	Fingerprint Fingerprint `json:"fingerprint"`
 	Time        time.Time   `json:"time"`
@@ -19,7 +19,7 @@ func (r Replacement) byRotation() bool { return r.Rotated }
 // oldest must stay, because a playbook that is run again usually sends the integration's original password.
 const maxReplaced = 16
 
-// VerifiedBy records the password that logged in. A user has only one password, so the previous one is marked as replaced.
+// VerifiedBy records the password of an accepted login. A user has only one password, so the previous password is marked as replaced.
 func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time) Ledger {
 	if fingerprint == "" || fingerprint == l.LoggedIn {
 		return l
@@ -40,8 +40,8 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	return l
 }
 
-// ReplacedOn reports whether a rotation has set another password since this one was valid, and when. A password can be restored in
-// Oracle, so it stops counting as replaced once it logs in or an operator stores it again.
+// ReplacedOn reports whether, and when, a rotation replaced the password with this fingerprint. A password can be restored in Oracle, so it
+// stops counting as replaced once Oracle accepts it or an operator stores it again.
 func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool) {
 	for _, r := range l.Replaced {
 		if fingerprint != "" && r.Fingerprint == fingerprint && r.Rotated {
@@ -67,8 +67,8 @@ func (l Ledger) CountReset(p Policy, now time.Time) Ledger {
 	return l
 }
 
-// HeldFor returns the ledger as seen by the integration or directory with this ID. Several entries can share an Oracle user, and
-// a refusal of one entry's password must not put the other entries' logins on hold.
+// HeldFor returns a copy of the ledger in which other entries' logins cannot start a hold for the integration or directory with this ID.
+// Several entries can share an Oracle user, and one entry's wrong password must not put the others on hold.
 func (l Ledger) HeldFor(id string) Ledger {
 	l.Charges = slices.Clone(l.Charges)
 	for i, c := range l.Charges {

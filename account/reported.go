@@ -6,8 +6,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// StateAt advances the stored state to now and returns it with the verdict, which has no message. Changes caused by time are
-// applied first, each at the time it occurred, so that the result does not depend on when StateAt is called.
+// StateAt returns the stored state brought up to now, and the current verdict without its message. It first applies changes caused by time,
+// such as a password's expiry, each at the time it occurred. The result thus does not depend on when StateAt is called.
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	reported := walk(s, now, func(ReportedState, time.Time) {})
 	verdict := judge(s, now)
@@ -60,8 +60,8 @@ func FirstState(s Snapshot, now time.Time) ReportedState {
 	return ReportedState{}.moved(judge(s, now), now)
 }
 
-// Counted forces a history event even if the status is unchanged. It increments Seq, unless Seq has already advanced since the
-// given snapshot.
+// Counted returns r with Seq incremented, which forces a history event even if the status is unchanged. If Seq has already advanced since
+// the given snapshot, r is returned as is.
 func (r ReportedState) Counted(before Snapshot, now time.Time) ReportedState {
 	if reported, _ := StateAt(before, now); r.Seq == reported.Seq {
 		r.Seq++

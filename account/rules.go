@@ -37,7 +37,8 @@ func (s Snapshot) Rules() Rules {
 	return rules
 }
 
-// PasswordSet returns when the stored password was set in Oracle. It prefers the directory's date, if reported for this password.
+// PasswordSet returns when the stored password was set in Oracle. It returns the directory's date if that date is known to refer to the
+// stored password, and the integration's date otherwise.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	status, fresh := s.Ledger.Evidence()
 	observation := s.Ledger.Observation
@@ -48,7 +49,8 @@ func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
 	return status.PasswordSet, true
 }
 
-// setElsewhere reports whether the stored password is refused and the directory shows a change since that password was last valid.
+// setElsewhere reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
+// a password change after the stored password was last valid.
 func (s Snapshot) setElsewhere() bool {
 	status, _, found := s.UserStatus()
 	r := s.Current()

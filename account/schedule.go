@@ -166,7 +166,7 @@ type RotationBasis struct {
 	Name string
 	// Last is when a rotation, write or import made the stored credential current. If it is zero, no rotation is scheduled.
 	Last time.Time
-	// Rotated is true if Last is the time of a rotation. Last then overrides an earlier date that a directory reports.
+	// Rotated is true if Last is the time of a rotation. The password's age then counts from Last, even if Set is earlier.
 	Rotated bool
 	// Set is when the stored password was set in Oracle. If it is zero, Last is used instead.
 	Set time.Time
@@ -180,8 +180,9 @@ type RotationBasis struct {
 
 // NextRotation returns the time of the next scheduled rotation, or zero if there is none. A past time means that it is overdue.
 //
-// The earliest of the policy's triggers applies, counted from the last rotation, even a manual one. Rotations are spread by name:
-// up to a tenth of the period or of rotate_before_expiry earlier, or up to a tenth of the gap between cron slots later.
+// Of the policy's period, cron schedule and rotate_before_expiry, whichever is due first applies. Each counts from the last rotation, even
+// a manual one. A hash of the name staggers the rotations: they run early by up to a tenth of the period or of rotate_before_expiry, or
+// late by up to a tenth of the gap between cron times.
 func (p Policy) NextRotation(b RotationBasis, now time.Time) time.Time {
 	if p.DisableAutomatedRotation || b.Last.IsZero() {
 		return time.Time{}
@@ -236,8 +237,8 @@ func (p Policy) byCron(b RotationBasis, from time.Time) time.Time {
 	return slot.Add(spreadDays(b.Name, min(gap/spreadDivisor, maxCronSpread)))
 }
 
-// byExpiry returns the expiry minus rotate_before_expiry. Two rules keep a directory's dates from causing endless rotations. If a
-// password's lifetime is shorter than rotate_before_expiry, it is rotated halfway through. The lifetime of a rotated password
+// byExpiry returns the expiry minus rotate_before_expiry, with two exceptions that keep a new password from being due again at once. If a
+// password's lifetime is shorter than rotate_before_expiry, the password is rotated halfway through. The lifetime of a rotated password
 // counts from the rotation, even if the directory still reports an older date.
 func (p Policy) byExpiry(b RotationBasis) time.Time {
 	if p.RotateBeforeExpiry == 0 || b.Expiry.IsZero() {
@@ -270,8 +271,8 @@ func (p Policy) byStandbyExpiry(b RotationBasis) time.Time {
 	return clock.Later(b.StandbyExpiry.Add(-p.RotateBeforeExpiry), b.Last.Add(grace))
 }
 
-// spreadDays is like spread, for the longer intervals of rotations. It uses SHA-256, because with FNV, names that differ only in
-// their last letter would get offsets just hours apart.
+// spreadDays hashes name to an offset below width, to stagger rotations. Unlike spread it uses SHA-256, because with FNV, names that differ
+// only in their last letter would get offsets just hours apart.
 func spreadDays(name string, width time.Duration) time.Duration {
 	if width <= 0 {
 		return 0
@@ -299,7 +300,8 @@ func (p Policy) RotationGap(at time.Time) time.Duration {
 	return 0
 }
 
-// slotAfter returns the next cron time. It may search twice: the parser looks five years ahead, but leap days can be eight apart.
+// slotAfter returns the first cron time after at. It may search twice, because Next looks only five years ahead and leap days can be eight
+// years apart.
 func slotAfter(schedule cron.Schedule, at time.Time) time.Time {
 	if slot := schedule.Next(at.UTC()); !slot.IsZero() {
 		return slot

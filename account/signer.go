@@ -11,7 +11,7 @@ import (
 
 // A Signer holds the settings and state for requesting users' tokens from an identity domain. It holds no private keys.
 type Signer struct {
-	// ID is unique to each creation. Revision counts the changes that invalidate cached tokens.
+	// ID is new each time a signer is created. Revision counts the changes that invalidate cached tokens.
 	ID       string `json:"id"`
 	Revision int64  `json:"revision"`
 
@@ -58,8 +58,8 @@ func (s Signer) Serves(integration, username, serverURL string) error {
 	return cmp.Or(allowsIntegration(s.AllowedIntegrations, integration), s.Permits(username, serverURL))
 }
 
-// PermitsAddress keeps a signer's tokens away from a rogue server, which could replay them against the real pod. Once a pod has
-// accepted a token, any other serverURL is an error unless AllowedServerHosts lists its exact host.
+// PermitsAddress returns an error if the signer's tokens must not be sent to serverURL. Once a pod has accepted a token, any other server
+// needs its exact host in AllowedServerHosts, because a rogue server could replay tokens against the real pod.
 func (s Signer) PermitsAddress(serverURL string) error {
 	if s.Pod == "" || s.Pod == serverURL || listsAddress(s.AllowedServerHosts, serverURL) {
 		return nil

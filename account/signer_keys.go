@@ -32,7 +32,7 @@ type SignerHealth struct {
 	Refusal     oracle.Refusal `json:"refusal,omitempty"`
 	Detail      string         `json:"detail,omitempty"`
 	Named       string         `json:"named,omitempty"` // the user for whom a token was requested in the last key test
-	// Throttled is set if the domain is unreachable because it keeps answering 429.
+	// Throttled is set if State is SignerUnreachable because the identity domain keeps answering 429.
 	Throttled bool `json:"throttled,omitempty"`
 	// NextTrial is when to retry a key test that could not finish. NeedsUser is set if there was no user to request a token for.
 	NextTrial time.Time `json:"next_trial,omitzero"`
@@ -140,7 +140,7 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	case !s.Configured():
 	case waits:
 		first(TryKey, afterTry(next.Tried, now))
-	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // keep testing the key, since there may be no integration check to notice a recovery
+	case trusted && (s.Health.State == SignerRefused || s.Health.State == SignerUnreachable): // keep testing the key, since there may be no integration whose checks would notice a recovery
 		first(TryKey, afterTry(clock.Later(current.Tried, s.Health.Since), now))
 	}
 	for _, k := range s.Keys {
@@ -151,8 +151,8 @@ func (s Signer) Next(now time.Time) (SignerStep, time.Time) {
 	return step, at
 }
 
-// LostTrust reports whether the domain seems to have stopped trusting the signer's key. The only sign of that is a refusal of the
-// OAuth client itself.
+// LostTrust reports whether the identity domain seems to have stopped trusting the signer's key. The domain has no specific error for that
+// case: it refuses the signer's OAuth client.
 func (s Signer) LostTrust() bool {
 	return s.Health.State == SignerRefused && s.Health.Refusal == oracle.ClientRefused
 }
@@ -177,7 +177,8 @@ func (s Signer) DestroyAt(k SigningKey) time.Time {
 	return k.Over
 }
 
-// retiredDue returns the time of a retired key's next step: destroying it, then removing its certificate or forgetting it.
+// retiredDue returns when the next cleanup step for a replaced key is due. First the private key is destroyed. Then the directory removes
+// the certificate or, without a directory, the key's metadata is dropped.
 func (s Signer) retiredDue(k SigningKey) time.Time {
 	switch {
 	case !k.Destroyed:
@@ -194,8 +195,8 @@ const retiredShown = 30 * Day
 // Forgotten returns when a retired key's metadata may be dropped.
 func (k SigningKey) Forgotten() time.Time { return clock.Earlier(k.NotAfter, k.Over.Add(retiredShown)) }
 
-// MayForget reports whether to stop tracking a destroyed key, even though its certificate may still be in the domain. A key whose
-// certificate the directory imported is tracked until the certificate is removed, so that it counts towards maxCertificates.
+// MayForget reports whether a destroyed key's metadata may be dropped, although its certificate may still be in the identity domain. If the
+// directory imported the certificate, the metadata stays until the certificate is removed, to count towards maxCertificates.
 func (s Signer) MayForget(k SigningKey, now time.Time) bool {
 	return (!k.Imported || s.Directory == "") && !k.Forgotten().After(now)
 }
@@ -228,8 +229,8 @@ func (s Signer) Promoted(alias string, now time.Time) Signer {
 	return s
 }
 
-// Discarded retires and destroys a next key that may have leaked. Its certificate is marked for removal, because it may have been
-// imported.
+// Discarded marks a new key (KeyNext) as retired and destroyed, because it may have leaked. The key's certificate is marked for removal,
+// because it may already have been imported into the identity domain.
 func (s Signer) Discarded(alias string, now time.Time) Signer {
 	s.Keys = slices.Clone(s.Keys)
 	for i, k := range s.Keys {

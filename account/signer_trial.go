@@ -14,8 +14,9 @@ type KeyResult struct {
 	Answer  oracle.Answer
 }
 
-// AfterRequests applies the results of token requests, indexed by key alias, and reports whether the change is worth storing. If the
-// next key got a token, it becomes current. A failure of the next key affects the signer's health only if there is no current key.
+// AfterRequests returns the signer updated with the results of token requests, and reports whether the change is worth storing. The results
+// are indexed by key alias. If a request signed with the new key (KeyNext) succeeded, that key becomes current. If the request failed, the
+// signer's health is affected only if there is no current key.
 func (s Signer) AfterRequests(results map[string]KeyResult, now time.Time) (Signer, bool) {
 	next, waits := s.Key(KeyNext)
 	promoted := waits && results[next.Alias].Answer.Outcome == oracle.OK

@@ -52,7 +52,7 @@ func (s Snapshot) Current() Record {
 	return r
 }
 
-// Scheduled returns the record after a token check, with the next check scheduled if this one was due.
+// Scheduled returns the record to store after a token check. If a scheduled check was due, the record gets the time of the next check.
 func (s Snapshot) Scheduled(now time.Time) Record {
 	r := s.own()
 	if !s.NextSlot(now).After(now) {
@@ -102,9 +102,9 @@ func (s Snapshot) DueAt(now time.Time) time.Time {
 	return password
 }
 
-// PasswordDueAt returns the time of the next password check, allowing for pauses, or zero if there is none. During a hold, a check
-// only queries the directory, or waits if there is no directory. If password logins seem to have ended, the password is tried once
-// more after any lock would have expired.
+// PasswordDueAt returns the time of the next password check, allowing for pauses, or zero if there is none. During a hold, checks continue
+// as directory lookups; without a directory, they wait for the hold to end. If Oracle seems to have turned off password logins, the
+// password is tried once more after any account lock would have expired.
 func (s Snapshot) PasswordDueAt(now time.Time) time.Time {
 	if s.Integration.NoPassword || s.PasswordChecksSuspended() {
 		return time.Time{}
@@ -161,9 +161,9 @@ func (s Snapshot) soonAfterLogin(slot time.Time) time.Time {
 	return clock.Earlier(slot, r.LastCheck.Add(min(firstRetryDelay<<min(r.Failures-1, doublings), maxRetryDelay)))
 }
 
-// soonAfterOthers brings the next check forward after logins with other passwords have failed. The check logs in with the stored
-// password, which resets Oracle's failure count. The check is due at once if a rotation is waiting for that reset. It is also due
-// at once after two such failures on one account, because two failures use up the operator budget.
+// soonAfterOthers brings the next check forward after failed logins with passwords other than the stored password. The check's login resets
+// Oracle's failure count. The check is due at once if a rotation is waiting for that reset. It is also due at once after two such failures
+// on one account, because two failures use up OperatorLoginBudget.
 func (s Snapshot) soonAfterOthers(slot, now time.Time) time.Time {
 	accounts := []Snapshot{s}
 	if s.Standby != nil {

@@ -40,7 +40,7 @@ func (s Snapshot) Access() Access {
 	return AccessPassword
 }
 
-// TokenSubject returns the identity under which token checks are recorded. It changes with the signer, user or pod.
+// TokenSubject returns the key that links a token check's result to the integration's present signer, user and pod.
 func (s Snapshot) TokenSubject() Subject {
 	if s.Token == nil {
 		return Subject{}

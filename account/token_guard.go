@@ -8,8 +8,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// TokenYields reports whether token checks are suspended until a password login succeeds. Refused tokens count towards maxInARow,
-// so sending more of them could leave no attempts for retrying the password.
+// TokenYields reports whether token checks are suspended until a password login succeeds. Refused tokens and failed logins share one limit
+// (maxInARow), so sending more tokens could leave no attempts for retrying the password.
 func (s Snapshot) TokenYields() bool {
 	tokensOutlivedPassword := slices.ContainsFunc(s.Ledger.Charges, func(c Charge) bool { return c.TokenSince })
 	return s.Access() == AccessBoth && s.Ledger.refusedTokens() > 0 && !tokensOutlivedPassword
@@ -24,7 +24,7 @@ func (s Snapshot) TokenDueAt(now time.Time) time.Time {
 	due := s.NextSlot(now)
 	switch r := s.TokenRecord(); {
 	case s.Token.Record.Of != s.TokenSubject():
-		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the accounts of the pair have swapped, so test the new user's token
+		if s.Standby != nil && s.Token.Record.Of.IntegrationID == s.Integration.ID { // the accounts of the pair have swapped, so check the new user's token
 			due = now
 		}
 	case !r.RetryAt.IsZero():
@@ -60,9 +60,9 @@ func (s Snapshot) freshTokenAt(r Record) time.Time {
 	return at
 }
 
-// AllowToken decides whether a fresh access token may be sent to the pod. Oracle might count refused tokens towards a lock, so
-// they are limited like failed logins. Failures before the last accepted token do not count. A hold on password logins does not
-// block tokens, because testing a token shows whether the password or the account is at fault.
+// AllowToken decides whether a fresh access token may be sent to the pod. Oracle might count refused tokens towards a lock, so they are
+// limited like failed logins. Failures before the last accepted token do not count. A hold on password logins does not block tokens,
+// because a token check shows whether the password or the account is at fault.
 func AllowToken(l Ledger, now time.Time) Decision {
 	if end := l.InFlightUntil(now); now.Before(end) {
 		return Decision{Denial: DenyInFlight, Until: end}
@@ -92,7 +92,8 @@ func (l Ledger) refusedSinceToken() int {
 	return n
 }
 
-// sparesToken reports whether a directory that sees the user's logins shows enough attempts left to risk a refused token.
+// sparesToken reports whether the account is far enough from a lock to risk a refused token. It trusts the directory's failure count only
+// if the directory is known to record this user's logins.
 func (l Ledger) sparesToken() bool {
 	left, known := l.attemptsLeft()
 	return known && l.DirectorySeesLogins && left > sparedAttempts
@@ -106,7 +107,7 @@ func (l Ledger) TokenSettled(charge Charge, login oracle.LoginResult, now time.T
 	case oracle.LoginRefused:
 		charge.State, charge.Time, charge.Deadline = ChargeRefused, now, clock.Earlier(charge.Deadline, now)
 		l.Charges = append(l.Charges, charge)
-		if l.refusedTokens() > maxInARow { // possible if a directory showed attempts left; drop the oldest to bound the list
+		if l.refusedTokens() > maxInARow { // the limit can be exceeded if a directory showed attempts left; drop the oldest refusal
 			first := slices.IndexFunc(l.Charges, func(c Charge) bool { return c.Token })
 			l.Charges = slices.Delete(l.Charges, first, first+1)
 		}

@@ -46,7 +46,8 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	return verdict
 }
 
-// tokenWorks completes the verdict if neither the signer nor the pod prevents token access.
+// tokenWorks sets the verdict's reason from the modules' results and the certificate's expiry. The caller has already ruled out failures of
+// the signer and the pod.
 func tokenWorks(s Snapshot, r Record, now time.Time, verdict Verdict) Verdict {
 	if limited, found := moduleWithheld(s, r, now); found {
 		verdict.Reason = limited.Reason
@@ -64,8 +65,8 @@ func tokenWorks(s Snapshot, r Record, now time.Time, verdict Verdict) Verdict {
 	return verdict
 }
 
-// withToken combines the password verdict v with the token verdict. A problem with passwords or tokens is only a warning if
-// applications do not use that kind of credential. If they do, the problem decides the integration's state.
+// withToken combines the password verdict v with the token verdict. A problem with a kind of credential that applications use sets the
+// integration's state. A problem with an unused kind is reported as a mere warning.
 func withToken(s Snapshot, v Verdict, now time.Time) Verdict {
 	if s.Token == nil {
 		return v

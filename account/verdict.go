@@ -17,11 +17,11 @@ type Verdict struct {
 	// Raised is set if the severity is critical instead of the usual warning, because applications read a password that does not work.
 	Raised  bool
 	byToken bool // the verdict is about token access
-	// ChangesAt is when the verdict changes by time alone; zero if never.
+	// ChangesAt is when the passage of time may next change the verdict, as when a password expires; zero if never.
 	ChangesAt time.Time
 }
 
-// A rule returns a verdict and reports whether it applies.
+// A rule looks for one condition of an integration. It returns the verdict for that condition and reports whether the condition holds.
 type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
 
 // Judge returns the verdict for an integration. Status, reports, events and the sweep all rely on it.
@@ -132,7 +132,7 @@ func unresolvedRotation(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 		s.Integration.Rotation.Phase == PhaseUnresolved
 }
 
-// passwordsEnded applies if password logins seem to have ended. If tokens fail too, it returns the token verdict instead.
+// passwordsEnded returns a verdict if Oracle seems to have turned off password logins. If tokens fail too, it returns their verdict.
 func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
 	if !s.PasswordLoginsEnded() {
 		return Verdict{}, false
@@ -143,8 +143,8 @@ func passwordsEnded(s Snapshot, _ Record, now time.Time) (Verdict, bool) {
 	return Verdict{Reason: ReasonPasswordsEnded, Confidence: Inferred, Raised: inUse(s.Usage.Password, now)}, true
 }
 
-// unverifiedRotation applies while no login has verified a new password. It is critical if applications read a password that
-// was replaced or refused, or if the pod does not answer.
+// unverifiedRotation returns a verdict while no login has verified a rotation's new password. The verdict is critical if applications read
+// a password that was replaced or refused, or if the pod does not answer.
 func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool) {
 	r := s.Integration.Rotation
 	v := Verdict{Reason: ReasonUnverified, Confidence: Inferred}
@@ -159,7 +159,7 @@ func unverifiedRotation(s Snapshot, record Record, now time.Time) (Verdict, bool
 	return v, r.Phase == PhaseUnverified
 }
 
-// observedProblem applies if a valid observation shows a problem with the account.
+// observedProblem returns a verdict if the directory's last report is up to date and shows a problem with the account.
 func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	status, fresh := s.Ledger.Evidence()
 	if !fresh {
@@ -181,7 +181,7 @@ func observedProblem(s Snapshot, _ Record, _ time.Time) (Verdict, bool) {
 	return said, true
 }
 
-// loginRefused applies after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
+// loginRefused returns a verdict after a 401 or during the delay after an unlock. Oracle gives the same 401 for a wrong or expired password
 // and a locked or disabled account, so without a directory only the password's age suggests a cause.
 func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	waits := !s.Ledger.Lifted.IsZero() && !s.Ledger.stopped(now) && (s.Ledger.NewPassword || !s.Ledger.budgetSpent(s.Policy))
@@ -290,7 +290,7 @@ func countResults(r Record, result oracle.ModuleResult) int {
 
 // changesAt returns the next time at which the verdict may change without a check or write, or zero.
 func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
-	// A login whose process crashed counts as unanswered once its deadline has passed.
+	// InFlightUntil is included because a login left pending by a crash starts to count as unanswered at that time.
 	instants := []time.Time{s.Integration.PausedUntil, s.Ledger.InFlightUntil(now), s.Ledger.lockEnds(), s.WarnFrom(), s.Expiry(), s.DirectoryPassword.WarnFrom}
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
