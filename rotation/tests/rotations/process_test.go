@@ -25,6 +25,7 @@ type process struct {
 	halt        int               // it is stopped right before its n-th operation, as by SIGSTOP
 	reached     chan struct{}     // closed: it is stopped
 	halted      chan struct{}     // closed: it is continued
+	detached    []chan struct{}   // one for each directory login, closed when it has ended
 	verifier    *rotation.Verifier
 	directories *rotation.DirectoryClient
 	rotator     *rotation.Rotator
@@ -35,10 +36,31 @@ func (w *world) process() *process {
 	p := &process{world: w, loaded: map[string]int{}, reached: make(chan struct{}), halted: make(chan struct{})}
 	p.node = w.Open(p.intercept, stepLogger{hclog.NewNullLogger(), p})
 	p.verifier = rotation.NewVerifier(p, p.node.Store)
-	p.directories = rotation.NewDirectoryClient(p.node.Store, p, p.verifier, rotationtest.Detach, func(string, ...any) {})
+	p.directories = rotation.NewDirectoryClient(p.node.Store, p, p.verifier, p.detach, func(string, ...any) {})
 	p.rotator = rotation.NewRotator(p.node.Store, p.verifier, p, p.directories, p, p)
 	p.checker = rotation.NewChecker(p.node.Store, p.verifier, p, p.directories)
 	return p
+}
+
+// detach starts a directory's login, which may outlive the call that needed it.
+func (p *process) detach(ctx context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := rotationtest.Detach(ctx)
+	ended := make(chan struct{})
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.detached = append(p.detached, ended)
+	return ctx, func() { cancel(); close(ended) }
+}
+
+// awaitDetached waits for the directory logins that the process has started. Until then, a test must lock the world to use it.
+func (p *process) awaitDetached() {
+	p.mu.Lock()
+	detached := p.detached
+	p.detached = nil
+	p.mu.Unlock()
+	for _, ended := range detached {
+		<-ended
+	}
 }
 
 // rotationTime is how long the engine gives one rotation.

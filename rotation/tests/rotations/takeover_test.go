@@ -27,6 +27,7 @@ func (w *world) stopped(n int) (p *process, goesOn func() (rotation.Outcome, err
 	done := make(chan struct{})
 	go func() {
 		outcome, err = p.rotate(account.ByEngine)
+		p.awaitDetached()
 		close(done)
 	}()
 	select {

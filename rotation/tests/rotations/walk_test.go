@@ -140,11 +140,13 @@ func (o *walk) does(i int) {
 	o.say("%s: process %d: %s", time.Now().Format(time.DateTime), i, name)
 	if !stops {
 		act()
+		p.awaitDetached()
 		return
 	}
 	done := make(chan struct{})
 	go func() {
 		act()
+		p.awaitDetached()
 		close(done)
 	}()
 	select {
