@@ -74,8 +74,8 @@ func (c *Client) refusal(now time.Time) error {
 	return fmt.Errorf("version %d of %s: %w", c.held.Version, c.source(), ErrRefused)
 }
 
-// due reports whether it is time to read Vault again. A password is reread after three quarters of c.lifetime(). A token is reread after
-// two thirds, which normally equals the ttl from Vault. The caller must hold c.mu.
+// due reports whether it is time to read Vault again. That is after three quarters of c.lifetime() for a password, and after two thirds
+// for a token. For a token, this is normally the time at which the ttl from Vault ends. The caller must hold c.mu.
 func (c *Client) due(now time.Time) bool {
 	if !c.usable(now) {
 		return true

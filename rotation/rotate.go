@@ -251,7 +251,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	// Oracle may keep refusing logins for UnlockDelay after an unlock. A second refusal that soon after the first therefore does not
 	// prove the password wrong.
 	early := cred.Progress.Refusals > 0 && clock.Now().Before(cred.Progress.RefusedAt.Add(cred.Policy.UnlockDelay))
-	// If applications already read the new password, count a second refusal as a failure of the stored password.
+	// If the new password is already served to applications, count its second refusal like that of any stored password.
 	if cred.Progress.Served && cred.Progress.Refusals > 0 && !early {
 		p.subject = cred.Subject(passwords)
 	}

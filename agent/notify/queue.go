@@ -41,8 +41,8 @@ type queue struct {
 type retry struct {
 	failures int       // consecutive transient failures; 0 after a permanent refusal
 	until    time.Time // earliest time of the next attempt
-	// keepDelay prevents an early retry. Normally a failed message is retried as soon as another message gets through. keepDelay is set
-	// once the message has been granted such a retry, or if the receiver sent Retry-After.
+	// A failed message gets one early retry, as soon as another message gets through. keepDelay is set if the message has had that
+	// retry, or if the receiver sent Retry-After.
 	keepDelay bool
 	logged    bool
 }

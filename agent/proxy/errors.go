@@ -74,7 +74,7 @@ func classify(err error) (answer *statusError, retryAfter time.Duration) {
 	return &statusError{http.StatusBadGateway, Failed, err.Error()}, 0
 }
 
-// fail sends err to the program as a one-sentence error response. A SOAP client gets it as a SOAP fault.
+// fail answers the request with err, in one sentence. A SOAP client gets it as a SOAP fault.
 func (x *exchange) fail(w http.ResponseWriter, err error) {
 	p, r := x.proxy, x.request
 	if errors.Is(err, context.Canceled) {

@@ -29,7 +29,7 @@ func (s *sender) address() (secret.Value, error) {
 	return secret.New(address.String()), nil
 }
 
-// minSecretPart is the length in bytes from which a key or URL part is kept out of errors. Shorter parts, such as "v2", are harmless.
+// minSecretPart is the minimum length of a key or URL part that is removed from errors. Shorter parts, such as "v2", are harmless.
 const minSecretPart = 4
 
 // secretParts returns the strings that must not appear in errors: the signing or routing keys, and the parts of a URL read from url_file.

@@ -134,7 +134,7 @@ func (b *book) close(user string, by party, log []oraclesim.Login, before, after
 	}
 }
 
-// lostChange is the one exception from the budget (trap 14): a user who sets its own password logs in with it, and
+// lostChange is the one exception from the budget: a user who sets its own password logs in with it, and
 // that the password has just been changed by somebody else is not learned when the answer is lost. One that arrives
 // long after its client gave up is as little the engine's to know.
 func (b *book) lostChange(user string, asOf moment) {
@@ -157,8 +157,8 @@ func (b *book) saidNone(user string) {
 }
 
 // settled sees an login ledger as it is stored. Of a refusal that was never stored the engine knows as of a login
-// that was not answered. Where Oracle did not count it, and the directory says that there was none, its charge is dropped
-// (protocol A5), and so is the refusal here.
+// that was not answered. Where Oracle did not count it, and the directory says that there was none, its charge is dropped,
+// and so is the refusal here.
 func (b *book) settled(user string, ledger account.Ledger) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

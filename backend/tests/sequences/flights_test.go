@@ -41,7 +41,7 @@ func (w *world) waitForPending() {
 }
 
 // landed: a process that was stopped, and went on, stores what its own login came to, so that nothing of it arrives any
-// more (protocol A1: only what was not answered is waited for).
+// more (only what was not answered is waited for).
 func (w *world) landed(p *process, name string, stored account.Ledger) {
 	own, pending := pendingOf(stored)
 	w.Lock()

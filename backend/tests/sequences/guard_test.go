@@ -40,7 +40,7 @@ const (
 //  13. Nothing is set for a user whom the directory does not permit.
 //  14. No rotation is stuck: a healthy account comes to ok and idle by itself, or by what the message names.
 //  15. The logins that settle rotations, and try what may have been set late, are within the same budgets. The one
-//     exception is a user that sets its own password: the refused login of a change whose answer was lost (trap 14).
+//     exception is a user that sets its own password: the refused login of a change whose answer was lost.
 //  16. Engine and people together lock no account that locks after five, or more, refused logins in a row.
 //  17. No write spends a login on a password that a rotation has replaced, unless its writer insists.
 //

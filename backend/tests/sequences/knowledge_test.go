@@ -40,10 +40,10 @@ type userRecord struct {
 	ping                    bool                 // the last login was not answered: a request without the password comes first
 	knockAfterSet           bool                 // the same of a request that set its password
 	waits                   waits
-	// unserved: what Oracle said that it set is not served, and was refused twice: that is rejected, too (protocol B3), until
+	// unserved: what Oracle said that it set is not served, and was refused twice: that is rejected, too, until
 	// the stored one is tried.
 	unserved bool
-	// unrecorded: KNOWN, the login with which a user that sets its own password verifies it right before (protocol B1) is not
+	// unrecorded: KNOWN, the login with which a user that sets its own password verifies it right before is not
 	// on the record, so that a refusal from before it is shown until a check or the end of the rotation.
 	unrecorded bool
 	unasked    bool            // the pod did not answer when the stored password was last tried

@@ -147,7 +147,7 @@ func (w *world) mayTry(p *process, name, password string, isWrite bool) {
 }
 
 // verifiesWritten says whether a login verifies a password that a person has just written. One of the directory's own within
-// an integration's write is the engine's, which is tried again when its hold is over (protocol A3); and who sends the
+// an integration's write is the engine's, which is tried again when its hold is over; and who sends the
 // directory the secret that is stored insists on it.
 func (w *world) verifiesWritten(ctx context.Context, name, password string) bool {
 	if name == mounttest.AdminUser {

@@ -104,7 +104,7 @@ func holdEnds(l account.Ledger, p account.Policy) (time.Time, bool) {
 }
 
 // untriedKept counts the other passwords that Oracle may have set late: where the stored one was refused they are tried
-// next, without waiting for the hold, and each may be refused and spend of the budget (protocol A3, B6).
+// next, without waiting for the hold, and each may be refused and spend of the budget.
 func (w *world) untriedKept(name string) int {
 	stored, kept := w.storedPassword(name), w.candidates(name)
 	w.Lock()

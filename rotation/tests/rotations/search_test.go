@@ -48,7 +48,7 @@ func searched(t *testing.T, k kind, lockAfter int, seed uint64, steps int, quiet
 		user.LockAfter = lockAfter
 	}
 	o := newWalk(w, dice)
-	if w.credential().Method == account.MethodSelf && lockAfter == 3 { // the one exception, see trap 14
+	if w.credential().Method == account.MethodSelf && lockAfter == 3 { // the refused login of a change whose answer was lost may exceed the budget
 		o.strangers = false
 	}
 	for range steps {
