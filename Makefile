@@ -75,9 +75,10 @@ test-modules:
 chart-check: ## Hold the Helm chart and the image against what Kubernetes takes
 	CGO_ENABLED=0 go test -C tools/chart -timeout 20m ./...
 
+# With -short, seeded searches play fewer cases. They take ten times as long here, and make test plays them all.
 .PHONY: race
 race: ## Run the main module's tests with the race detector, in the plugin and the agent too
-	scripts/tool.sh cc vault promtool prometheus -- go test -race -count=1 -timeout 45m ./...
+	scripts/tool.sh cc vault promtool prometheus -- go test -race -short -count=1 -timeout 45m ./...
 
 # Three of them stand in docs/agent.md.
 .PHONY: screenshots
@@ -157,6 +158,7 @@ compat: ## Run the tests that need a Vault on each version that tools/vault and 
 soak: ## Play five years of each installation, SOAK (10,000) sequences, every crash point, SOAK_MISHAPS (60) pairs of them; on a real Vault SOAK_KILLS (200), SOAK_LEADERS (50), SOAK_ROTATIONS (100)
 	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestTheGuardInAnyOrder$$' ./backend/tests/sequences
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoMishaps)$$' ./backend/tests/crashes
+	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoKeyIsLostAtAnyCrashPoint|TestTokensInAnyOrder)$$' ./backend/tests/tokens
 	SOAK=$(SOAK) scripts/tool.sh promtool -- go test -count=1 -timeout 1h ./deploy/prometheus
 	SOAK=$(SOAK) scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -timeout 1h ./...
 	SOAK=$(SOAK) go test -count=1 -timeout 3h -run '^TestSearchForALostPassword$$' ./rotation/tests/rotations

@@ -43,6 +43,10 @@ func ruleSets() map[string]rules {
 // takes it under Oracle's complexities, the plainest rules under each.
 func TestEveryPasswordKeepsTheRules(t *testing.T) {
 	t.Parallel()
+	draws := 100_000 // of each rule set
+	if testing.Short() {
+		draws /= 10
+	}
 	for name, r := range ruleSets() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -19,6 +19,9 @@ const pairsOfMishaps = 60
 func TestNoPasswordIsLostByTwoMishaps(t *testing.T) {
 	t.Parallel()
 	number, seed := pairsOfMishaps, uint64(20261122)
+	if testing.Short() {
+		number /= 4
+	}
 	if soak, err := strconv.Atoi(os.Getenv("RAPID_CHECKS")); err == nil {
 		number, seed = soak, rand.Uint64()
 	}

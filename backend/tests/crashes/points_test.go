@@ -50,9 +50,13 @@ func (tg trigger) sweepPoints(t *testing.T, sum *outcomes) {
 	if mounttest.Soaks() || tg.name == "rotate" {
 		turns = 1
 	}
+	stride := turns
+	if testing.Short() {
+		stride = 7
+	}
 	for i, first := range firstPoints(tg.scene.way) {
 		first.n += i % turns
-		for p := first; ; p.n += max(stride, turns) {
+		for p := first; ; p.n += stride {
 			tried := tg.try(t, p)
 			if tried.excuse != "" && !tg.refuses {
 				tried.lost = "a person was needed: " + tried.excuse

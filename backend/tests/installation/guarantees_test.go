@@ -24,11 +24,14 @@ func TestInstallation(t *testing.T) {
 	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
 	var setups []setup
 	for name := range strings.FieldsSeq(cmp.Or(os.Getenv("SETUP"), `
-		pair-password-fusion-expiry-hand-proxy-never single-password-domain-quarter-hand-client-never
-		pair-password-domain-period-hand-direct-never single-password-self-monthly-hand-direct-never
-		pair-both-domain-expiry-automatic-direct-late single-both-none-manual-hand-client-never
+		pair-password-fusion-expiry-hand-proxy-never pair-both-domain-expiry-automatic-direct-late
+		single-password-domain-quarter-hand-client-never pair-password-domain-period-hand-direct-never
+		single-password-self-monthly-hand-direct-never single-both-none-manual-hand-client-never
 		single-token-none-manual-hand-proxy-early`)) {
 		setups = append(setups, parseSetup(name))
+	}
+	if testing.Short() {
+		setups = setups[:min(len(setups), 2)]
 	}
 	if years > 0 && os.Getenv("SETUP") == "" {
 		setups = allPairs()

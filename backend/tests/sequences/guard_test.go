@@ -48,6 +48,7 @@ const (
 // RAPID_CHECKS that many, drawn anew (make soak). What a failure prints reproduces it: -rapid.seed, or the file that
 // rapid wrote to testdata/rapid.
 func TestTheGuardInAnyOrder(t *testing.T) {
+	// With -short, rapid makes a fifth of the checks.
 	for name, usual := range map[string]string{"rapid.seed": usualSeed, "rapid.checks": usualChecks} {
 		if f := flag.Lookup(name); !mounttest.Soaks() && f.Value.String() == f.DefValue {
 			mounttest.Must(t, f.Value.Set(usual))

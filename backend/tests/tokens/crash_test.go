@@ -100,10 +100,14 @@ func steps(t *testing.T, s *mounttest.Stage) []step {
 func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 	t.Parallel()
 	s := mounttest.NewStage(t, "tokens")
+	stride := 1
+	if testing.Short() {
+		stride = 2
+	}
 	for _, st := range steps(t, s) {
 		points := 0
 		for _, what := range mishaps() {
-			for n := 1; ; n++ {
+			for n := 1; ; n += stride {
 				reached, lost := st.try(t, what, n)
 				if lost != "" {
 					t.Errorf("%s, %+v at %d: %.700s", st.name, what, n, lost)

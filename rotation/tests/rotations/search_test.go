@@ -18,6 +18,8 @@ func TestSearchForALostPassword(t *testing.T) {
 	walks := uint64(2 * inOneBubble)
 	if os.Getenv("SOAK") != "" {
 		walks *= 10
+	} else if testing.Short() {
+		walks = inOneBubble
 	}
 	for k := range kinds {
 		for _, lockAfter := range []int{3, 5, 10} {
