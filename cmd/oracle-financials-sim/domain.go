@@ -17,7 +17,8 @@ func domainCommands() []command {
 		{
 			name: "client add", args: "ID", summary: "create a client of the identity domain",
 			details: "The secret is the first line of the file or of standard input. Rights: read_users, change_passwords,\n" +
-				"change_state, manage_certificates.",
+				"change_state, manage_certificates. App roles: user_administrator, security_administrator,\n" +
+				"identity_domain_administrator, or none.",
 			example: "client add vault-app --rights read_users,change_passwords --secret-file secret.txt",
 			define:  defineClient,
 		},
@@ -53,6 +54,7 @@ func domainCommands() []command {
 func defineClient(flags *pflag.FlagSet) action {
 	file := flags.String("secret-file", "-", "`PATH` of the secret, - for standard input")
 	rights := flags.String("rights", "", "`LIST` of rights (default: all)")
+	roles := flags.String("roles", "", "`LIST` of app roles, in place of --rights")
 	return func(ctx context.Context, s streams, c *client, args []string) error {
 		secret, err := readSecret("client secret", *file, s.in)
 		if err != nil {
@@ -61,6 +63,11 @@ func defineClient(flags *pflag.FlagSet) action {
 		body := map[string]any{"id": args[0], "secret": secret}
 		if *rights != "" {
 			body["rights"] = strings.Split(strings.ReplaceAll(*rights, " ", ""), ",")
+		}
+		if *roles == "none" {
+			body["roles"] = []string{}
+		} else if *roles != "" {
+			body["roles"] = strings.Split(strings.ReplaceAll(*roles, " ", ""), ",")
 		}
 		return c.clients(ctx, s, http.MethodPost, "", body)
 	}

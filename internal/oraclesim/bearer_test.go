@@ -120,7 +120,7 @@ func TestBearer(t *testing.T) {
 				if accepted != (got.status == http.StatusOK) {
 					t.Errorf("status = %d", got.status)
 				}
-				if !accepted && (got.status != 401 || got.body != "" || got.header.Get("Www-Authenticate") != `Basic realm="owsm"`) {
+				if !accepted && (got.status != 401 || got.body != "" || got.header.Get("Www-Authenticate") != `Basic realm="owsm", Bearer, oit`) {
 					t.Errorf("refused by %d %q %v", got.status, got.body, got.header)
 				}
 				log := pod.BearerRequests(test.whose)
@@ -189,7 +189,7 @@ func TestPasswordLoginsEnded(t *testing.T) {
 	for range 3 {
 		for _, c := range []call{get(ledgers), wrong, asAdmin("GET", scimUsers, "")} {
 			got := c.do(t, sim)
-			if got.status != 401 || got.body != "" || got.header.Get("Www-Authenticate") != `Basic realm="owsm"` {
+			if got.status != 401 || got.body != "" || got.header.Get("Www-Authenticate") != `Basic realm="owsm", Bearer, oit` {
 				t.Errorf("%d %q %v", got.status, got.body, got.header)
 			}
 		}

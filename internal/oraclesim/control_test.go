@@ -174,7 +174,7 @@ func TestControlOfSwitches(t *testing.T) {
 		`"maintenance":"page","location_access":"forbidden","location_access_counts_login":true,"rate_limit":5,` +
 		`"rate_limit_every":6,"domain_rate_limit":7,"retry_after":"30","domain_not_login_store":true,` +
 		`"domain_policy_unreadable":true,"token_lifetime":"5m0s","empty_list_omitted":true,"comma_is_character":true,` +
-		`"repeated_in_a_row":true,"unique_is_different":true,` +
+		`"firewall":"text","policy_without_expiry":true,"repeated_in_a_row":true,"unique_is_different":true,` +
 		`"password_logins_ended":true,"bearer_refusals_count":true,"locked_user_token_refused":true,` +
 		`"client_credentials_for_fusion":true,"domain_audience":"generic","domain_locked_user_gets_token":true,` +
 		`"domain_token_life":"10m0s","domain_error_form":"bare","partner_certificate_enough":true,` +
@@ -200,7 +200,7 @@ func TestControlOfSwitches(t *testing.T) {
 		EmptyListOmitted: true, CommaIsCharacter: true, RepeatedInARow: true, UniqueIsDifferent: true,
 		PasswordLoginsEnded: true, BearerRefusalsCount: true, LockedUserTokenRefused: true, ClientCredentialsForFusion: true,
 		DomainAudience: oraclesim.AudienceGeneric, DomainLockedUserGetsToken: true, DomainTokenLife: 10 * time.Minute,
-		DomainErrorForm: oraclesim.ErrorFormBare, PartnerCertificateEnough: true,
+		DomainErrorForm: oraclesim.ErrorFormBare, PartnerCertificateEnough: true, Firewall: oraclesim.FirewallText, PolicyWithoutExpiry: true,
 	}
 	for i, field := range reflect.ValueOf(want).Fields() {
 		if field.IsZero() {

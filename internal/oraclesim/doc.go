@@ -24,9 +24,9 @@
 //
 // # Request handling
 //
-// A request is logged on arrival and matched against the faults, oldest first. It then passes maintenance, the rate limit and
-// location-based access (if their switches are set) and authentication. An unknown resource returns 404, a missing privilege 403, and
-// missing data access 200 with no items. Every refused login gets the same 401, with the header WWW-Authenticate: Basic realm="owsm"
+// A request is logged on arrival and matched against the faults, oldest first. It then passes the firewall, maintenance, the rate limit
+// and location-based access (if their switches are set) and authentication. An unknown resource returns 404, a missing privilege 403, and
+// missing data access 200 with no items. Every refused login gets the same 401, with a challenge for Basic, Bearer and oit
 // and no body. Faults occur before authentication and do not count as a login, unless Fault.AfterLogin is set.
 //
 // A request with an access token does not count as a login: it appears in Pod.BearerRequests and not in Pod.Logins. The user must

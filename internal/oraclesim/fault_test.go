@@ -49,7 +49,7 @@ func TestFaultsThatAnswer(t *testing.T) {
 		},
 		"401 by location": {
 			fault:  oraclesim.Fault{Kind: "status", Status: 401},
-			status: 401, header: map[string]string{"Www-Authenticate": `Basic realm="owsm"`},
+			status: 401, header: map[string]string{"Www-Authenticate": `Basic realm="owsm", Bearer, oit`},
 		},
 		"204": {fault: oraclesim.Fault{Kind: "status", Status: 204}, status: 204},
 		"sign-in page": {

@@ -27,7 +27,7 @@ func TestWhatStandsBeforeTheLogin(t *testing.T) {
 		"200": {oraclesim.Switches{Maintenance: "page", RetryAfter: "120"}, 200, html, map[string]string{"Retry-After": ""}, 0},
 		"302": {oraclesim.Switches{Maintenance: "redirect"}, 302, html, map[string]string{"Location": "https://maintenance.example.invalid/"}, 0},
 		"location, 401": {
-			oraclesim.Switches{LocationAccess: "unauthorized"}, 401, "", map[string]string{"Www-Authenticate": `Basic realm="owsm"`}, 0,
+			oraclesim.Switches{LocationAccess: "unauthorized"}, 401, "", map[string]string{"Www-Authenticate": `Basic realm="owsm", Bearer, oit`}, 0,
 		},
 		"location, 403": {oraclesim.Switches{LocationAccess: "forbidden"}, 403, plainText, nil, 0},
 		"location, 403, empty": {

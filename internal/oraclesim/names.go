@@ -69,6 +69,10 @@ type (
 	BearerReason = users.BearerReason
 	// Right is a permission of a client.
 	Right = domain.Right
+	// AppRole is an administrator role of a client.
+	AppRole = domain.AppRole
+	// Firewall is how Oracle's firewall answers.
+	Firewall = switches.Firewall
 	// PasswordPolicy is a level of password complexity.
 	PasswordPolicy = switches.PasswordPolicy
 	// BodyForm is the body format of an error response.
@@ -141,12 +145,16 @@ const (
 	BearerLocked            = users.BearerLocked
 )
 
-// Rights of a [Client].
+// Rights and app roles of a [Client].
 const (
 	RightReadUsers          = domain.RightReadUsers
 	RightChangePasswords    = domain.RightChangePasswords
 	RightChangeState        = domain.RightChangeState
 	RightManageCertificates = domain.RightManageCertificates
+
+	AppRoleUserAdministrator     = domain.AppRoleUserAdministrator
+	AppRoleSecurityAdministrator = domain.AppRoleSecurityAdministrator
+	AppRoleDomainAdministrator   = domain.AppRoleDomainAdministrator
 )
 
 // Values for the fields of [Switches].
@@ -172,6 +180,10 @@ const (
 	LocationOff          = switches.LocationOff
 	LocationUnauthorized = switches.LocationUnauthorized
 	LocationForbidden    = switches.LocationForbidden
+
+	FirewallOff  = switches.FirewallOff
+	FirewallText = switches.FirewallText
+	FirewallHTML = switches.FirewallHTML
 
 	AudienceDomain  = switches.AudienceDomain
 	AudienceGeneric = switches.AudienceGeneric

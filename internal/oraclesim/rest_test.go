@@ -49,7 +49,7 @@ func TestRefusedLoginsLookTheSame(t *testing.T) {
 			sim := start(t, oraclesim.Config{Now: clock.Now})
 			must(t, test.change(sim.Pod()))
 			want := reply{status: 401, header: http.Header{
-				"Www-Authenticate": {`Basic realm="owsm"`},
+				"Www-Authenticate": {`Basic realm="owsm", Bearer, oit`},
 				"Content-Length":   {"0"},
 				"Date":             {"Thu, 01 Jan 2026 12:00:00 GMT"},
 			}}

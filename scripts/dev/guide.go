@@ -75,7 +75,7 @@ func commands(s *stage.Stage) []group {
 			{"vault write oracle-financials/integrations/gl-prod password=@" + stage.NewPasswordFile, ""},
 		}},
 		{"Let the engine rotate the password through the identity domain", []line{
-			{s.Oracle("client add VAULT --rights read_users,change_passwords \\\n      --secret-file " + stage.ClientSecretFile), ""},
+			{s.Oracle("client add VAULT --roles user_administrator,security_administrator \\\n      --secret-file " + stage.ClientSecretFile), ""},
 			{"vault write oracle-financials/directories/domain type=identity_domain \\\n" +
 				"      url=" + s.DomainURL() + " client_id=VAULT client_secret=@" + stage.ClientSecretFile + " \\\n" +
 				"      allowed_usernames=API_USER,API_USER_B allowed_server_hosts=localhost ca_cert=@" + stage.CAFile, ""},

@@ -27,11 +27,11 @@ func anonymousChecks() []check {
 		},
 		{
 			name: "catalogue-open", question: "Is the catalogue of versions open to anybody?",
-			assumes: "401: it needs a login", ask: askCatalogueOpen,
+			assumes: "200 or 401, so it proves no password", ask: askCatalogueOpen,
 		},
 		{
 			name: "challenge", question: "What does a 401 look like, here without credentials?",
-			assumes: `Basic realm="owsm" and an empty body`, ask: askChallenge,
+			assumes: `Basic among the schemes and an empty body`, ask: askChallenge,
 		},
 		{
 			name: "unknown-anonymous", question: "Which comes first for an unknown resource, 401 or 404?",
@@ -59,7 +59,7 @@ func askCatalogueOpen(_ context.Context, s *session) finding {
 	if s.opening == nil || s.over != "" {
 		return notAsked(notAskedError{s.over})
 	}
-	return judge(s.opening.status == http.StatusUnauthorized, form(s.opening), s.opening)
+	return judge(s.opening.status == http.StatusOK || s.opening.status == http.StatusUnauthorized, form(s.opening), s.opening)
 }
 
 func askChallenge(ctx context.Context, s *session) finding {
@@ -78,14 +78,18 @@ func askUnknownAnonymous(ctx context.Context, s *session) finding {
 	return judge(answer.status == http.StatusUnauthorized, form(answer), answer)
 }
 
-// isUsualRefusal compares with the one 401 that was published.
+// isUsualRefusal reports whether a 401 has the form that was reported of real pods.
 func isUsualRefusal(answer *exchange) bool {
-	return answer.status == http.StatusUnauthorized && answer.header.Get("WWW-Authenticate") == `Basic realm="owsm"` &&
-		len(answer.body) == 0
+	return answer.status == http.StatusUnauthorized && strings.Contains(challengeOf(answer), "Basic") && len(answer.body) == 0
+}
+
+// challengeOf returns all challenges of an answer, which may come in several header lines.
+func challengeOf(answer *exchange) string {
+	return strings.Join(answer.header.Values("WWW-Authenticate"), ", ")
 }
 
 func refusalForm(s *session, answer *exchange) string {
-	challenge := answer.header.Get("WWW-Authenticate")
+	challenge := challengeOf(answer)
 	if challenge == "" {
 		challenge = "no challenge"
 	}

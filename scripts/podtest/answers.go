@@ -26,11 +26,11 @@ func answerChecks() []check {
 		},
 		{
 			name: "describe-forbidden", question: "Does describe need the privilege of its resource?",
-			assumes: "403, as the resource itself", ask: askDescribeForbidden,
+			assumes: "403, or 200 where it needs no login", ask: askDescribeForbidden,
 		},
 		{
 			name: "forbidden-body", question: "What is the body of a 403?",
-			assumes: "ADF's JSON", ask: askForbiddenBody,
+			assumes: "Fusion's own JSON error", ask: askForbiddenBody,
 		},
 		{
 			name: "error-asked", question: "What is the body of an error, to who asks for ADF's form?",
@@ -94,14 +94,18 @@ func askDescribeForbidden(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
-	return judge(answer.status == http.StatusForbidden, nameOf(path)+"/describe: "+form(answer), answer)
+	public := answer.status == http.StatusOK && s.opening.status == http.StatusOK
+	return judge(answer.status == http.StatusForbidden || public, nameOf(path)+"/describe: "+form(answer), answer)
 }
 
 func askForbiddenBody(_ context.Context, s *session) finding {
 	if s.forbidden == nil {
 		return unsettled("not asked: this user may use every resource", nil)
 	}
-	return judge(hasDetails(s.forbidden), form(s.forbidden), s.forbidden)
+	if !s.forbidden.isFusionError() {
+		return judge(false, form(s.forbidden)+", which proves no login", s.forbidden)
+	}
+	return judge(true, form(s.forbidden), s.forbidden)
 }
 
 // wrongField is a mistake that every pod has to refuse.

@@ -91,6 +91,9 @@ func askLatest(ctx context.Context, s *session) finding {
 	if err != nil {
 		return notAsked(err)
 	}
+	if documented.status == http.StatusUnauthorized { // a public catalogue lets a wrong password get this far
+		return judge(false, form(documented), documented)
+	}
 	answer, err := s.get(ctx, "latest/"+resource, acceptADF)
 	if err != nil {
 		return notAsked(err)

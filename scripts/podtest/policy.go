@@ -45,9 +45,12 @@ func askPolicy(ctx context.Context, s *session) finding {
 		return notAsked(err)
 	}
 	if answer.status != http.StatusOK || answer.object() == nil {
-		return judge(false, "not for this client: "+form(answer), answer)
+		return judge(false, "not for this client: "+form(answer)+"; the app role Security Administrator reads it", answer)
 	}
 	s.rules = answer
+	if answer.object()["passwordExpiresAfter"] == nil {
+		return judge(false, "readable, and sets no maximum age", answer)
+	}
 	return comparePolicy("%s days, warning %s days before", []rule{{"passwordExpiresAfter", 90}, {"passwordExpireWarning", 10}})(ctx, s)
 }
 

@@ -19,7 +19,7 @@ func refusalChecks() []check {
 		},
 		{
 			name: "refused-login", question: "What does a 401 to a wrong password look like?", needs: needsRefusal, password: true,
-			assumes: `Basic realm="owsm" and an empty body, as without credentials`, ask: askRefusedLogin,
+			assumes: `Basic among the schemes and an empty body, as without credentials`, ask: askRefusedLogin,
 		},
 		{
 			name: "domain-counts", question: "Does the domain count a login that the pod refused?", needs: needsBoth, password: true,

@@ -92,6 +92,10 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		s.over = "the pod answered 429, too many requests"
 	case http.StatusServiceUnavailable:
 		s.over = "the pod answered 503, unavailable"
+	case http.StatusForbidden:
+		if answer.namesFirewall() {
+			s.over = "Oracle's firewall (WAF for SaaS) blocks this address, which says nothing about a password"
+		}
 	}
 	return answer, nil
 }

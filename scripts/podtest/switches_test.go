@@ -47,17 +47,18 @@ func TestSwitches(t *testing.T) {
 		differ   string // names of checks
 		said     string // in the written table
 	}{
-		"catalogue open":           {switches{CatalogueWithoutLogin: true}, "catalogue-open", "| 200, "},
+		"catalogue open":           {switches{CatalogueWithoutLogin: true}, "", "suppliers/describe: 200"},
 		"resource before login":    {switches{ResourceBeforeLogin: true}, "unknown-anonymous", "| 404, "},
 		"describe for all":         {switches{DescribeWithoutPrivilege: true}, "describe-forbidden", "suppliers/describe: 200"},
 		"empty finder":             {switches{BareFinderEmpty: true}, "bare-finder", "| 200, "},
 		"errors in ADF's form":     {switches{ErrorBodyWithoutAccept: true}, "error-unasked", "adf.error+json"},
-		"403 empty":                {switches{ForbiddenBody: oraclesim.BodyEmpty}, "forbidden-body", "403, empty body"},
+		"403 empty":                {switches{ForbiddenBody: oraclesim.BodyEmpty}, "forbidden-body", "403, empty body, which proves no login"},
 		"403 as a page":            {switches{ForbiddenBody: oraclesim.BodyHTML}, "forbidden-body", "bytes of text/html"},
 		"smaller pages":            {switches{PageLimit: 499}, "page-limit", "499 rows"},
 		"SCIM for oneself":         {switches{SelfChangeWithoutPrivilege: true}, "own-scim", "it may, or it has the privilege"},
 		"another login store":      {switches{DomainNotLoginStore: true}, "domain-store domain-counts", "loginAttempts was 0 and is 0"},
 		"policy unreadable":        {switches{DomainPolicyUnreadable: true}, "domain-policy", "not for this client: 403"},
+		"policy without expiry":    {switches{PolicyWithoutExpiry: true}, "domain-policy", "sets no maximum age"},
 		"older passwords":          {switches{PasswordMaxAge: 180 * 24 * time.Hour}, "domain-policy", "180 days"},
 		"never expires":            {switches{PasswordMaxAge: oraclesim.NeverExpires}, "domain-policy", "0 days"},
 		"earlier warning":          {switches{PasswordExpireWarning: 20 * 24 * time.Hour}, "domain-policy", "warning 20 days"},
@@ -105,12 +106,14 @@ func TestEndsEarly(t *testing.T) {
 		said     string
 		silent   bool // no password left at all
 	}{
-		"503":             {switches{Maintenance: oraclesim.MaintenanceUnavailable, RetryAfter: "7"}, []string{"answering", "rate-headers"}, "Retry-After: 7", true},
-		"a page":          {switches{Maintenance: oraclesim.MaintenancePage}, []string{"answering"}, "no password or token was sent", true},
-		"a redirect":      {switches{Maintenance: oraclesim.MaintenanceRedirect}, []string{"answering", "redirects"}, "(another host)", true},
-		"too many":        {switches{RateLimitEvery: 9, RetryAfter: "30"}, []string{"rate-headers"}, "Retry-After: 30, with a 429", false},
-		"barred by a 401": {switches{LocationAccess: oraclesim.LocationUnauthorized, LocationAccessCountsLogin: true}, []string{"catalogue"}, "not from this address", false},
-		"SCIM by 401":     {switches{ScimWithoutPrivilege401: true}, []string{"own-scim"}, "401, empty body", false},
+		"503":              {switches{Maintenance: oraclesim.MaintenanceUnavailable, RetryAfter: "7"}, []string{"answering", "rate-headers"}, "Retry-After: 7", true},
+		"a page":           {switches{Maintenance: oraclesim.MaintenancePage}, []string{"answering"}, "no password or token was sent", true},
+		"firewall as text": {switches{Firewall: oraclesim.FirewallText}, []string{"answering"}, "WAF for SaaS", true},
+		"firewall as HTML": {switches{Firewall: oraclesim.FirewallHTML}, []string{"answering"}, "WAF for SaaS", true},
+		"a redirect":       {switches{Maintenance: oraclesim.MaintenanceRedirect}, []string{"answering", "redirects"}, "(another host)", true},
+		"too many":         {switches{RateLimitEvery: 9, RetryAfter: "30"}, []string{"rate-headers"}, "Retry-After: 30, with a 429", false},
+		"barred by a 401":  {switches{LocationAccess: oraclesim.LocationUnauthorized, LocationAccessCountsLogin: true}, []string{"catalogue"}, "not from this address", false},
+		"SCIM by 401":      {switches{ScimWithoutPrivilege401: true}, []string{"own-scim"}, "401, empty body", false},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

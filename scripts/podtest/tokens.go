@@ -25,7 +25,7 @@ func refusedTokenChecks() []check {
 	return []check{
 		{
 			name: "refused-token", question: "What does a 401 to a token that has ended look like?", needs: needsEndedToken,
-			assumes: `Basic realm="owsm" and an empty body, as to a password`, ask: askRefusedToken,
+			assumes: `Basic among the schemes and an empty body, as to a password`, ask: askRefusedToken,
 		},
 		{
 			name: "token-counts", question: "Does the domain count a token that the pod refused?", needs: needsEndedAndDomain,

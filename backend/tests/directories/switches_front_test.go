@@ -54,6 +54,10 @@ var frontSwitches = map[string]switched{
 			m.AtMostDaily(10)
 		},
 	},
+	"Firewall": {on: oraclesim.Switches{Firewall: oraclesim.FirewallHTML}, late: true, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+		m.Is("blocked", map[string]any{"state": "unreachable", "severity": "critical"})
+		m.Spent(0)
+	}},
 	"RateLimit": {on: oraclesim.Switches{RateLimit: 1}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP,AR,FA,CM,PA", "retry_attempts": 0})

@@ -101,6 +101,12 @@ var domainSwitches = map[string]switched{
 		m.Is("others fail", map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 4})
 		mounttest.Shows(m.T, "the directory", m.Read("directories/domain"), map[string]any{"state": "ok"})
 	}},
+	"PolicyWithoutExpiry": {
+		on: oraclesim.Switches{PolicyWithoutExpiry: true}, directory: "domain",
+		story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+			m.Is("the other rules apply", map[string]any{"state": "ok", "attempts_left": 5})
+		},
+	},
 	"TokenLifetime": {on: oraclesim.Switches{TokenLifetime: time.Minute}, directory: "domain", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		for range 3 {
 			p.AdvanceClock(2 * time.Minute) // the pod's clock alone: the engine thinks that its token is good

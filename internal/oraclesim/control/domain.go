@@ -8,9 +8,10 @@ import (
 
 // clientBody is the JSON form of a domain.Client.
 type clientBody struct {
-	ID     string         `json:"id"`
-	Secret string         `json:"secret"`
-	Rights []domain.Right `json:"rights"`
+	ID     string           `json:"id"`
+	Secret string           `json:"secret"`
+	Rights []domain.Right   `json:"rights"`
+	Roles  []domain.AppRole `json:"roles"`
 }
 
 func (c *control) domainRoutes() []route {
@@ -18,7 +19,7 @@ func (c *control) domainRoutes() []route {
 		{"POST /domain/down", "", c.portCall(c.pod.SetDomainDown, c.pod.DomainURL, true)},
 		{"POST /domain/up", "", c.portCall(c.pod.SetDomainDown, c.pod.DomainURL, false)},
 		{"GET /clients", "", c.listClients},
-		{"POST /clients", "id secret [rights]", c.addClient},
+		{"POST /clients", "id secret [rights] [roles]", c.addClient},
 		{"POST /clients/{id}/secret", "secret", c.setClientSecret},
 		{"DELETE /clients/{id}", "", c.removeClient},
 		{"DELETE /tokens", "", c.revokeTokens},

@@ -116,11 +116,14 @@ func (a *API) Dispatch(w http.ResponseWriter, r *http.Request, id string) {
 		failDomain(w, http.StatusMethodNotAllowed, "The simulator does not serve "+r.Method+" here.", "")
 		return
 	}
-	if !a.domain.clientHas(id, resource.right) {
-		failDomain(w, http.StatusForbidden, "You do not have permission to perform this operation.", "")
-		return
+	switch status := a.domain.denial(id, parts[0], resource.right); status {
+	case 0:
+		serve(&call)
+	case http.StatusUnauthorized:
+		failDomain(w, status, "You are not authorized to perform this action.", "error.common.common.accessDenied")
+	default:
+		failDomain(w, status, "You do not have permission to perform this operation.", "")
 	}
-	serve(&call)
 }
 
 // methodFitsID reports whether a resource ID is present as the method requires: never for POST, optionally for GET, else always.

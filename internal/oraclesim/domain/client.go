@@ -17,9 +17,9 @@ import (
 // A Right is a permission that a client of the identity domain gets from its application roles.
 type Right string
 
-// The rights of a client. An application role such as User Administrator has all of them.
+// The rights of a client.
 const (
-	// RightReadUsers grants access to Users and PasswordPolicies.
+	// RightReadUsers grants access to Users and, for a client without Roles, to PasswordPolicies.
 	RightReadUsers Right = "read_users"
 	// RightChangePasswords grants access to UserPasswordChanger and UserPasswordResetter.
 	RightChangePasswords Right = "change_passwords"
@@ -48,6 +48,9 @@ type Client struct {
 	Secret string
 	// Rights lists the client's rights. If it is nil, the client has all rights.
 	Rights []Right
+	// Roles, if not nil, takes the place of Rights. A denied request then gets 401 instead of 403, as was reported of a real domain.
+	// A client with an empty list gets no token.
+	Roles []AppRole
 }
 
 // ClientState describes a client, without its secret.
@@ -61,6 +64,7 @@ type ClientState struct {
 type client struct {
 	secret users.Digest
 	rights []Right
+	roles  []AppRole
 }
 
 // A token is an access token for administering the domain. Domain.tokens stores it under the digest of its value.
@@ -82,7 +86,15 @@ func (d *Domain) AddClient(c Client) error {
 			return fmt.Errorf("client %q: %w", c.ID, err)
 		}
 	}
-	if c.Rights == nil {
+	switch {
+	case c.Roles != nil && c.Rights != nil:
+		return fmt.Errorf("client %q can have rights or app roles, but not both", c.ID)
+	case c.Roles != nil:
+		var err error
+		if c.Rights, err = rightsOf(c.Roles); err != nil {
+			return fmt.Errorf("client %q: %w", c.ID, err)
+		}
+	case c.Rights == nil:
 		c.Rights = Rights()
 	}
 	d.mu.Lock()
@@ -90,7 +102,7 @@ func (d *Domain) AddClient(c Client) error {
 	if _, exists := d.clients[c.ID]; exists {
 		return fmt.Errorf("client %q exists already", c.ID)
 	}
-	d.clients[c.ID] = &client{secret: users.DigestOf(c.Secret), rights: slices.Clone(c.Rights)}
+	d.clients[c.ID] = &client{secret: users.DigestOf(c.Secret), rights: slices.Clone(c.Rights), roles: slices.Clone(c.Roles)}
 	return nil
 }
 
@@ -194,11 +206,4 @@ func (d *Domain) ClientOf(r *http.Request) string {
 		return ""
 	}
 	return t.client
-}
-
-func (d *Domain) clientHas(id string, right Right) bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	c, ok := d.clients[id]
-	return ok && slices.Contains(c.rights, right)
 }

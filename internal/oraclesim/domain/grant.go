@@ -140,7 +140,7 @@ func (d *Domain) authenticateClient(q tokenRequest) (string, error) {
 // grantToClient issues a token for the client itself. Any client can get a token with the pod's scope, although by default the pod
 // refuses such tokens. The caller must hold d.mu.
 func (d *Domain) grantToClient(id, scope string) (value string, life time.Duration, err error) {
-	_, administers := d.clients[id]
+	c, administers := d.clients[id]
 	s := d.users.Switches()
 	switch {
 	case scope == fusionScope:
@@ -149,6 +149,8 @@ func (d *Domain) grantToClient(id, scope string) (value string, life time.Durati
 		return "", 0, grantError{"invalid_scope", "The scope must be " + ownScopes + " or " + fusionScope + "."}
 	case !administers:
 		return "", 0, grantError{"unauthorized_client", "The client has no right to administer the domain."}
+	case c.roles != nil && len(c.roles) == 0:
+		return "", 0, grantError{"invalid_scope", "The client has no app role."}
 	}
 	value, life = d.issueToken(id)
 	return value, life, nil

@@ -33,6 +33,9 @@ func (c *call) policies() {
 	var policies []map[string]any
 	if c.id == "" || c.id == policyID() {
 		attributes := domainPolicy(c.switches, "https://"+c.r.Host)
+		if c.switches.PolicyWithoutExpiry {
+			delete(attributes, "passwordExpiresAfter")
+		}
 		maps.Copy(attributes, c.domain.policyRules().Attributes())
 		policies = append(policies, attributes)
 	}

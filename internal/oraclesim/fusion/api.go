@@ -35,7 +35,8 @@ func (a *API) Serve(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case switches.ResourceBeforeLogin && target.kind == targetNone:
 		wire.NotFound(w)
-	case switches.CatalogueWithoutLogin && target.kind == targetCatalogue, isDescription && r.Header.Get("Authorization") == "":
+	case switches.CatalogueWithoutLogin && (target.kind == targetCatalogue || target.kind == targetDescribe),
+		isDescription && r.Header.Get("Authorization") == "":
 		a.Dispatch(w, r, "")
 	default:
 		a.WithLogin(w, r, a.Dispatch)

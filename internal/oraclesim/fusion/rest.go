@@ -128,7 +128,8 @@ func (a *API) serveCollection(w http.ResponseWriter, r *http.Request, t target, 
 // serveDescribe serves GET {resource}/describe, which returns the resource's metadata and no rows.
 func (a *API) serveDescribe(w http.ResponseWriter, r *http.Request, t target, user string) {
 	switches := a.users.Switches()
-	if a.users.AccessTo(t.resource.Module, user) == users.AccessDenied && !switches.DescribeWithoutPrivilege {
+	public := switches.DescribeWithoutPrivilege || switches.CatalogueWithoutLogin
+	if !public && a.users.AccessTo(t.resource.Module, user) == users.AccessDenied {
 		wire.Forbidden(w, r, switches, wire.ForbiddenText)
 		return
 	}

@@ -73,6 +73,24 @@ func (l LocationAccess) validate() error {
 	return fmt.Errorf("location access %q is unknown: use off, unauthorized or forbidden", l)
 }
 
+// Firewall is how Oracle's firewall (WAF for SaaS) answers a request that it blocks. Reports disagree on the format.
+type Firewall string
+
+// The values of Firewall.
+const (
+	FirewallOff  Firewall = "off"
+	FirewallText Firewall = "text"
+	FirewallHTML Firewall = "html"
+)
+
+func (f Firewall) validate() error {
+	switch f {
+	case "", FirewallOff, FirewallText, FirewallHTML:
+		return nil
+	}
+	return fmt.Errorf("firewall %q is unknown: use off, text or html", f)
+}
+
 // PasswordPolicy is a complexity level in the Security Console (Oracle Applications, password policy of a user category).
 type PasswordPolicy string
 

@@ -43,8 +43,17 @@ func (s Switches) WithDefaults() Switches {
 	s.ScimRefusalText = cmp.Or(s.ScimRefusalText, DefaultScimRefusalText)
 	s.Maintenance = cmp.Or(s.Maintenance, MaintenanceOff)
 	s.LocationAccess = cmp.Or(s.LocationAccess, LocationOff)
+	s.Firewall = cmp.Or(s.Firewall, FirewallOff)
 	s.TokenLifetime = cmp.Or(s.TokenLifetime, DefaultTokenLifetime)
 	return s
+}
+
+// MaxAge returns the default password lifetime for new users.
+func (s Switches) MaxAge() time.Duration {
+	if s.PolicyWithoutExpiry {
+		return NeverExpires
+	}
+	return s.PasswordMaxAge
 }
 
 // Lag returns how long the API keeps refusing logins after an unlock.
@@ -84,7 +93,7 @@ func (s Switches) Validate() error {
 		return errors.New("password max age must be positive, or never")
 	}
 	for _, choice := range []interface{ validate() error }{
-		s.PasswordPolicy, s.Maintenance, s.LocationAccess, s.DomainAudience, s.DomainErrorForm,
+		s.PasswordPolicy, s.Maintenance, s.LocationAccess, s.Firewall, s.DomainAudience, s.DomainErrorForm,
 	} {
 		if err := choice.validate(); err != nil {
 			return err

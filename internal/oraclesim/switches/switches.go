@@ -86,7 +86,8 @@ type Switches struct {
 	ErrorBodyWithoutAccept bool `json:"error_body_without_accept"`
 	// ResourceBeforeLogin returns 404 for an unknown resource before checking the password. By default the login comes first.
 	ResourceBeforeLogin bool `json:"resource_before_login"`
-	// CatalogueWithoutLogin serves the list of API versions at /fscmRestApi/resources without a login.
+	// CatalogueWithoutLogin serves the list of API versions at /fscmRestApi/resources and every {resource}/describe without a login,
+	// as one demonstration pod was reported to do.
 	CatalogueWithoutLogin bool `json:"catalogue_without_login"`
 	// DescribeWithoutPrivilege lets users read {resource}/describe without the module's privilege. By default they get 403.
 	DescribeWithoutPrivilege bool `json:"describe_without_privilege"`
@@ -124,6 +125,8 @@ type Switches struct {
 	LocationAccess LocationAccess `json:"location_access"`
 	// LocationAccessCountsLogin checks the password, which counts as a login, before location-based access refuses the request.
 	LocationAccessCountsLogin bool `json:"location_access_counts_login"`
+	// Firewall makes Oracle's firewall answer every request to the pod with 403, before the password is checked. It is off by default.
+	Firewall Firewall `json:"firewall"`
 	// RateLimit is the number of requests per second that the pod serves. Further requests get 429 before authentication. Zero means
 	// no limit; Oracle publishes no figure for a pod.
 	RateLimit int `json:"rate_limit"`
@@ -149,6 +152,8 @@ type Switches struct {
 	UniqueIsDifferent bool `json:"unique_is_different"`
 	// DomainPolicyUnreadable answers 403 to reads of the domain's password policies.
 	DomainPolicyUnreadable bool `json:"domain_policy_unreadable"`
+	// PolicyWithoutExpiry omits passwordExpiresAfter from the domain's policy, and takes the place of PasswordMaxAge with NeverExpires.
+	PolicyWithoutExpiry bool `json:"policy_without_expiry"`
 	// TokenLifetime is the lifetime of a token from the client_credentials grant. Zero means DefaultTokenLifetime.
 	TokenLifetime time.Duration `json:"token_lifetime"`
 

@@ -89,7 +89,7 @@ func (u *Users) newAccount(added User) *Account {
 		Created:  now, Modified: now, Disabled: added.Disabled, identityAdmin: added.IdentityAdmin, federated: added.Federated,
 		access: make(map[Module]Access),
 	}
-	a.passwordMaxAge = cmp.Or(added.PasswordMaxAge, u.switches.PasswordMaxAge)
+	a.passwordMaxAge = cmp.Or(added.PasswordMaxAge, u.switches.MaxAge())
 	if added.Access == nil {
 		for _, module := range FinancialModules() {
 			a.access[module] = AccessGranted

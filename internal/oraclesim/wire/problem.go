@@ -9,8 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// Challenge is the WWW-Authenticate header of a 401. It is copied from the only real 401 that was captured, which had no body.
-const Challenge = `Basic realm="owsm"`
+// Challenge is the WWW-Authenticate header of a 401. The realm comes from the only real 401 that was captured, which had no body.
+// The other two schemes were reported without their parameters.
+const Challenge = `Basic realm="owsm", Bearer, oit`
 
 // ForbiddenText is Oracle's wording of a 403 (Oracle REST guides, Status Codes).
 const ForbiddenText = "You may not have the necessary roles and privileges to use this REST resource."
