@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestWhatStandsBeforeTheLogin covers maintenance and location-based access, on REST and SCIM alike.
+// TestWhatStandsBeforeTheLogin covers the firewall, maintenance and location-based access, on REST and SCIM alike.
 func TestWhatStandsBeforeTheLogin(t *testing.T) {
 	t.Parallel()
 	const html = "text/html;charset=UTF-8"
@@ -24,8 +24,10 @@ func TestWhatStandsBeforeTheLogin(t *testing.T) {
 		"503 with Retry-After": {
 			oraclesim.Switches{Maintenance: "unavailable", RetryAfter: "120"}, 503, html, map[string]string{"Retry-After": "120"}, 0,
 		},
-		"200": {oraclesim.Switches{Maintenance: "page", RetryAfter: "120"}, 200, html, map[string]string{"Retry-After": ""}, 0},
-		"302": {oraclesim.Switches{Maintenance: "redirect"}, 302, html, map[string]string{"Location": "https://maintenance.example.invalid/"}, 0},
+		"200":            {oraclesim.Switches{Maintenance: "page", RetryAfter: "120"}, 200, html, map[string]string{"Retry-After": ""}, 0},
+		"302":            {oraclesim.Switches{Maintenance: "redirect"}, 302, html, map[string]string{"Location": "https://maintenance.example.invalid/"}, 0},
+		"firewall, text": {oraclesim.Switches{Firewall: "text"}, 403, plainText, nil, 0},
+		"firewall, HTML": {oraclesim.Switches{Firewall: "html"}, 403, html, nil, 0},
 		"location, 401": {
 			oraclesim.Switches{LocationAccess: "unauthorized"}, 401, "", map[string]string{"Www-Authenticate": `Basic realm="owsm", Bearer, oit`}, 0,
 		},
