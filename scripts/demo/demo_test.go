@@ -106,6 +106,7 @@ func TestStory(t *testing.T) {
 			t.Errorf("a line is too long, or ends with a space: %q", line)
 		}
 	}
+	wantMainJob(t, text)
 	// The password that works is shown where applications read it, by creds and by connector, and nowhere else.
 	for password, want := range map[string]int{stage.Password: 2, stage.WrongPassword: 0, stage.NewPassword: 0} {
 		if got := strings.Count(text, password); got != want {
@@ -114,6 +115,25 @@ func TestStory(t *testing.T) {
 	}
 	if strings.ContainsRune(text, '\x1b') || !strings.Contains(text, "The demo took ") {
 		t.Errorf("the output has colours in a file, or no end:\n%s", text)
+	}
+}
+
+// wantMainJob looks for each part of the engine's main job in the demo's output.
+func wantMainJob(t *testing.T, output string) {
+	t.Helper()
+	output = strings.Join(strings.Fields(output), " ")
+	// Each pattern stays within the output of one command, which ends at the next prompt.
+	for part, pattern := range map[string]string{
+		"a refused write":    `\$ vault write \S+/integrations/gl-prod [^$]* nothing was stored`,
+		"a verified write":   `\$ vault write \S+/integrations/gl-prod [^$]* credential_version 1 [^$]*state ok`,
+		"a scheduled check":  `\$ vault read [^$]*/history/ap-prod [^$]*"actor": "engine", [^$]{0,80}"to_state": "locked"`,
+		"a reported lockout": `\$ vault read \S+/status/ap-prod [^$]* severity critical state locked`,
+		"an expiry warning":  `\$ vault read \S+/status/gl-prod [^$]* severity warning state expiring`,
+		"a reported expiry":  `\$ vault write -f \S+/check/gl-prod [^$]* severity critical state expired`,
+	} {
+		if !regexp.MustCompile(pattern).MatchString(output) {
+			t.Errorf("the demo does not show %s: no match for %s", part, pattern)
+		}
 	}
 }
 

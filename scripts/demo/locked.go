@@ -5,12 +5,13 @@ import "vault-plugin-secrets-oracle-financials/scripts/stage"
 // The second integration, whose user is locked in the course of the story.
 const (
 	lockedIntegration = stage.EngineName + "/integrations/ap-prod"
+	lockedStatus      = stage.EngineName + "/status/ap-prod"
 	lockedCheck       = stage.EngineName + "/check/ap-prod"
 )
 
 func locked(f facts) chapter {
 	verdict := []string{"state", "reason", "confidence", "message", "held", "refused_logins"}
-	return chapter{title: "A directory shows the reason", scenes: []scene{
+	return chapter{title: "A scheduled check reports a lockout", scenes: []scene{
 		{
 			say: "Oracle answers 401 without a reason, whether the password is wrong or the user is locked, expired or disabled. The " +
 				"identity domain of the pod has the details. An administrator creates a client for Vault there.",
@@ -35,11 +36,20 @@ func locked(f facts) chapter {
 			say: "In Oracle, an administrator locks that user.",
 			run: f.oracle("user lock AP_USER"), show: []string{"name", "locked"}, want: []string{"locked true"},
 		},
-		{say: "The demo clears the simulator's log, to count the logins from here on.", run: f.oracle("logs reset")},
 		{
-			say: "The next check queries the directory first. The directory confirms the reason, so the engine does not log in.",
-			run: "vault write -f " + lockedCheck, show: verdict,
-			want: []string{"state locked", "confidence confirmed", "refused_logins 0", "no login was sent"},
+			say: "The engine checks every hour by default. So that the demo need not wait that long, this policy checks every minute.",
+			run: "vault write " + stage.EngineName + "/policies/often check_period=1m", want: []string{"Success!"},
+		},
+		{run: "vault patch " + lockedIntegration + " policy=often", show: []string{"credential_version"}},
+		{
+			say: "Nobody asks for a check. The demo only reads the status, for about a minute at most, until the schedule has started one. " +
+				"A check queries the directory first. The directory confirms the lock, so the engine does not log in.",
+			run: "vault read " + lockedStatus, until: "state locked", show: append(verdict, "severity"),
+			want: []string{"state locked", "severity critical", "confidence confirmed", "refused_logins 0"},
+		},
+		{
+			say: "The integration returns to hourly checks.",
+			run: "vault patch " + lockedIntegration + " policy=default", show: []string{"state"}, want: []string{"state locked"},
 		},
 		{
 			say: "An administrator unlocks the user. Oracle's API can reject logins for some time after that, so the engine waits " +
@@ -50,10 +60,10 @@ func locked(f facts) chapter {
 			run: "vault write -f " + lockedCheck, show: verdict, want: []string{"reason unlocked_waiting", "refused_logins 0"},
 		},
 		{
-			say:  "The history shows what happened, when, why, and who caused it.",
+			say:  "The history shows what happened, when, why, and who caused it. The engine itself found the lock.",
 			run:  "vault read -field=events -format=json " + stage.EngineName + "/history/ap-prod",
 			show: []string{`"actor":`, `"kind":`, `"reason":`, `"to_state":`},
-			want: []string{`"to_state": "locked"`, `"actor": "token"`},
+			want: []string{`"to_state": "locked"`, `"actor": "engine"`, `"actor": "token"`},
 		},
 	}}
 }

@@ -78,7 +78,7 @@ func (s scene) play(ctx context.Context, t *teller, on *stage.Stage) error {
 // How often and how long a scene waits for what happens by itself.
 const (
 	lookEvery = 500 * time.Millisecond
-	lookFor   = 60 * time.Second
+	lookFor   = 2 * time.Minute
 )
 
 // await runs the command, again and again where the scene waits for something.
