@@ -12,6 +12,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
 func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
@@ -21,7 +22,7 @@ const tokensPage = "docs/move-off-passwords.md"
 // TestGuidesInOrder runs every command of the guides, each page on what the earlier ones left. With -v it prints the session.
 func TestGuidesInOrder(t *testing.T) {
 	t.Parallel()
-	r := newReader(t)
+	r := newReader(t, vaultdev.StartDev)
 	_, readme := cut(t, readSteps(t, "README.md", installer), "Install it")
 	r.wantIn(r.follow(readme), r.password)
 

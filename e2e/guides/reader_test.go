@@ -45,11 +45,11 @@ type reader struct {
 	proxy    string            // the address of the last proxy that was started
 }
 
-func newReader(t *testing.T) *reader {
+func newReader(t *testing.T, start e2etest.Start) *reader {
 	t.Helper()
 	r := &reader{t: t, dir: t.TempDir(), password: e2etest.NewPassword()}
 	var err error
-	r.vault, err = vaultdev.StartDev(t.Context(), vaultdev.Options{})
+	r.vault, err = start(t.Context(), vaultdev.Options{})
 	e2etest.MustDo(t, err)
 	t.Cleanup(func() {
 		for _, fault := range e2etest.LeftoversIn(r.vault, r.vault.LogPath()) {

@@ -152,6 +152,13 @@ func (s *Server) Unseal(ctx context.Context) error {
 	return s.waitFor(ctx, "active", s.active)
 }
 
+// UnsealKey returns the key that Vault was initialized with. It also unseals another Vault that has restored a snapshot of this one.
+func (s *Server) UnsealKey() string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unsealKey
+}
+
 // StepDown makes the active node of a cluster hand over, and returns when its reign has ended. Vault answers the request before that.
 func (s *Server) StepDown(ctx context.Context) error {
 	begun := time.Now()
