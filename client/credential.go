@@ -33,8 +33,8 @@ type Credential struct {
 	Version int
 	// LastVaultRotation is when this user name and password became current. It is zero with a token.
 	LastVaultRotation time.Time
-	// TTL is how long to cache the credential. For a password it is between a minute and an hour, or 0 if the engine cannot rotate the
-	// password. For a token it is two thirds of the remaining lifetime.
+	// TTL is how long to cache the credential. For a password it is between a second and an hour, or 0 if an older engine cannot rotate
+	// the password. For a token it is two thirds of the remaining lifetime.
 	TTL time.Duration
 
 	life  time.Duration // full lifetime of a token

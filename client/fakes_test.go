@@ -146,7 +146,7 @@ func (o *oracle) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	return &http.Response{
 		StatusCode: status, Header: http.Header{"Location": {server + "/login"}}, Request: r,
-		Body: &answer{Reader: strings.NewReader("{}"), of: o},
+		Body: &answer{Reader: strings.NewReader(`{"items": []}`), of: o},
 	}, nil
 }
 

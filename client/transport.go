@@ -99,7 +99,7 @@ func (c *Client) send(request *http.Request, held *heldCredential, credential Cr
 		return nil, err
 	}
 	doubted := !credential.byToken() && c.options.LoginMayHaveFailed != nil && c.options.LoginMayHaveFailed(response)
-	c.releaseSlot(held, pathOf(request.URL), response.StatusCode, doubted)
+	c.releaseSlot(held, pathOf(request.URL), loginStatus(response), doubted)
 	response.Body = &cancelingBody{ReadCloser: response.Body, cancel: cancel}
 	return response, nil
 }
@@ -190,8 +190,8 @@ func (c *Client) maxInFlight(held *heldCredential, now time.Time) int {
 	return max(1, min(most-held.strikes, 1<<min(now.Sub(held.unansweredSince)/refusalTime, maxDoublings)))
 }
 
-// releaseSlot undoes acquireSlot and records the result of the request. The status is 0 if there was no response. If doubted is set, the
-// response counts as a failed login whatever its status.
+// releaseSlot undoes acquireSlot and records the result of the request. The status is 0 if no response came from Fusion. If doubted is set,
+// the response counts as a failed login whatever its status.
 func (c *Client) releaseSlot(held *heldCredential, path string, status int, doubted bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

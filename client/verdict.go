@@ -97,7 +97,7 @@ func (h *heldCredential) probeURL() string {
 
 // probe tests a refused credential with one GET request to the given URL.
 func (c *Client) probe(ctx context.Context, held *heldCredential, credential Credential, address string) {
-	status := c.status(ctx, credential, address)
+	status, verified := c.sendProbe(ctx, credential, address)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	defer c.broadcast()
@@ -105,29 +105,29 @@ func (c *Client) probe(ctx context.Context, held *heldCredential, credential Cre
 	if status == 0 || status == http.StatusUnauthorized {
 		held.strikes++
 	}
-	// A 403 proves the credential valid: the user only lacks a privilege. After an inconclusive result, such as a 5xx, requests also resume
-	// unless too many logins have failed. The next request then shows whether the credential works.
-	verified := isSuccess(status) || status == http.StatusForbidden
+	// After an inconclusive result, such as a 5xx or a firewall's 403, requests also resume unless too many logins have failed. The next
+	// request then shows whether the credential works.
 	if held == c.held && held.refused() && (verified || status != http.StatusUnauthorized && held.strikes < passwordsInFlight) {
 		c.resume(verified, time.Now())
 	}
 }
 
-// status returns the status of a GET, or 0 if there is no response.
-func (c *Client) status(ctx context.Context, credential Credential, address string) int {
+// sendProbe returns the status of a GET, or 0 if there is no response, and whether the response proves the credential valid.
+func (c *Client) sendProbe(ctx context.Context, credential Credential, address string) (status int, verified bool) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return 0
+		return 0, false
 	}
+	request.Header.Set("Accept", probeAccept)
 	credential.authorize(request)
-	response, err := c.options.Base.RoundTrip(request) //nolint:bodyclose // drain closes it
+	response, err := c.options.Base.RoundTrip(request)
 	if err != nil {
-		return 0
+		return 0, false
 	}
-	drain(response.Body)
-	return response.StatusCode
+	defer response.Body.Close()
+	return response.StatusCode, provesLogin(response)
 }
 
 func isSuccess(status int) bool {

@@ -189,6 +189,8 @@ func (f *fixture) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	})
 	if s.handle != nil {
 		s.handle(w, r)
+	} else if r.URL.RawQuery == "limit=1&onlyData=true" { // the proxy tests the credential
+		_, _ = io.WriteString(w, `{"items": []}`)
 	}
 }
 
