@@ -122,9 +122,8 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 		return fail(NotFound, "%s answered, but not like this engine: check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
 		return fail(Refused, "%s", message)
-	case isUnaudited(response):
-		return fail(Broken, "Vault answered 500 for %s (%s): usually no audit device could record the response, because it is full, unavailable, or writes to syslog, "+
-			"which rejects large entries: check Vault's log, and add an audit device of type file", c.fullPath(), message)
+	case login.MayBeUnaudited(response):
+		return fail(Broken, "Vault answered 500 for %s (%s): %s", c.fullPath(), message, login.AuditAdvice)
 	}
 	return fail(Broken, "Vault answered %d for %s (%s): check Vault's log", response.StatusCode, c.fullPath(), cmp.Or(message, "without a message"))
 }

@@ -52,7 +52,7 @@ func TestARealVaultWhoseAuditDeviceTakesNoLargeEntry(t *testing.T) {
 		t.Errorf("a report that can be audited: %d integrations, %v", len(small.Statuses), err)
 	}
 	var fault *engine.Fault
-	if _, err := asking.Report(t.Context(), "large", "", ""); !errors.As(err, &fault) || !strings.Contains(fault.Text, "no audit device could record the response") {
+	if _, err := asking.Report(t.Context(), "large", "", ""); !errors.As(err, &fault) || !strings.Contains(fault.Text, "no audit device could record") {
 		t.Errorf("a report that cannot: %v", err)
 	}
 }

@@ -2,13 +2,8 @@ package engine
 
 import (
 	"context"
-	"errors"
-	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
-
-	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/login"
@@ -35,7 +30,7 @@ func (e *Engine) Report(ctx context.Context, mount, since, after string) (estate
 		if err == nil {
 			e.pageSizes.Store(mount, size)
 		}
-		if size == smallestPage || !isUnaudited(err) {
+		if size == smallestPage || !login.MayBeUnaudited(err) {
 			return page, err
 		}
 	}
@@ -66,11 +61,4 @@ func (e *Engine) page(ctx context.Context, mount, since, after string, size int)
 	}
 	report.More = len(report.Statuses) == size
 	return report, nil
-}
-
-// isUnaudited reports whether err may mean that Vault could not write the response to its audit log. This is only a guess, because
-// Vault tells the client nothing but "internal error" in that case.
-func isUnaudited(err error) bool {
-	var response *api.ResponseError
-	return errors.As(err, &response) && response.StatusCode == http.StatusInternalServerError && strings.EqualFold(login.ResponseText(response), "internal error")
 }

@@ -163,6 +163,8 @@ func kvError(action string, err error) error {
 	switch {
 	case !errors.As(err, &response):
 		return fmt.Errorf("%s: the request ended without a usable answer: run the command again", action)
+	case login.MayBeUnaudited(err):
+		return fmt.Errorf("%s: Vault answered 500: %s", action, login.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
 		return fmt.Errorf("%s: Vault denied it: check the path, and that your login may list and read it", action)
 	}

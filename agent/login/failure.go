@@ -70,6 +70,35 @@ func Unavailable(err error) *Failure {
 	return nil
 }
 
+// MayBeUnaudited reports whether err may mean that no audit device could record a request or its response. This is only a guess, because
+// Vault gives the same answer for some other internal errors.
+func MayBeUnaudited(err error) bool {
+	var response *api.ResponseError
+	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
+		return false
+	}
+	message := strings.ToLower(ResponseText(response))
+	return message == "internal error" || strings.Contains(message, "failed to audit")
+}
+
+// AuditAdvice explains an error for which MayBeUnaudited is true.
+const AuditAdvice = "usually no audit device could record the request or the response, because it is full, unavailable, or writes to syslog, " +
+	"which rejects large entries: check Vault's log, and add an audit device of type file"
+
+// serverFailure returns a Failure if Vault answered a login or a token renewal with 500, and nil otherwise. That status says nothing about
+// the credentials or the token.
+func serverFailure(err error) *Failure {
+	var response *api.ResponseError
+	if !errors.As(err, &response) || response.StatusCode != http.StatusInternalServerError {
+		return nil
+	}
+	advice := "check Vault's log"
+	if MayBeUnaudited(err) {
+		advice = AuditAdvice
+	}
+	return &Failure{Reason: Unreachable, Text: "Vault answered 500" + quoted(ResponseText(response)) + ": " + advice, cause: err}
+}
+
 // isBareDenial reports whether the response is a 403 that says only "permission denied". Vault answers an AppRole login that way if the
 // role is locked or the auth method is not mounted. In both cases Vault has not checked the secret ID.
 func isBareDenial(response *api.ResponseError) bool {

@@ -38,6 +38,8 @@ func TestALoginThatFailsSaysWhyAndWhatToDo(t *testing.T) {
 		"a standby without an active node": {
 			said(500, "local node not active but active cluster node not found"), nil, login.Standby, "is a standby that cannot reach an active node: check the cluster",
 		},
+		"a failed audit device":          {said(500, "internal error"), nil, login.Unreachable, "no audit device could record"},
+		"another 500":                    {said(500, "storage is gone"), nil, login.Unreachable, "(message: storage is gone): check Vault's log"},
 		"a standby":                      {said(400, "Vault is in standby mode"), nil, login.Standby, "is a standby"},
 		"a performance standby":          {said(473), nil, login.Standby, "is a standby"},
 		"a secondary":                    {said(472), nil, login.Standby, "is a standby"},

@@ -173,6 +173,9 @@ func (s *Session) toFailure(err error) *Failure {
 	if unavailable := Unavailable(err); unavailable != nil {
 		return unavailable
 	}
+	if failure := serverFailure(err); failure != nil {
+		return failure
+	}
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
 		return &Failure{Reason: Unreachable, Text: NotVault, cause: err}

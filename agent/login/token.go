@@ -31,7 +31,7 @@ func (t *tokenLogin) Login(ctx context.Context, client *api.Client) (*api.Secret
 	var response *api.ResponseError
 	switch {
 	case err == nil:
-	case token.IsZero() && Unavailable(err) == nil && errors.As(err, &response):
+	case token.IsZero() && Unavailable(err) == nil && serverFailure(err) == nil && errors.As(err, &response):
 		return nil, t.command.missing(err)
 	case token.IsZero() || !lookupDenied(err): // fail, unless the token merely lacks the permission to look itself up
 		return nil, err

@@ -1,6 +1,7 @@
 package login
 
 import (
+	"cmp"
 	"context"
 	"time"
 )
@@ -95,9 +96,11 @@ func (w *watcher) renew(ctx context.Context) endReason {
 	defer cancel()
 	response, err := w.authClient.Auth().Token().RenewTokenAsSelfWithContext(ctx, current.value.Reveal(), 0)
 	now := time.Now()
-	switch {
-	case Unavailable(err) != nil:
-		w.failures++
+	switch failure := cmp.Or(Unavailable(err), serverFailure(err)); {
+	case failure != nil:
+		if w.failures++; w.failures == 1 && Unavailable(err) == nil {
+			w.log.Warn("the Vault token was not renewed, and the agent tries again", "error", failure.Text)
+		}
 		w.timer.Reset(min(backoff(Unreachable, w.failures, randomFraction()), current.expiry.Sub(now)))
 		return ""
 	case tokenGone(err):

@@ -63,6 +63,8 @@ func describeVaultError(err error) string {
 	switch {
 	case !errors.As(err, &answer):
 		return output.Line(err.Error())
+	case login.MayBeUnaudited(err):
+		return "Vault answered 500: " + login.AuditAdvice
 	case answer.StatusCode == http.StatusForbidden:
 		return "Vault denied the request: give the token the policy deploy/policies/proxy.hcl with the path of this integration"
 	}
