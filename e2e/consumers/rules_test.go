@@ -74,7 +74,7 @@ func templateRules() []rule {
 			func(a answers) { a.scheduled["period"].again.Data["ttl"] = "1800" },
 		},
 		{
-			who, "ttl is never 0, which is an error there, nor so short that Vault is asked all the time", consulTemplate + " leaseCheckWait",
+			who, "ttl is never 0, which is an error there, nor short while no rotation is about to begin", consulTemplate + " leaseCheckWait",
 			func(a answers) string {
 				return each(a.creds(), func(s served) string {
 					if ttl, _ := number(s, "ttl"); ttl < 60 || ttl > 3600 {
@@ -86,7 +86,7 @@ func templateRules() []rule {
 			func(a answers) { a.scheduled["overdue"].first.Data["ttl"] = json.Number("0") },
 		},
 		{
-			who, "ttl counts only beside rotation_period, and both show wherever somebody may rotate", consulTemplate + " leaseCheckWait",
+			who, "ttl counts only beside rotation_period, and both always show", consulTemplate + " leaseCheckWait",
 			func(a answers) string {
 				return each(a.creds(), func(s served) string { return missing(s, "ttl", "rotation_period") })
 			},

@@ -23,7 +23,7 @@ const (
 	renderLimit = 61*time.Second + 30*time.Second
 )
 
-// ttlRotations returns the number of rotations for a test that waits a minute, the shortest ttl, for each. make consumers raises it.
+// ttlRotations returns the number of rotations for a test that waits for a ttl of one minute for each. make consumers raises it.
 func ttlRotations(t *testing.T) int {
 	t.Helper()
 	return e2etest.Rounds(t, "TTL_ROTATIONS", 1)

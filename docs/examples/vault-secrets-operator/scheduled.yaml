@@ -1,10 +1,10 @@
-# For an integration that the engine rotates, by schedule or on request. The operator reads it again when its ttl ends.
+# The operator reads creds/ again when its ttl ends, so it follows the schedule of rotations.
+# It logs in with the VaultAuth named default in the operator's namespace. To use another one, add spec.vaultAuthRef.
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultDynamicSecret
 metadata:
   name: gl-prod
 spec:
-  vaultAuthRef: default
   mount: oracle-financials
   path: creds/gl-prod
   allowStaticCreds: true

@@ -1,11 +1,11 @@
 # For an integration whose password is set manually. The operator copies each field of connector/ into the Secret.
 # connector/ has no ttl field, so the application restarts only after a real change.
+# It logs in with the VaultAuth named default in the operator's namespace. To use another one, add spec.vaultAuthRef.
 apiVersion: secrets.hashicorp.com/v1beta1
 kind: VaultStaticSecret
 metadata:
   name: gl-prod
 spec:
-  vaultAuthRef: default
   type: kv-v1
   mount: oracle-financials
   path: connector/gl-prod
