@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -95,8 +97,13 @@ func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Even
 
 // Check checks an integration now, and returns its status and the warnings of the response.
 func (e *Engine) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
-	return e.writeForStatus(ctx, mount, "check", name)
+	status, warnings, err := e.writeForStatus(ctx, mount, "check", name)
+	status.NoResult = status.NoResult || status.State == account.StateUnreachable || slices.ContainsFunc(warnings, noResultWarning.MatchString)
+	return status, warnings, err
 }
+
+// noResultWarning matches the warnings by which an engine without the field no_result says that a check verified nothing.
+var noResultWarning = regexp.MustCompile(`^(no login was sent|no check was made|the check had no result)`)
 
 // Rotate rotates an integration's password, and returns its status and the warnings of the response. The rotation may still be
 // running.

@@ -60,6 +60,8 @@ type Status struct {
 
 	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
 
+	NoResult bool `json:"no_result"` // only in the answer to a check: it verified nothing, so the other fields are from before
+
 	// Raw is the status as the engine sent it. The agent's JSON output is built from Raw, to keep fields that a newer engine adds.
 	Raw json.RawMessage `json:"-"`
 }
@@ -68,6 +70,9 @@ type Status struct {
 func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken
 }
+
+// PastMaxAge reports whether Expiry has passed only by the engine's policy. Oracle does not expire such a password.
+func (s Status) PastMaxAge() bool { return s.Reason == "password_past_max_age" }
 
 // RolesChange is a change of a user's roles in Oracle.
 type RolesChange struct {

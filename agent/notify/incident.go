@@ -55,7 +55,8 @@ func (i Incident) fingerprint() string {
 // hasExpiryReminders reports whether the incident is a non-critical password expiry. Reminders of such an incident are sent on fixed days
 // before the expiry (see Thresholds), instead of at the receiver's repeat_interval.
 func (i Incident) hasExpiryReminders() bool {
-	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil
+	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil &&
+		i.Reason != string("password_past_max_age") // its date has passed
 }
 
 // Expiring is a password that expires soon.

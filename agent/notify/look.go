@@ -21,6 +21,9 @@ const (
 
 	// SweepLateAfter is the delay at which an overdue check or rotation becomes an incident. The Prometheus rules use the same value.
 	SweepLateAfter = 15 * time.Minute
+
+	// unconfirmedAfter is how long a password change may be unconfirmed before that becomes an incident. A slow directory takes less time.
+	unconfirmedAfter = 2 * time.Minute
 )
 
 // Thresholds returns the days before an expiry on which reminders are sent, in descending order.
@@ -53,6 +56,7 @@ func Look(snapshot estate.Snapshot, down Outages, now time.Time) Findings {
 			seen.Unread[mount.Path] = true
 		}
 		seen.addMount(mount, down, now)
+		seen.addStorage(mount)
 		hosts := map[string][]Incident{}
 		troubled := seen.addSigners(mount, hosts, now)
 		for _, status := range mount.Statuses {
@@ -93,6 +97,23 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 	}
 }
 
+// addStorage adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has none.
+func (f *Findings) addStorage(mount estate.Mount) {
+	first := slices.IndexFunc(mount.Statuses, func(s estate.Status) bool { return s.Reason == "storage_failing" })
+	if first < 0 {
+		return
+	}
+	status := mount.Statuses[first]
+	incident := Incident{
+		Key: keyOf("storage", mount.Path), State: string(status.State), Reason: string(status.Reason), Severity: status.Severity,
+		Mount: mount.Path, Title: mount.Path + ": results cannot be stored", Text: status.Message,
+	}
+	if status.Since != nil {
+		incident.Since = *status.Since
+	}
+	f.Incidents = append(f.Incidents, incident)
+}
+
 func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incident, signers map[string]bool, now time.Time) {
 	key := keyOf("integration", status.Mount, status.Name)
 	f.States[key] = string(status.State)
@@ -102,6 +123,15 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 		})
 	}
 	if status.Severity == account.SeverityOK {
+		return
+	}
+	if status.Reason == "storage_failing" {
+		f.Covered[key] = keyOf("storage", status.Mount)
+		return
+	}
+	if status.Reason == "rotation_unconfirmed" && status.Severity != account.SeverityCritical &&
+		status.Since != nil && now.Sub(*status.Since) < unconfirmedAfter {
+		f.Covered[key] = key // an earlier incident of this integration stays open
 		return
 	}
 	if signer := status.FaultySigner(); signers[signer] { // reported once for the signer, not for each of its integrations
@@ -206,13 +236,14 @@ func sharedAbout(members []Member) receiver.About {
 	return receiver.About{Owner: members[0].Owner}
 }
 
-// problemName returns a problem's name for message titles. That is normally the state. If the state is ok, or the integration is
-// disabled in Vault, the state would mislead, so the name comes from the reason.
+// problemName returns a problem's name for message titles. That is normally the state. Where the state would mislead, the name comes
+// from the reason.
 func problemName(state, reason string) string {
 	switch {
 	case reason == string(account.ReasonDisabled):
 		return "disabled in Vault"
-	case state == string(account.StateOK) && reason != "":
+	case state == string(account.StateOK) && reason != "",
+		reason == string("password_past_max_age"), reason == string("storage_failing"):
 		return withSpaces(reason)
 	}
 	return withSpaces(state)

@@ -15,6 +15,8 @@ type Fault struct {
 	Mount   string `json:"mount"`
 	Name    string `json:"name,omitempty"` // empty if the whole mount failed
 	Message string `json:"message"`        // what went wrong, and what to do about it
+
+	NoResult bool `json:"no_result,omitempty"` // the engine answered, but the requested check verified nothing
 }
 
 // Estate holds the statuses and errors that a command prints.

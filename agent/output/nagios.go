@@ -109,7 +109,11 @@ func (e Estate) headline() string {
 		parts = append(parts, fmt.Sprintf("%d of %d in an unknown state: %s", unknown, len(e.Statuses), e.urgentNames(unknown)))
 	}
 	if len(e.Faults) > 0 {
-		parts = append(parts, "cannot be read: "+e.fault(e.Faults[0]))
+		what := "cannot be read: "
+		if e.Faults[0].NoResult {
+			what = "not verified: "
+		}
+		parts = append(parts, what+e.fault(e.Faults[0]))
 	}
 	switch {
 	case len(e.Faults) > 1:
@@ -150,8 +154,12 @@ func (e Estate) perfData() string {
 		return whole
 	}
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
+		critical := "0:"
+		if s.PastMaxAge() {
+			critical = ""
+		}
 		if s.ExpiryDays != nil {
-			data = append(data, fmt.Sprintf("%s=%d;%s;0:", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, warnFrom(s)))
+			data = append(data, fmt.Sprintf("%s=%d;%s;%s", perfLabel(e.label(s.Mount, s.Name)+" days"), *s.ExpiryDays, warnFrom(s), critical))
 		}
 	}
 	if each := strings.Join(data, " "); len(each) <= perfDataBytes {

@@ -48,6 +48,9 @@ func expiry(s estate.Status, now time.Time) string {
 	if s.Expiry == nil {
 		return unknownCell
 	}
+	if s.PastMaxAge() {
+		return "past max age"
+	}
 	distance := "in " + span(s.Expiry.Sub(now))
 	if !now.Before(*s.Expiry) {
 		distance = ago(s.Expiry, now)

@@ -67,12 +67,16 @@ func (c *chart) DateY() int { return c.AxisY + 17 }
 // lifeOf returns a chart of the password's lifetime and the integration's state over time, or nil if no date is known.
 func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 	times := []time.Time{now}
+	last := pinAt("Password expires", r.Expiry, now, toneCritical)
+	if r.PastMaxAge() {
+		last = pinAt("Maximum age", r.Expiry, now, toneWarning)
+	}
 	pins := []pin{
 		pinAt("Password set", s.PasswordSet, now, toneQuiet),
 		pinAt("Last rotation", distinct(r.LastRotation, s.PasswordSet, time.Hour), now, toneOK),
 		pinAt("Next rotation", r.NextRotation, now, toneOK),
 		pinAt("Warning begins", s.warnFrom(r.Expiry), now, toneWarning),
-		pinAt("Password expires", r.Expiry, now, toneCritical),
+		last,
 	}
 	for _, p := range pins {
 		if p.At.Known {
@@ -117,6 +121,8 @@ func lifeWords(r row, s details, now time.Time) string {
 	switch {
 	case r.Expiry == nil:
 		return "The expiry date of this password is unknown."
+	case r.PastMaxAge():
+		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
 	case !now.Before(*r.Expiry):
 		return "The password expired " + relative(*r.Expiry, now) + "."
 	case s.PasswordSet == nil || !s.PasswordSet.Before(*r.Expiry):

@@ -99,6 +99,8 @@ func expiryOf(r row, now time.Time) expiry {
 	e := expiry{At: momentOf(r.Expiry, now), Days: account.DaysUntil(*r.Expiry, now), Tone: toneQuiet}
 	e.Word = e.At.Relative
 	switch {
+	case r.PastMaxAge():
+		e.Word, e.Tone = "past its maximum age", toneWarning
 	case e.Days < 0:
 		e.Tone = toneCritical
 	case e.Days >= 0 && e.Days < 2*365 && e.Days > 1:

@@ -40,7 +40,11 @@ func (m Message) facts() []fact {
 	add("Server", m.ServerURL)
 	add("Since", displayTime(m.Since))
 	if m.Expiry != nil {
-		add("Password expires", displayTime(*m.Expiry))
+		label := "Password expires"
+		if m.Reason == string("password_past_max_age") {
+			label = "Maximum age reached"
+		}
+		add(label, displayTime(*m.Expiry))
 	}
 	add(labelOwner, m.Owner)
 	add(labelDescription, m.Description)

@@ -1,12 +1,15 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/output"
@@ -27,8 +30,8 @@ func checkCommand(s *settings) *cobra.Command {
 		Short: "Check integrations in Oracle now, each with one login",
 		Long: `Verifies each credential now. A check logs in to Oracle once and reads one row from each finance
 module. After a failed login the lockout guard holds further logins, so that Oracle does not lock
-the account. The command then shows the last known state, and gives the reason on standard error.
-If one check fails, the others continue.
+the account. A check that verified nothing gives the reason on standard error, and is not shown as
+ok. The exit code is then 3, unless something is critical. If one check fails, the others continue.
 
 ` + selectionHelp + `
 --all checks every integration, even if its check is not due. To run only due checks, use sweep.
@@ -75,12 +78,20 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 		return err
 	}
 	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
+	var unverified []output.Fault
 	for _, answer := range answers {
+		if answer.Status.NoResult && answer.Status.Severity != account.SeverityCritical {
+			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
+			unverified = append(unverified, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true})
+			continue
+		}
 		for _, warning := range answer.Warnings {
 			c.warn("%s: %s", c.label(answer.Name), warning)
 		}
 	}
 	shown := c.estateOfAnswers(answers)
-	shown.Faults = slices.Concat(selected.Faults, shown.Faults)
+	// A problem from before is still worth showing, but an ok from before would pass for the result of this check.
+	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.Severity == account.SeverityOK })
+	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
 	return c.show(shown)
 }
