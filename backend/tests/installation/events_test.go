@@ -3,6 +3,9 @@ package installation_test
 import (
 	"context"
 	"net/http"
+	"os"
+	"reflect"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -10,24 +13,39 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// events returns what can happen to this installation. Each event ends with access restored.
+const failureThreshold = 3
+
+// events returns what can happen to this installation, or only the method that EVENT names. Each event ends with access restored.
 func (w *world) events() []func() {
-	all := []func(){w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.disable, w.movePod}
+	all := []func(){
+		w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.disable,
+		w.movePod,
+	}
+	if w.access != "token" && w.directory != "none" {
+		all = append(all, w.failRotation)
+	}
 	if w.access != "password" {
 		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
 	}
-	if w.directory == "domain" || w.renewal == "automatic" {
-		all = append(all, func() {
-			w.note("the directory's secret is replaced in Oracle")
-			w.must(w.pod.Domain.SetClientSecret("client", "Unknown-Horse-1"))
-			w.pod.Domain.RevokeTokens()
-			if w.pass(2 * day); w.look("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
-				w.fail("guarantee 2: a directory with a wrong secret is ok")
-			}
-			w.wantRepair()
-		})
+	if w.renewal == "automatic" {
+		all = append(all, w.loseTrust)
 	}
-	return all
+	if w.directory == "domain" || w.renewal == "automatic" {
+		all = append(all, w.replaceSecret)
+	}
+	return slices.DeleteFunc(all, func(event func()) bool {
+		return !strings.HasSuffix(runtime.FuncForPC(reflect.ValueOf(event).Pointer()).Name(), os.Getenv("EVENT")+"-fm")
+	})
+}
+
+func (w *world) replaceSecret() {
+	w.note("the directory's secret is replaced in Oracle")
+	w.must(w.pod.Domain.SetClientSecret("client", "Unknown-Horse-1"))
+	w.pod.Domain.RevokeTokens()
+	if w.pass(2 * day); w.look("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
+		w.fail("guarantee 2: a directory with a wrong secret is ok")
+	}
+	w.wantRepair()
 }
 
 func (w *world) readsPasswords() bool {
@@ -86,7 +104,6 @@ func (w *world) outage() {
 	} else {
 		w.must(w.pod.Inject(fault))
 	}
-	const failureThreshold = 3
 	w.pass(time.Hour)
 	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain])
 	w.pass(length - 7*time.Hour)

@@ -18,7 +18,7 @@ import (
 )
 
 // TestInstallation plays a few setups until each event has happened. YEARS=5 plays every pair of configuration values for that
-// long; SETUP and SEED repeat one run.
+// long; SETUP and SEED repeat one run, and EVENT plays only one kind of event.
 func TestInstallation(t *testing.T) {
 	years, _ := strconv.Atoi(os.Getenv("YEARS"))
 	seed, _ := strconv.ParseUint(os.Getenv("SEED"), 10, 64)
@@ -48,17 +48,19 @@ func (w *world) play(atLeast time.Duration) {
 	w.install()
 	w.endImport()
 	// A schedule that got no warning needs nobody to look after the integrations.
-	w.unattended = w.schedule != "manual" && len(w.look("status/gl").Warnings) == 0
+	w.lasts = w.schedule != "manual" && len(w.look("status/gl").Warnings) == 0
 	quiet := pick(w, 10*day, 170*day, 170*day)
-	if w.unattended {
+	if w.lasts {
 		quiet = 170 * day // two lives of a password
 	}
 	w.live(quiet)
-	w.unattended = false
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
 	played := 0
 	for played == 0 || time.Since(w.began) < atLeast {
 		events := w.events()
+		if len(events) == 0 {
+			w.t.Skip("EVENT names no event of this setup")
+		}
 		for _, i := range w.rand.Perm(len(events)) {
 			if ends && time.Since(w.began) > end && !w.pod.Switches().PasswordLoginsEnded {
 				w.endPasswordLogins()
@@ -66,7 +68,7 @@ func (w *world) play(atLeast time.Duration) {
 			events[i]()
 			w.checkEvery(day)
 			w.wantAudited()
-			w.live(time.Duration(3+w.rand.IntN(25)) * day)
+			w.live(time.Duration(1+w.rand.IntN(10)) * day)
 			if played++; atLeast > 0 && time.Since(w.began) > atLeast {
 				break
 			}
@@ -76,27 +78,32 @@ func (w *world) play(atLeast time.Duration) {
 	w.t.Logf("%d days, %d events", time.Since(w.began)/day, played)
 }
 
-// live lets time pass while Oracle behaves. People look at Vault every few days (guarantee 1).
+// live lets time pass while Oracle behaves. People look at Vault every few days, but leave to the engine what it is configured to do
+// (guarantee 1).
 func (w *world) live(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		w.wantAccess(1, w.retired)
 		clear(w.tried)
-		w.attendAll()
-		w.pass(min(time.Until(end), 4*day+7*time.Minute))
+		w.attendAll(true)
+		expiries := w.expiries()
+		if w.pass(min(time.Until(end), 4*day+7*time.Minute)); w.lasts {
+			w.wantRotatedInTime(expiries)
+		}
 	}
 }
 
-func (w *world) attendAll() {
+// attendAll follows all advice. In routine, nobody looks at a signer with a directory, or at integrations whose schedule lasts.
+func (w *world) attendAll(routine bool) {
 	for _, path := range w.directories() {
 		if s := w.look(path); s.State != "ok" {
 			w.follow("", s.Message)
 		}
 	}
-	if w.access != "password" {
+	if w.access != "password" && (!routine || w.renewal != "automatic") {
 		w.follow("", w.look("signers/fin").Message)
 	}
 	for _, name := range names {
-		if name != w.retired && !w.unattended {
+		if name != w.retired && (!routine || !w.lasts) {
 			w.attend(name)
 		}
 	}
@@ -159,7 +166,7 @@ func (w *world) wantTrueStatus(checks int) {
 func (w *world) wantRepair() {
 	clear(w.tried)
 	for range 5 {
-		w.attendAll()
+		w.attendAll(false)
 		if w.pass(3 * time.Hour); w.trouble("") == nil && !slices.ContainsFunc(names, w.standbyFails) {
 			return
 		}

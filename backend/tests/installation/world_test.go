@@ -67,7 +67,7 @@ type world struct {
 	tried      map[string]int // advice that was followed since everything last worked
 	byHand     int            // passwords that people set in Oracle
 	adminLocks map[string]int
-	unattended bool
+	lasts      bool   // the schedule got no warning
 	retired    string // an integration whose users stay disabled
 
 	mu       sync.Mutex
