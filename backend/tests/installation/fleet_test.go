@@ -60,9 +60,14 @@ func (w *world) movePod() {
 		w.configure(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(w.podURL, "https://")})
 	}
 	w.configure(write, "moves/pod", fields{"server_url": from, "new_server_url": w.podURL})
-	answer, err := w.asPerson(write, "move/pod", nil)
-	w.must(err)
-	w.note("%v", answer.Data)
+	for range 2 {
+		answer, err := w.asPerson(write, "move/pod", nil)
+		w.must(err)
+		if w.note("%v", answer.Data); !strings.Contains(fmt.Sprint(answer.Data), "only one may run at a time") {
+			break
+		}
+		w.pass(time.Minute) // the move met a check
+	}
 	w.pass(2 * time.Hour)
 	w.wantAccess(3, "")
 	w.locked(func() { w.down = "" })
