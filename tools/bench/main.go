@@ -28,6 +28,7 @@ func parts() []part {
 		{"proxy", (*bench).measureProxy},
 		{"import", (*bench).measureImport},
 		{"audit", (*bench).measureAudit},
+		{"lookups", (*bench).measureLookUps},
 		{"fill", (*bench).fillFleets}, // before coldstart, so that the sweep's checks become due meanwhile
 		{"coldstart", (*bench).measureColdStart},
 		{"sweep", (*bench).measureSweep},
