@@ -21,9 +21,19 @@ type Change struct {
 	Decide   func(Snapshot) Record
 }
 
+// Accepted reports whether the login was sent and Oracle accepted it. Nothing else verifies a password.
+func (v Verification) Accepted() bool {
+	return v.Decision.Denial == Allowed && v.Findings.Login == oracle.LoginAccepted
+}
+
+// Refused reports whether the login was sent and Oracle refused it.
+func (v Verification) Refused() bool {
+	return v.Decision.Denial == Allowed && v.Findings.Login == oracle.LoginRefused
+}
+
 // LoggedIn returns the time just before the login, if the login was accepted.
 func (v Verification) LoggedIn() time.Time {
-	if v.Findings.Login != oracle.LoginAccepted {
+	if !v.Accepted() {
 		return time.Time{}
 	}
 	return v.Began
@@ -40,12 +50,25 @@ func (s Snapshot) Barred() bool {
 func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Record {
 	r := s.Current()
 	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
-	if status, fresh := verification.Ledger.Evidence(); fresh && hasProblem(status) && r.Login == LoginAccepted {
-		r.Login, r.Modules = LoginNever, nil // the last login's result is outdated
-	}
+	r = r.withoutContradicted(verification.Ledger)
 	if !s.NextSlot(now).After(now) {
 		r = r.scheduled(s, now)
 	}
+	return r
+}
+
+// withoutContradicted drops an accepted login from the record if the directory has since shown a problem or another password.
+func (r Record) withoutContradicted(l Ledger) Record {
+	if status, fresh := l.Evidence(); fresh && r.Login == LoginAccepted && (hasProblem(status) || l.dateChanged(status)) {
+		r.Login, r.Modules = LoginNever, nil
+	}
+	return r
+}
+
+// CheckDue returns the record with a check due at once.
+func CheckDue(s Snapshot, now time.Time) Record {
+	r := s.own()
+	r.Slot, r.SlotKey = now, s.Policy.ScheduleKey()
 	return r
 }
 
@@ -54,7 +77,7 @@ func RecordAfterLookup(s Snapshot, verification Verification, now time.Time) Rec
 func AcceptedElsewhere(s Snapshot, now time.Time) Record {
 	r := s.Current()
 	r.Login, r.LastSuccess, r.Failures, r.Cause, r.CauseDetail = LoginAccepted, now, 0, "", ""
-	r.Slot, r.SlotBase, r.SlotKey = now, now, s.Policy.ScheduleKey()
+	r.Slot, r.SlotBase, r.SlotKey, r.Interrupted = now, now, s.Policy.ScheduleKey(), false
 	return r
 }
 
@@ -63,7 +86,9 @@ func silent(s Snapshot, verification Verification) bool {
 	return s.Integration.Directory != "" && !verification.DirectoryAnswered
 }
 
+// scheduled returns the record of a check at the given time, with the time of the next one.
 func (r Record) scheduled(s Snapshot, now time.Time) Record {
+	r.Interrupted = r.interruptedAt(now)
 	r.SlotBase, r.SlotKey = now, s.Policy.ScheduleKey()
 	r.Slot = s.Policy.NextSlot(s.Integration.Name, now)
 	return r
@@ -82,13 +107,13 @@ func foreignAfter(verification Verification) *int {
 
 // Checked returns the integration's record, updated with the results of a check. It does not update the verdict.
 func Checked(s Snapshot, verification Verification, leastPrivilege bool, now time.Time) Record {
-	r, f := s.Current(), verification.Findings
+	r, f := s.Current().scheduled(s, now), verification.Findings
 	r.LastCheck = now
 	r.ForeignFailures, r.DirectorySilent = foreignAfter(verification), silent(s, verification)
 	selected, excess := split(s.Integration, f.Modules)
 	switch f.Login {
 	case oracle.LoginAccepted:
-		r.Login, r.LastSuccess, r.Modules = LoginAccepted, now, selected
+		r.Login, r.LastSuccess, r.Modules, r.Interrupted = LoginAccepted, now, selected, false
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
 		r.Excess, r.ExcessAsked = accessibleModules(excess), leastPrivilege
 	case oracle.LoginRefused:
@@ -96,10 +121,11 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 		r.Excess, r.ExcessAsked = nil, false
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
+		r = r.withoutContradicted(verification.Ledger)
 		r.Failures++
-		r.Cause, r.CauseDetail = causeOf(f, selected), AnswerText(f.Cause)
+		r.Cause, r.CauseDetail = causeOf(f, selected), CauseText(f)
 	}
-	return r.scheduled(s, now)
+	return r
 }
 
 // causeOf returns the reason why a check could not verify the login. If the pod has none of the selected modules, the reason is

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -238,7 +239,8 @@ func (c Credential) Settled() Credential {
 func (c Credential) Failed(why Failure, detail string, jitter float64, now time.Time) Credential {
 	c.LastError, c.LastErrorDetail = why, detail
 	c.Retry = c.Retry.Failed(now, jitter)
-	if why == DirectorySilent || why == NotDone || why == NotApplied || why == DirectoryRefused || why == LoginHeldBack { // outages are retried indefinitely
+	// Outages are retried indefinitely.
+	if slices.Contains([]Failure{DirectorySilent, PodSilent, NotDone, NotApplied, DirectoryRefused, LoginHeldBack}, why) {
 		c.Retry.Failures, c.Retry.Stopped = min(c.Retry.Failures, MaxRotationRetries-1), false
 	}
 	return c

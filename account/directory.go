@@ -92,7 +92,7 @@ const (
 	DirectoryOK          DirectoryState = "ok"          // it logs in and can look users up
 	DirectoryHeld        DirectoryState = "held"        // its login failed, and the lockout guard holds its logins
 	DirectoryRejected    DirectoryState = "rejected"    // its login failed
-	DirectoryForbidden   DirectoryState = "forbidden"   // it logs in, but is not allowed to look users up
+	DirectoryForbidden   DirectoryState = "forbidden"   // it is not allowed to look users up or set their passwords
 	DirectoryUnreachable DirectoryState = "unreachable" // it gave no usable answer
 	DirectoryUnchecked   DirectoryState = "unchecked"   // it was never verified
 )
@@ -105,6 +105,15 @@ type Health struct {
 	LastSuccess   time.Time      `json:"last_success,omitzero"`
 	Checked       time.Time      `json:"-"` // when this process last queried the directory
 	Detail        string         `json:"detail,omitempty"`
+	Firewall      bool           `json:"firewall,omitempty"` // the directory is unreachable because Oracle's firewall blocks it
+}
+
+// StateOf returns the directory's last known state, or DirectoryUnchecked if its login has changed since.
+func (h Health) StateOf(d Directory) DirectoryState {
+	if h.LoginRevision != d.LoginRevision || h.State == "" {
+		return DirectoryUnchecked
+	}
+	return h.State
 }
 
 // directoryHealthInterval is how often Health.LastSuccess is stored. The field is informational and not worth a write per lookup.
@@ -117,6 +126,7 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 	}
 	next = h
 	next.State, next.Detail, next.Checked = directoryState(l), "", now
+	next.Firewall = l.Answer.Outcome == oracle.Firewall
 	if next.State == DirectoryOK {
 		next.LastSuccess = now
 	} else {
@@ -129,13 +139,14 @@ func (h Health) After(d Directory, l oracle.LookUp, now time.Time) (next Health,
 	return next, worth
 }
 
+// directoryState returns the state that a lookup shows. Only a user, or the answer that there is none, makes it DirectoryOK.
 func directoryState(l oracle.LookUp) DirectoryState {
 	switch {
 	case l.Answered():
 		return DirectoryOK
 	case l.Login == oracle.LoginRefused:
 		return DirectoryRejected
-	case l.Answer.Outcome == oracle.Forbidden:
+	case l.Answer.Outcome.MayLackPrivilege():
 		return DirectoryForbidden
 	}
 	return DirectoryUnreachable
@@ -152,9 +163,9 @@ type DirectoryStatus struct {
 
 // DirectoryStatusOf returns the status of a directory.
 func DirectoryStatusOf(d Directory, h Health, l Ledger, p Policy, now time.Time) DirectoryStatus {
-	status := DirectoryStatus{State: DirectoryUnchecked}
-	if h.LoginRevision == d.LoginRevision && h.State != "" {
-		status.State, status.LastSuccess = h.State, h.LastSuccess
+	status := DirectoryStatus{State: h.StateOf(d)}
+	if status.State != DirectoryUnchecked {
+		status.LastSuccess = h.LastSuccess
 	}
 	hold := HoldOf(l.HeldFor(d.ID), p, now)
 	if hold.Held {

@@ -20,6 +20,8 @@ const (
 	NoSuchUser        Failure = "no_such_user"         // the directory does not know the user
 	PolicyRefused     Failure = "policy_refused"       // Oracle's password rules refused the generated password
 	NotDone           Failure = "not_done"             // nothing was sent, or Oracle reported that it changed nothing
+	NotOwnPassword    Failure = "password_not_own"     // Oracle refuses the stored password, so a scheduled rotation does not replace it
+	PodSilent         Failure = "pod_unanswered"       // the pod did not answer the login that precedes a scheduled rotation
 	AnswerLost        Failure = "answer_lost"          // the request got no answer, and the engine has to find out which password is valid
 	NotApplied        Failure = "not_applied"          // the request got no answer, and the stored password is still valid
 	NotProved         Failure = "not_proved"           // Oracle reported that it set the new password, but that password does not work
@@ -35,7 +37,7 @@ func Failures() []Failure {
 	return []Failure{
 		NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectorySilent, DirectoryRefused,
 		DirectoryForbids, NoSuchUser, PolicyRefused, NotDone, AnswerLost, NotApplied, NotProved, CurrentRefused, OutcomeUnknown,
-		StoppedByPerson, RotationPaused, SharedAccount,
+		StoppedByPerson, RotationPaused, SharedAccount, NotOwnPassword, PodSilent,
 	}
 }
 
@@ -43,7 +45,7 @@ func Failures() []Failure {
 func (f Failure) ChangedNothing() bool {
 	switch f {
 	case NoWay, NeverLoggedIn, LoginsCharged, LoginHeldBack, TooManyCandidates, GeneratorFailed, DirectorySilent, DirectoryRefused,
-		DirectoryForbids, NoSuchUser, PolicyRefused, NotDone, NotApplied, CurrentRefused, RotationPaused, SharedAccount:
+		DirectoryForbids, NoSuchUser, PolicyRefused, NotDone, NotApplied, CurrentRefused, RotationPaused, SharedAccount, NotOwnPassword, PodSilent:
 		return true
 	case NoFailure, AnswerLost, NotProved, OutcomeUnknown, StoppedByPerson:
 	}

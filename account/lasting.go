@@ -13,7 +13,7 @@ import (
 func (s Snapshot) expired(at time.Time) bool {
 	status, fresh := s.Ledger.Evidence()
 	expiry := s.Expiry()
-	return fresh && status.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry)
+	return fresh && status.Expired == oracle.Yes || !expiry.IsZero() && !at.Before(expiry) && !s.outlivesMaxAge()
 }
 
 // PasswordUnusable reports whether a login with the stored password is expected to fail, whatever the pod's URL.
@@ -22,12 +22,16 @@ func (s Snapshot) PasswordUnusable(now time.Time) bool {
 	return s.StoredRefused() || fresh && hasProblem(status) || s.expired(now) && s.Current().LastSuccess.Before(s.Expiry())
 }
 
-// ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the password has expired, a
-// directory can replace it, and the lockout guard still allows a login to verify the new password.
+// ReplacesExpired reports whether a scheduled rotation may begin despite refused logins. It may if the engine's own password has
+// expired, a directory can replace it, and the lockout guard still allows a login to verify the new password.
 func (s Snapshot) ReplacesExpired(now time.Time) bool {
 	target := s.rotating()
 	status, _ := target.Ledger.Evidence()
+	if last, _, _ := target.UserStatus(); status.PasswordSet.IsZero() {
+		status.PasswordSet = last.PasswordSet // a date stays true while the directory does not answer
+	}
 	return s.Integration.Rotation.Method == MethodDirectory && target.expired(now) && status.Active != oracle.No &&
+		target.ownsExpired(status, now) &&
 		Allow(target.Ledger.PasswordSet(), s.Policy, BySettling, now).Denial == Allowed
 }
 

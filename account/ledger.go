@@ -85,6 +85,8 @@ type Ledger struct {
 	// LoggedIn identifies the password of the last accepted login. Replaced lists the passwords that worked earlier.
 	LoggedIn Fingerprint   `json:"logged_in,omitempty"`
 	Replaced []Replacement `json:"replaced,omitempty"`
+	// LoggedInSet is the identity domain's password date at the last accepted login, or zero if it is not known.
+	LoggedInSet time.Time `json:"logged_in_set,omitzero"`
 
 	// Revision increases with each accepted login or new password. A directory's report (Observation) from an earlier revision is outdated.
 	// Comparing timestamps would not work, because clocks can jump.
@@ -166,7 +168,8 @@ func (l Ledger) Rejected(fingerprint Fingerprint, now time.Time) Ledger {
 // Accepted clears the failed logins, because an accepted login resets Oracle's failure count.
 func (l Ledger) Accepted() Ledger {
 	return Ledger{
-		Revision: l.Revision + 1, Observation: l.afterAcceptance(), DirectorySeesLogins: l.DirectorySeesLogins, LoggedIn: l.LoggedIn, Replaced: l.Replaced,
+		Revision: l.Revision + 1, Observation: l.afterAcceptance(), DirectorySeesLogins: l.DirectorySeesLogins,
+		LoggedIn: l.LoggedIn, Replaced: l.Replaced, LoggedInSet: l.LoggedInSet,
 	}
 }
 

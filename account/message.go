@@ -2,7 +2,6 @@ package account
 
 import (
 	"fmt"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -11,8 +10,9 @@ import (
 
 // message returns the status message, which describes the situation and the next step.
 func message(s Snapshot, r Record, v Verdict, now time.Time) string {
-	return v.Reason.row().text(messageInput{s, r, v, now, v.byToken}) + keptText(s, v) + directoryNote(s, r, v, now) + inARowText(s, now) +
-		tokenAdvice(s, v) + deadlineText(s, v, now) + podReleaseText(s, v, now)
+	return failedCheckText(s, r, v) + v.Reason.row().text(messageInput{s, r, v, now, v.byToken}) + keptText(s, v) +
+		directoryNote(s, r, v, now) + inARowText(s, now) + tokenAdvice(s, v) + deadlineText(s, v, now) + podReleaseText(s, v, now) +
+		storageNote(s, v)
 }
 
 // deadlineText returns a hint that Oracle may have ended password logins. The hint applies if a login is refused after
@@ -63,6 +63,10 @@ func waitsText(s Snapshot, now time.Time) string {
 // neverChecked explains how to get the stored password verified.
 func neverChecked(s Snapshot, now time.Time) string {
 	name, not := s.Integration.Name, "This password has not been verified yet"
+	if status, _ := s.Ledger.Evidence(); s.Ledger.dateChanged(status) && s.Integration.Rotation.LoggedIn {
+		not = fmt.Sprintf("The directory shows that a password was set on %s, and the stored one has not been verified since",
+			clock.Stamp(status.PasswordSet))
+	}
 	decision := Allow(s.Ledger, s.Policy, ByEngine, now)
 	switch {
 	case decision.Denial == Allowed || !decision.Until.IsZero():
@@ -81,18 +85,74 @@ func notAsked(reason Reason, serverURL, detail string) string {
 	if detail != "" {
 		cause += " (" + detail + ")"
 	}
-	return fmt.Sprintf("%s %s, so the password could not be verified: %s.", oracle.Host(serverURL), cause, next)
+	return fmt.Sprintf("%s %s, so the login could not be verified: %s.", oracle.Host(serverURL), cause, next)
 }
 
-// NoResultWarning returns a warning if the last check got no usable answer but the status still shows the earlier state. That happens until
-// failure_threshold checks have failed. Otherwise it returns "".
-func NoResultWarning(s Snapshot, now time.Time) string {
-	r := s.Current()
-	if _, verdict := StateAt(s, now); r.Failures == 0 || r.Cause == "" || verdict.State == StateUnreachable {
+// failedCheckText returns the opening of a message if the last check got no usable answer but the status still shows the earlier
+// state. That happens until failure_threshold checks have failed. Otherwise it returns "".
+func failedCheckText(s Snapshot, r Record, v Verdict) string {
+	if v.State == StateUnreachable || v.State == StatePaused || v.Severity == SeverityCritical {
 		return ""
 	}
-	return "the check had no result, so the status shows the state from before: " + notAsked(r.Cause, s.Integration.ServerURL, r.CauseDetail)
+	if r.Failures == 0 || r.Cause == "" {
+		r = s.TokenRecord()
+	}
+	if r.Failures == 0 || r.Cause == "" || v.Reason == ReasonTokenTrouble {
+		return ""
+	}
+	return fmt.Sprintf("The check on %s had no result: %s The state is from before. ", clock.Stamp(r.LastCheck), failureText(s, r))
 }
+
+// failureText explains why the check in r got no usable answer.
+func failureText(s Snapshot, r Record) string {
+	if r.AtDomain {
+		return fmt.Sprintf("the identity domain could not be queried for a token (%s): read signers/%s.", r.CauseDetail, s.Token.Name)
+	}
+	return notAsked(r.Cause, s.Integration.ServerURL, r.CauseDetail)
+}
+
+// NoResult explains why a check that was requested at the given time left a password or the token unverified. It returns "" if
+// Oracle accepted or refused each of them since then. If the check was requested for one side, only that account's password counts.
+func NoResult(s Snapshot, side Side, since time.Time) string {
+	type part struct {
+		name   string
+		record Record
+	}
+	var parts []part
+	if side != SideStandby && !s.Integration.NoPassword && !s.PasswordLoginsEnded() {
+		parts = append(parts, part{"the password", s.Current()})
+	}
+	if side != SideCurrent && s.Standby != nil && !s.PasswordLoginsEnded() {
+		parts = append(parts, part{"the standby password", s.Standby.Current()})
+	}
+	if s.Token != nil && (side == "" || s.Integration.NoPassword) {
+		parts = append(parts, part{"the token", s.TokenRecord()})
+	}
+	for _, p := range parts {
+		switch r := p.record; {
+		case r.LastCheck.Before(since):
+			return fmt.Sprintf("the check had no result for %s, which could not be sent now: read the status", p.name)
+		case r.Failures > 0:
+			return fmt.Sprintf("the check had no result for %s: %s", p.name, failureText(s, r))
+		}
+	}
+	return ""
+}
+
+// storageText is the message for a mount whose results cannot be stored.
+const storageText = "Vault's storage refuses the engine's writes, so it can neither check nor rotate, and nothing newer than the last " +
+	"check is known. Look for the cause in Vault's log. If the storage has been read-only since a reload of the plugin, " +
+	"restart Vault, or let the active node step down."
+
+// storageNote returns storageText if the verdict is about another problem, and "" if it is not or if storage works.
+func storageNote(s Snapshot, v Verdict) string {
+	if !s.StorageFailing || v.Reason == ReasonStorageFailing {
+		return ""
+	}
+	return " " + storageText
+}
+
+const firewallAdvice = "have Vault's outgoing address allowed in the access control list of the Fusion environment"
 
 func whyNotAsked(reason Reason) (cause, next string) {
 	switch reason {
@@ -103,13 +163,19 @@ func whyNotAsked(reason Reason) (cause, next string) {
 	case ReasonTLSFailure:
 		cause, next = "has a TLS error", "check server_url, or add the pod's certificate authority to ca_cert"
 	case ReasonTimeout:
-		cause, next = "did not answer in time", "check whether the pod is in maintenance, or raise timeout (a whole check ends after 36 seconds)"
+		cause, next = "did not answer in time", "check whether the pod is in maintenance; if only this resource is slow, "+
+			"set probes to a cheaper one, or raise timeout (a whole check ends after 36 seconds)"
 	case ReasonThrottled:
 		cause, next = "answers 429 (too many requests)", "lengthen check_period, or lower max_concurrent_checks_per_host"
 	case ReasonUnavailable:
 		cause, next = "is unavailable", "check whether the pod is in maintenance"
 	case ReasonHostNotAllowed:
 		cause, next = "is not in the mount's allowed_hosts", "add the host to allowed_hosts in config"
+	case ReasonFirewall:
+		cause, next = "is behind a firewall that blocks Vault", firewallAdvice
+	case ReasonBlocked:
+		cause, next = "answers 403 without Fusion's own error", "grant the user the privilege, or set probes to a resource that it may read; "+
+			"if it has the privilege, let Vault's outgoing address pass location-based access and any firewall"
 	case ReasonUnexpected:
 		cause, next = "gave an answer that is not from Oracle's REST API", "check that server_url is the address of the Fusion application, not of a sign-on page or a proxy"
 	default: // the pod answered
@@ -118,8 +184,8 @@ func whyNotAsked(reason Reason) (cause, next string) {
 }
 
 // CouldNotAsk returns the message for a check that could not verify the login.
-func CouldNotAsk(answer oracle.Answer, serverURL string) string {
-	return notAsked(reasonOf(answer.Outcome), serverURL, AnswerText(answer))
+func CouldNotAsk(f oracle.Findings, serverURL string) string {
+	return notAsked(reasonOf(f.Cause.Outcome), serverURL, CauseText(f))
 }
 
 // DirectoryCouldNotAsk returns the message for a directory whose login could not be verified.
@@ -127,6 +193,9 @@ func DirectoryCouldNotAsk(answer oracle.Answer, url string) string {
 	cause, _ := whyNotAsked(reasonOf(answer.Outcome))
 	if text := AnswerText(answer); text != "" {
 		cause += " (" + text + ")"
+	}
+	if answer.Outcome == oracle.Firewall {
+		return fmt.Sprintf("%s %s: %s.", oracle.Host(url), cause, firewallAdvice)
 	}
 	return fmt.Sprintf("%s %s: check url, ca_cert and the network between Vault and it.", oracle.Host(url), cause)
 }
@@ -197,16 +266,6 @@ func Denied(d Decision) string {
 	case Allowed:
 	}
 	return ""
-}
-
-func modulesIn(r Record, result oracle.ModuleResult) string {
-	var names []string
-	for _, f := range r.Modules {
-		if f.Result == result {
-			names = append(names, string(f.Module)+" ("+f.Module.Title()+")")
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 // lagText is the warning for an account that was just unlocked.

@@ -48,6 +48,9 @@ func rotateAdvice(s Snapshot) string {
 	if i.Rotation.Method != MethodDirectory || i.NotServed != nil || !i.Rotation.KnownUser || i.Rotation.Shared {
 		return ""
 	}
+	if i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden {
+		return fmt.Sprintf("To let the directory set a new password, repair directories/%s first, then write rotate/%s. Otherwise: ", i.Directory, i.Name)
+	}
 	return fmt.Sprintf("To let the directory set a new password, write rotate/%s. Otherwise: ", i.Name)
 }
 
@@ -79,15 +82,19 @@ func setBy(s Snapshot) string {
 // directoryNote returns a sentence if the directory is unusable or its failure count blocks logins, or "" otherwise.
 func directoryNote(s Snapshot, r Record, v Verdict, now time.Time) string {
 	directory := s.Integration.Directory
-	if directory == "" || v.State == StatePaused || s.Integration.NoPassword { // the directory is only queried for password logins
+	if directory == "" || v.State == StatePaused {
 		return ""
 	}
 	status, fresh := s.Ledger.Evidence()
 	switch {
-	case s.Ledger.stopped(now) && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // the messages of these two reasons already mention the block
+	case s.Ledger.stopped(now) && !s.Integration.NoPassword && v.Reason != ReasonNeverChecked && v.Reason != ReasonForeignFailures: // the messages of these two reasons already mention the block
 		return fmt.Sprintf(" No login is allowed now: %s.", Denied(Decision{Denial: DenyLastAttempt}))
 	case s.Integration.NotServed != nil:
 		return fmt.Sprintf(" The engine does not query the directory %s: %v.", directory, s.Integration.NotServed)
+	case s.Integration.DirectoryState == DirectoryRejected:
+		return fmt.Sprintf(" Oracle refuses the directory's own login: read directories/%s.", directory)
+	case r.DirectorySilent && s.Integration.DirectoryState == DirectoryForbidden:
+		return fmt.Sprintf(" The directory lacks the rights to look users up: read directories/%s.", directory)
 	case r.DirectorySilent:
 		return fmt.Sprintf(" The directory did not answer at the last check: read directories/%s.", directory)
 	case fresh && status.Found == oracle.No && r.Login == LoginAccepted:
@@ -197,6 +204,15 @@ func formatDuration(d time.Duration) string {
 	return d.String()
 }
 
+// RightsAdvice returns the repair for a directory that Oracle denies its requests.
+func RightsAdvice(kind oracle.DirectoryKind) string {
+	if kind == oracle.FusionDirectory {
+		return "grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV); " +
+			"if the user has it, let Vault's outgoing address pass location-based access and any firewall"
+	}
+	return "grant the client the app role User Administrator, without which it gets no scope, and allow its application the grant Client credentials"
+}
+
 func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.Time) string {
 	detail := ""
 	if h.Detail != "" && h.LoginRevision == d.LoginRevision {
@@ -211,19 +227,23 @@ func directoryMessage(d Directory, h Health, status DirectoryStatus, until time.
 		if d.Rotating {
 			return fmt.Sprintf("A rotation of the password of %s is not finished (rotation_phase %s), so the engine does not use this directory. If it does not finish by itself, look at the user in Fusion, then name the valid password with directories/%s/reconcile: action=use_pending (the new one), use_current (the one before), use_previous (the one before that), or adopt with one that was set by hand.", d.User, d.Phase, d.Name)
 		}
+		failed := fmt.Sprintf("Logins of %s failed or got no answer", d.User)
+		if h.StateOf(d) == DirectoryRejected {
+			failed = fmt.Sprintf("Oracle refused the login of %s%s", d.User, detail)
+		}
 		wait := "the engine does not log in again by itself"
 		if !until.IsZero() {
 			wait = "the engine does not log in again before " + clock.Stamp(until)
 		}
-		return fmt.Sprintf("Logins of %s failed or got no answer, so %s. Write the right secret to directories/%s. If the stored one is right, write directories/%s/reconcile action=release.%s", d.User, wait, d.Name, d.Name, status.more)
+		return fmt.Sprintf("%s, so %s. Write the right secret to directories/%s. If the stored one is right, write directories/%s/reconcile action=release.%s", failed, wait, d.Name, d.Name, status.more)
 	case DirectoryRejected:
 		return fmt.Sprintf("Oracle refused the login of %s%s: write the right secret to directories/%s.", d.User, detail, d.Name)
 	case DirectoryForbidden:
-		if d.Kind == oracle.FusionDirectory {
-			return fmt.Sprintf("%s logs in, but is not allowed to look users up%s: grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV).", d.User, detail)
-		}
-		return fmt.Sprintf("The client %s is not allowed to look users up%s: grant it the app role User Administrator or Identity Domain Administrator.", d.User, detail)
+		return fmt.Sprintf("%s is not allowed to look users up or set their passwords%s: %s.", d.User, detail, RightsAdvice(d.Kind))
 	case DirectoryUnreachable:
+		if h.Firewall {
+			return fmt.Sprintf("A firewall blocks the directory%s: %s.", detail, firewallAdvice)
+		}
 		return fmt.Sprintf("The directory did not answer%s: check url, ca_cert and the network between Vault and %s.", detail, oracle.Host(d.URL))
 	}
 	return ""

@@ -34,10 +34,18 @@ func rotationText(s Snapshot, reason Reason, now time.Time) string {
 	case ReasonUnsettled:
 		return fmt.Sprintf("The request to set a new password for %s got no answer, and no login could tell yet which one is valid: check whether the pod is up and the account is unlocked. %s.",
 			target.Username, tryText(s, now))
+	case ReasonUnconfirmed:
+		return fmt.Sprintf("A rotation of %s began on %s, and it is not known yet whether Oracle has set the new password. "+
+			"Applications still read the one before, which Oracle may refuse by now. The engine finds out by itself, after %s at the latest.",
+			target.Username, clock.Stamp(r.Begun), clock.Stamp(s.ResumeAt(now)))
 	case ReasonRotationStopped:
 		return fmt.Sprintf("The login works, but the engine stopped rotating after %d failed rotations in a row: %s. Solve that, then write rotate/%s.",
 			r.Retry.Failures, RotationErrorText(s.Integration), name)
 	case ReasonStandby:
+		if advice := rotateAdvice(*s.Standby); s.Standby.StoredRefused() && advice != "" {
+			return fmt.Sprintf("The login works, but Oracle refuses the standby account of the pair, which stops the next rotation. %sread standby in status/%s.",
+				advice, name)
+		}
 		return fmt.Sprintf("The login works, but the standby account of the pair has a problem that stops the next rotation: read standby in status/%s.", name)
 	default:
 		return ""
@@ -58,6 +66,12 @@ func renewText(s Snapshot, now time.Time) string {
 		return fmt.Sprintf("The engine rotates it at %s. To rotate now, write rotate/%s.", clock.Stamp(next), name)
 	}
 	return fmt.Sprintf("Write rotate/%s, or set rotate_before_expiry in the policy.", name)
+}
+
+// pastMaxAgeText returns the message for a password that is older than the policy allows, although Oracle lets it live.
+func (t messageInput) pastMaxAgeText() string {
+	return fmt.Sprintf("The login works, and the identity domain sets no expiry, but the password passed the policy's password_max_age on %s. "+
+		"%s To accept older passwords, raise password_max_age, or set it to 0.", clock.Stamp(t.verdict.Expiry), renewText(t.Snapshot, t.now))
 }
 
 // keptText returns advice for when Oracle refuses the stored password: how to switch to another password that the engine has kept.
@@ -149,7 +163,15 @@ func errorText(why Failure, i Integration) string {
 			return "the pod did not answer the query about the user: check the network and whether the pod is up"
 		}
 		return fmt.Sprintf("the directory %s did not answer: read directories/%s", directory, directory)
+	case NotOwnPassword:
+		return fmt.Sprintf("Oracle refuses the stored password, so another Vault or a person may have set a newer one: "+
+			"unless this Vault is a copy, write rotate/%s", i.Name)
+	case PodSilent:
+		return "the pod did not answer the login that shows whether the stored password is still valid: check whether it is up"
 	case DirectoryRefused:
+		if i.DirectoryState == DirectoryRejected {
+			return fmt.Sprintf("Oracle refuses the directory's own password or secret: repair it first, as directories/%s describes", directory)
+		}
 		if i.DirectoryKind == oracle.IdentityDomain {
 			return fmt.Sprintf("the identity domain refused the directory's client: check that it exists, is active and has the app role User Administrator, and read directories/%s", directory)
 		}

@@ -74,8 +74,8 @@ func (r KeyResult) Warning(phase KeyPhase) string {
 func DirectoryFailure(directory string, answer oracle.Answer) string {
 	advice := "read directories/" + directory + " for the next step"
 	switch {
-	case answer.Outcome == oracle.Forbidden:
-		advice = "allow its client to manage certificates"
+	case answer.Outcome.MayLackPrivilege():
+		advice = "allow its client to manage certificates, with the app role Identity Domain Administrator"
 	case answer.Outcome == oracle.Refused:
 		advice = "the domain refuses its client's login, so write the current client_secret to directories/" + directory
 	case answer.Outcome == oracle.Unavailable || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Timeout:

@@ -219,7 +219,7 @@ func TestEveryFailureHasASentence(t *testing.T) {
 			if directory == "" && why == account.DirectoryForbids {
 				continue // there is one that does
 			}
-			words := account.RefusedToRotate(account.Integration{Directory: directory}, why)
+			words := account.RefusedToRotate(account.Integration{Name: "gl", Directory: directory}, why)
 			first := []rune(words + " ")[0]
 			switch {
 			case words == "":

@@ -17,6 +17,8 @@ type Observation struct {
 	IntegrationID     string            `json:"integration_id,omitempty"`
 	CredentialVersion int               `json:"credential_version,omitempty"`
 	Status            oracle.UserStatus `json:"view"`
+	// RulesKept is set if the password policy could not be read, so that Status.Rules comes from an earlier report.
+	RulesKept bool `json:"rules_kept,omitempty"`
 }
 
 // Evidence returns the directory's last report about the user, and whether that report is up to date. See Ledger.Revision.
@@ -39,6 +41,7 @@ func (l Ledger) PasswordRules() *oracle.PasswordRules {
 func (l Ledger) ObservedBy(directory string) Ledger {
 	if l.Observation != nil && l.Observation.Directory != directory {
 		l.Observation, l.SeenLocked, l.SeenInactive, l.Lifted, l.DirectorySeesLogins, l.DirectoryCountedRefusal = nil, false, false, time.Time{}, false, false
+		l.LoggedInSet = time.Time{}
 	}
 	return l
 }
@@ -92,6 +95,7 @@ func (l Ledger) Observed(s Observation, p Policy, now time.Time) Ledger {
 	s.ChargesBefore = len(l.Charges)
 	if s.Status.Rules == (oracle.Rules{}) && l.Observation != nil {
 		s.Status.Rules = l.Observation.Status.Rules // the rules could not be read this time, but still apply
+		s.RulesKept = s.Status.Rules != oracle.Rules{}
 	}
 	l.Observation = &s
 	return l

@@ -68,6 +68,9 @@ func (p Progress) open() bool {
 	return false
 }
 
+// Stale reports whether the rotation began so long ago that it may come from a snapshot, and another Vault may have rotated since.
+func (p Progress) Stale(now time.Time) bool { return now.Sub(p.Began) > candidateLife }
+
 // SettlesAt returns the earliest time to find out the result of an unanswered password change.
 func (p Progress) SettlesAt() time.Time { return p.Deadline.Add(setMargin) }
 

@@ -25,7 +25,7 @@ const (
 	StateLimited     State = "limited"     // the login works, but a selected module is forbidden, missing or returns an error
 	StateExpiring    State = "expiring"    // the login works, but by its age the password expires soon or has expired already
 	StateOK          State = "ok"          // the login works, and every selected module answers
-	StateUnchecked   State = "unchecked"   // this password was never verified
+	StateUnchecked   State = "unchecked"   // this password is not verified, or the results of checks cannot be stored
 	StatePaused      State = "paused"      // an operator paused the checks until a date; critical states are still shown, except an unreachable pod
 )
 
@@ -66,9 +66,10 @@ type Reason string
 const (
 	ReasonLoggedIn            Reason = "logged_in"              // every selected module returned a row
 	ReasonNoRows              Reason = "no_rows"                // the login works, but no selected module returns a row
-	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified
+	ReasonNeverChecked        Reason = "never_checked"          // this password was never verified, or not since the directory showed a change
 	ReasonExpiring            Reason = "password_expiring"      // the password expires within expiry_warning
 	ReasonPastExpiry          Reason = "password_past_expiry"   // the password is past its expiry date, but still works
+	ReasonPastMaxAge          Reason = "password_past_max_age"  // the password is older than password_max_age, but the identity domain sets no expiry
 	ReasonRefusedPastAge      Reason = "login_refused_past_age" // Oracle answers 401, and the password is older than password_max_age
 	ReasonRefused             Reason = "login_refused"          // Oracle answers 401, for an unknown reason
 	ReasonModuleForbidden     Reason = "module_forbidden"       // a selected module answers 403
@@ -84,6 +85,9 @@ const (
 	ReasonThrottled           Reason = "throttled"              // Oracle answers 429 (too many requests)
 	ReasonUnavailable         Reason = "unavailable"            // Oracle answers with a status from 500 on
 	ReasonUnexpected          Reason = "unexpected_content"     // the answer is HTML, a redirect or JSON of another program
+	ReasonFirewall            Reason = "blocked_by_firewall"    // Oracle's firewall answers 403
+	ReasonBlocked             Reason = "request_forbidden"      // the answer is a 403 without Fusion's own error, which does not prove the login
+	ReasonStorageFailing      Reason = "storage_failing"        // Vault's storage refuses writes, so the engine can neither check nor rotate
 	ReasonPaused              Reason = "paused"                 // an operator paused the checks until a date
 	ReasonDisabled            Reason = "disabled_in_vault"      // an operator disabled the integration
 	ReasonLocked              Reason = "account_locked"         // the directory shows that the account is locked
@@ -98,6 +102,7 @@ const (
 	ReasonUnresolved          Reason = "rotation_unresolved"    // no password works after a rotation, or the login budget is used up
 	ReasonUnverified          Reason = "rotation_unverified"    // Oracle reported that it set the password, but no login has verified it yet; critical while applications read a replaced or refused one
 	ReasonUnsettled           Reason = "rotation_unsettled"     // a password change got no answer, and no login could tell yet which password is valid
+	ReasonUnconfirmed         Reason = "rotation_unconfirmed"   // a password change was sent some seconds ago, and its outcome is not known yet
 	ReasonRotationStopped     Reason = "rotation_stopped"       // the login works, but the engine stopped rotating after many failures
 	ReasonStandby             Reason = "standby_trouble"        // the login works, but not that of the standby account
 	ReasonConfiguration       Reason = "configuration_trouble"  // the login works, but the entry breaks a newer rule, the signer does not allow the standby account, or the directory's own password expires
@@ -154,6 +159,7 @@ func passwordReasons() []reasonRow {
 		{ReasonPastExpiry, StateExpiring, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("The login still works, although by its age the password expired on %s, and Oracle may replace it any day. %sSet a new one for %s in Fusion now, then write it to %s, or correct password_set_time or the policy's password_max_age.", clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot))
 		}},
+		{ReasonPastMaxAge, StateExpiring, SeverityWarning, messageInput.pastMaxAgeText},
 		{ReasonRefusedPastAge, StateExpired, SeverityCritical, func(t messageInput) string {
 			return fmt.Sprintf("Oracle refused the login on %s, and by its age the password expired on %s. %sSet a new one for %s in Fusion, then write it to %s. If the stored one is right again, write reconcile/%s action=release.%s", refusedOn(t.Snapshot, t.record), clock.Stamp(t.verdict.Expiry), rotateAdvice(t.Snapshot), t.Integration.Username, passwordPath(t.Snapshot), reconcileArgs(t.Snapshot), holdText(t.Snapshot, t.now))
 		}},
@@ -161,16 +167,17 @@ func passwordReasons() []reasonRow {
 			return fmt.Sprintf("Oracle refused the login on %s and gave no reason. The password may be wrong, the account %s may be locked, expired or disabled, or a sign-on policy may ask for a second factor (MFA).%s Look at the account in Fusion's Security Console. If you only had to unlock the account, write reconcile/%s action=release (%s). %sIf you know it, write the right password to %s.%s", refusedOn(t.Snapshot, t.record), t.Integration.Username, signOnText(t.Snapshot), reconcileArgs(t.Snapshot), lagText, rotateAdvice(t.Snapshot), passwordPath(t.Snapshot), holdText(t.Snapshot, t.now))
 		}},
 		{ReasonModuleForbidden, StateLimited, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but the user has no privilege for %s: grant %s a role that has it, such as Financial Integration Specialist.", modulesIn(t.record, oracle.NoPrivilege), t.Integration.Username)
+			return fmt.Sprintf("The login works, but %s has no privilege for %s.", t.Integration.Username, MissingPrivileges(t.record.Modules))
 		}},
 		{ReasonAllModulesForbidden, StateLimited, SeverityCritical, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but every selected module answers 403: grant %s its roles. If location-based access is on, add Vault's outgoing address in Fusion.", t.Integration.Username)
+			return fmt.Sprintf("The login works, but every selected module answers 403. %s has no privilege for %s. %s.",
+				t.Integration.Username, MissingPrivileges(t.record.Modules), LocationAdvice)
 		}},
 		{ReasonModuleMissing, StateLimited, SeverityWarning, func(t messageInput) string {
 			return fmt.Sprintf("The login works, but this pod has no REST resource for %s: deselect the module, or set probes to a resource that the pod has.", modulesIn(t.record, oracle.Missing))
 		}},
 		{ReasonModuleError, StateLimited, SeverityWarning, func(t messageInput) string {
-			return fmt.Sprintf("The login works, but %s gave no usable answer. The next check tries again.", modulesIn(t.record, oracle.ModuleInError))
+			return fmt.Sprintf("The login works, but %s.", ModuleErrors(t.record.Modules))
 		}},
 		{ReasonNoOracleAPI, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonHostNotAllowed, StateUnreachable, SeverityWarning, plain("The mount's allowed_hosts no longer allows this host, so the engine sends nothing to it: correct allowed_hosts in config, or server_url.")},
@@ -183,6 +190,9 @@ func passwordReasons() []reasonRow {
 		{ReasonThrottled, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonUnavailable, StateUnreachable, SeverityCritical, messageInput.notAsked},
 		{ReasonUnexpected, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonFirewall, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonBlocked, StateUnreachable, SeverityCritical, messageInput.notAsked},
+		{ReasonStorageFailing, StateUnchecked, SeverityWarning, plain(storageText)},
 		{ReasonPaused, StatePaused, SeverityOK, func(t messageInput) string {
 			return fmt.Sprintf("Paused until %s: %s. To end the pause, patch paused_until to null.", clock.Stamp(t.Integration.PausedUntil), t.Integration.PauseReason)
 		}},
@@ -201,6 +211,7 @@ func passwordReasons() []reasonRow {
 		{ReasonUnresolved, StateUnresolved, SeverityCritical, messageInput.rotationMessage},
 		{ReasonUnverified, StateUnverified, SeverityWarning, messageInput.rotationMessage},
 		{ReasonUnsettled, StateUnverified, SeverityCritical, messageInput.rotationMessage},
+		{ReasonUnconfirmed, StateUnverified, SeverityWarning, messageInput.rotationMessage},
 		{ReasonRotationStopped, StateOK, SeverityWarning, messageInput.rotationMessage},
 		{ReasonStandby, StateOK, SeverityWarning, messageInput.rotationMessage},
 		{ReasonConfiguration, StateOK, SeverityWarning, func(t messageInput) string { return strings.Join(t.ConfigurationWarnings(t.now), " ") }},
@@ -213,6 +224,9 @@ func passwordReasons() []reasonRow {
 func plain(text string) func(messageInput) string { return func(messageInput) string { return text } }
 
 func (t messageInput) observedMessage() string {
+	if t.byToken {
+		return t.blockedUserText()
+	}
 	return observedText(t.Snapshot, t.record, t.verdict.Reason, t.now)
 }
 
@@ -263,6 +277,10 @@ func reasonOf(o oracle.Outcome) Reason {
 		return ReasonUnavailable
 	case oracle.NotFound:
 		return ReasonNoOracleAPI
+	case oracle.Firewall:
+		return ReasonFirewall
+	case oracle.Blocked:
+		return ReasonBlocked
 	case oracle.HostNotAllowed:
 		return ReasonHostNotAllowed
 	case oracle.UnexpectedContent, oracle.OK, oracle.NoRows, oracle.Refused, oracle.Forbidden:

@@ -40,6 +40,18 @@ func tokenReasons() []reasonRow {
 	}
 }
 
+// blockedUserText returns the message for a user of tokens whom the directory shows as locked or inactive.
+func (t messageInput) blockedUserText() string {
+	status, observed, _ := t.UserStatus()
+	problem := "not active"
+	if t.verdict.Reason == ReasonLocked {
+		problem = "locked" + lockText(t.Snapshot, status)
+	}
+	return fmt.Sprintf("The directory %s reported on %s that %s is %s. The identity domain may refuse new tokens for such a user. "+
+		"Activate or unlock the user in Fusion's Security Console, then write check/%s.",
+		t.Integration.Directory, clock.Stamp(observed), t.Integration.Username, problem, t.Integration.Name)
+}
+
 // signerText returns a message that points to the signer's status, because the problem affects every integration with that signer.
 func (t messageInput) signerText() string {
 	return fmt.Sprintf("The signer %s gets no tokens: read signers/%s for the next step. All integrations with this signer have the same problem.", t.Token.Name, t.Token.Name)

@@ -3,6 +3,7 @@ package account
 import (
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
@@ -26,6 +27,7 @@ type Integration struct {
 	Directory, DirectoryID string
 	NotServed              error // why the directory's settings no longer allow this user, or nil
 	DirectoryKind          oracle.DirectoryKind
+	DirectoryState         DirectoryState // the directory's last known state
 	PausedUntil            time.Time
 	PauseReason            string
 	Disabled               bool // applications get neither passwords nor tokens
@@ -40,6 +42,7 @@ type RotationStatus struct {
 	Phase     Phase
 	Served    bool // applications read a new password that is not verified yet
 	Deadline  time.Time
+	Sends     int // the number of requests sent to set the new password
 	Begun     time.Time
 	Refusals  int
 	RefusedAt time.Time
@@ -67,6 +70,21 @@ func (r RotationStatus) progress() Progress {
 
 // Open reports whether a rotation may have replaced the stored password, in which case checks must not log in with it.
 func (r RotationStatus) Open() bool { return r.progress().open() }
+
+// confirmTime is how long the outcome of a password change may be unknown before the status warns. It covers RotationNotice and the
+// wait before the login that verifies the first rotation.
+const confirmTime = 8 * time.Second
+
+// unconfirmedFrom returns when the status starts to warn that applications may read a replaced password, or zero if it does not.
+func (r RotationStatus) unconfirmedFrom() time.Time {
+	switch {
+	case r.Phase != PhaseSent || r.Pair:
+		return time.Time{}
+	case r.Sends > 1:
+		return r.Begun
+	}
+	return clock.Later(r.Begun, r.Deadline.Add(-SetTime)).Add(confirmTime)
+}
 
 // Subject returns the key that links a login's result to the stored password.
 func (i Integration) Subject() Subject {
@@ -130,6 +148,8 @@ type Record struct {
 	ForeignFailures *int `json:"foreign_failures,omitempty"`
 	// DirectorySilent is set if the integration's directory did not answer at the last check.
 	DirectorySilent bool `json:"directory_silent,omitempty"`
+	// Interrupted is set if checks have paused for longer than maxCheckGap since the last accepted login.
+	Interrupted bool `json:"interrupted,omitempty"`
 
 	// Failures counts consecutive checks without a usable answer. Cause is the reason for the last one.
 	Failures    int       `json:"failures,omitempty"`

@@ -36,7 +36,7 @@ func (l Ledger) VerifiedBy(fingerprint Fingerprint, rotated bool, now time.Time)
 	if extra := len(l.Replaced) - maxReplaced; extra > 0 {
 		l.Replaced = slices.Delete(l.Replaced, maxReplaced/2, maxReplaced/2+extra)
 	}
-	l.LoggedIn = fingerprint
+	l.LoggedIn, l.LoggedInSet = fingerprint, time.Time{}
 	return l
 }
 

@@ -11,7 +11,7 @@ import (
 func StateAt(s Snapshot, now time.Time) (ReportedState, Verdict) {
 	reported := walk(s, now, func(ReportedState, time.Time) {})
 	verdict := judge(s, now)
-	return reported.moved(verdict, s.factsModified(now)), verdict
+	return reported.moved(verdict, s.factsModified(now)), verdict.withStorage(s)
 }
 
 // factsModified returns when the settings or ledgers last changed, capped at now.

@@ -1,6 +1,7 @@
 package account
 
 import (
+	"fmt"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -12,41 +13,81 @@ type Rules struct {
 	MaxAge        time.Duration // zero if the password never expires
 	Warning       time.Duration
 	LockAfter     *int // the directory's lock threshold; nil if unknown, 0 if it never locks
-	FromDirectory bool // MaxAge or Warning comes from the directory, not the policy
+	FromDirectory bool // MaxAge comes from the directory, not the policy
+	Unenforced    bool // the identity domain sets no expiry, so the password keeps working after MaxAge
 }
 
-// Rules returns the rules in force. The directory's values override the policy's.
+// Rules returns the rules in force. The directory's maximum age overrides the policy's, and the longer warning period counts.
 func (s Snapshot) Rules() Rules {
-	rules := Rules{MaxAge: s.Policy.PasswordMaxAge, Warning: s.Policy.ExpiryWarning}
 	status, _, _ := s.UserStatus()
+	rules := Rules{MaxAge: s.Policy.PasswordMaxAge, LockAfter: status.Rules.LockAfter, Unenforced: s.outlivesMaxAge()}
 	if age := status.Rules.MaxAge; age != nil {
 		rules.MaxAge, rules.FromDirectory = *age, true
 	}
 	if status.CannotExpire == oracle.Yes {
 		rules.MaxAge, rules.FromDirectory = 0, true
 	}
+	rules.Warning = withinLife(s.Policy.ExpiryWarning, rules.MaxAge)
 	if warning := status.Rules.Warning; warning != nil {
-		rules.Warning, rules.FromDirectory = *warning, true
-	}
-	if rules.MaxAge > 0 && rules.Warning >= rules.MaxAge { // the password's life is shorter than the policy assumes
-		rules.Warning = rules.MaxAge / 2
-	}
-	if limit := status.Rules.LockAfter; limit != nil {
-		rules.LockAfter = limit
+		rules.Warning = max(rules.Warning, withinLife(*warning, rules.MaxAge))
 	}
 	return rules
 }
 
+// withinLife returns a warning period, or half of the password's life if the period would cover all of it.
+func withinLife(warning, life time.Duration) time.Duration {
+	if life > 0 && warning >= life {
+		return life / 2
+	}
+	return warning
+}
+
+// outlivesMaxAge reports whether the identity domain's policy was read and sets no expiry, and the domain shows none.
+func (s Snapshot) outlivesMaxAge() bool {
+	status, _, _ := s.UserStatus()
+	return status.Rules != oracle.Rules{} && status.Rules.MaxAge == nil && status.Expired != oracle.Yes
+}
+
+// PolicyWarning returns a warning if the identity domain knows the user but its password policy could not be read, or "".
+func (s Snapshot) PolicyWarning() string {
+	status, _, _ := s.UserStatus()
+	if s.Integration.DirectoryKind != oracle.IdentityDomain || s.Integration.NoPassword || status.Found != oracle.Yes {
+		return ""
+	}
+	const unread = "the identity domain's password policy could not be read, so the expiry is assumed from "
+	advice := fmt.Sprintf("let the client of directories/%s read PasswordPolicies, for example with the app role %s", s.Integration.Directory, policyRole)
+	switch {
+	case status.Rules == oracle.Rules{}:
+		return unread + "password_max_age: " + advice + ", or set password_max_age in the policy to Oracle's value"
+	case s.Ledger.Observation.RulesKept:
+		return unread + "the rules that were last read: " + advice
+	}
+	return ""
+}
+
+// policyRole is an app role that may read an identity domain's password policies.
+const policyRole = "Security Administrator"
+
 // PasswordSet returns when the stored password was set in Oracle. It returns the directory's date if that date is known to refer to the
-// stored password, and the integration's date otherwise.
+// stored password, also while the directory does not answer, and the integration's date otherwise.
 func (s Snapshot) PasswordSet() (at time.Time, byDirectory bool) {
-	status, fresh := s.Ledger.Evidence()
-	observation := s.Ledger.Observation
-	if !fresh || status.PasswordSet.IsZero() || observation.IntegrationID != s.Integration.ID ||
-		observation.CredentialVersion != s.Integration.CredentialVersion || s.setElsewhere() {
+	status, _, found := s.UserStatus()
+	if !found || status.PasswordSet.IsZero() || s.Ledger.Observation.IntegrationID != s.Integration.ID || s.setElsewhere() {
+		return s.Integration.PasswordSet, false
+	}
+	_, fresh := s.Ledger.Evidence()
+	current := fresh && s.Ledger.Observation.CredentialVersion == s.Integration.CredentialVersion
+	if !current && !s.showsVerifiedDate() {
 		return s.Integration.PasswordSet, false
 	}
 	return status.PasswordSet, true
+}
+
+// showsVerifiedDate reports whether the directory's last date is that of a password that logged in and was not written or rotated since.
+func (s Snapshot) showsVerifiedDate() bool {
+	observation := s.Ledger.Observation
+	return s.Integration.Rotation.LoggedIn && observation.Status.PasswordSet.Equal(s.Ledger.LoggedInSet) &&
+		!observation.Observed.Before(s.Integration.BecameCurrent)
 }
 
 // setElsewhere reports whether someone else seems to have changed the password: Oracle refuses the stored password, and the directory shows
@@ -56,6 +97,9 @@ func (s Snapshot) setElsewhere() bool {
 	r := s.Current()
 	if !found || r.Login != LoginRefused || status.PasswordSet.IsZero() {
 		return false
+	}
+	if !r.LastSuccess.IsZero() && s.Ledger.dateChanged(status) {
+		return true
 	}
 	known := clock.Later(r.LastSuccess, s.Integration.BecameCurrent)
 	return status.PasswordSet.After(known.Add(clock.MaxStep))

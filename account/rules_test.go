@@ -23,13 +23,16 @@ func TestRules(t *testing.T) {
 		"nothing shown":                        {oracle.Rules{}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
 		"an age":                               {oracle.Rules{MaxAge: days(30)}, oracle.No, 30, 14, nil, 30, 16, true},
 		"a life shorter than the policy warns": {oracle.Rules{MaxAge: days(10)}, oracle.No, 10, 5, nil, 10, 5, true},
-		"a warning":                            {oracle.Rules{Warning: days(7)}, oracle.NotKnown, 90, 7, nil, 90, 83, true},
-		"no warning":                           {oracle.Rules{Warning: days(0)}, oracle.NotKnown, 90, 0, nil, 90, 90, true},
+		"a shorter warning":                    {oracle.Rules{Warning: days(7)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
+		"a longer warning":                     {oracle.Rules{Warning: days(30)}, oracle.NotKnown, 90, 30, nil, 90, 60, false},
+		"a warning longer than the life":       {oracle.Rules{MaxAge: days(40), Warning: days(50)}, oracle.No, 40, 20, nil, 40, 20, true},
+		"a policy without rules":               {oracle.Rules{Empty: true}, oracle.No, 90, 14, nil, 90, 76, false},
+		"no warning":                           {oracle.Rules{Warning: days(0)}, oracle.NotKnown, 90, 14, nil, 90, 76, false},
 		"never expires":                        {oracle.Rules{MaxAge: days(0)}, oracle.NotKnown, 0, 14, nil, 0, 0, true},
 		"this one cannot":                      {oracle.Rules{MaxAge: days(30)}, oracle.Yes, 0, 14, nil, 0, 0, true},
 		"a threshold":                          {oracle.Rules{LockAfter: new(3)}, oracle.NotKnown, 90, 14, new(3), 90, 76, false},
 		"never locks":                          {oracle.Rules{LockAfter: new(0)}, oracle.NotKnown, 90, 14, new(0), 90, 76, false},
-		"everything is shown":                  {oracle.Rules{MaxAge: days(60), Warning: days(10), LockAfter: new(5)}, oracle.No, 60, 10, new(5), 60, 50, true},
+		"everything is shown":                  {oracle.Rules{MaxAge: days(60), Warning: days(10), LockAfter: new(5)}, oracle.No, 60, 14, new(5), 60, 46, true},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()

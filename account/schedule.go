@@ -317,8 +317,3 @@ func slotUpTo(schedule cron.Schedule, at time.Time) time.Time {
 	})
 	return from.Add(time.Duration(past) * time.Second)
 }
-
-// CredentialTTL returns how long readers may cache a credential: until its next rotation, within the TTL limits.
-func CredentialTTL(next, now time.Time) time.Duration {
-	return min(max(next.Sub(now), MinCredentialTTL), MaxCredentialTTL)
-}

@@ -249,10 +249,10 @@ const signerHealthInterval = time.Hour
 func (h SignerHealth) After(refusal oracle.Refusal, answer oracle.Answer, now time.Time) (next SignerHealth, worth bool) {
 	next = h
 	next.Throttled, next.NeedsUser, next.NextTrial = answer.Outcome == oracle.Throttled, false, time.Time{}
-	next.State, next.Refusal, next.Detail = SignerOK, refusal, ""
+	next.Refusal = refusal
 	switch {
 	case answer.Outcome == oracle.OK:
-		next.LastSuccess = now
+		next.State, next.Detail, next.LastSuccess = SignerOK, "", now
 	case refusal != oracle.NotRefused:
 		next.State, next.Detail = SignerRefused, AnswerText(answer)
 	default:

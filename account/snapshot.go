@@ -23,6 +23,7 @@ type Snapshot struct {
 	PasswordsEnd   time.Time // the mount's password_end_date, or zero
 
 	Violations        []string // a message, with advice, for each validation rule that the stored entry breaks
+	StorageFailing    bool     // the last attempt to write to storage, or to store this integration's results, failed
 	Usage             Usage
 	DirectoryPassword PasswordAge // the age of a fusion directory's own password
 	// PodLogin is when any integration last logged in to this pod by password.

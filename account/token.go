@@ -90,7 +90,7 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 		r.Login, r.Modules, r.Failures, r.Cause, r.CauseDetail = LoginRefused, nil, 0, "", ""
 	default:
 		r.Failures++
-		r.Cause, r.CauseDetail = causeOf(f, selected), AnswerText(f.Cause)
+		r.Cause, r.CauseDetail = causeOf(f, selected), CauseText(f)
 	}
 	return r
 }
@@ -105,6 +105,20 @@ func TokenHeld(s Snapshot) Record {
 			r.Login = LoginRefused
 		}
 	}
+	return r
+}
+
+// TokenDenied returns the record after the identity domain refused a token to a reader, with a check due at once.
+func TokenDenied(s Snapshot, refusal oracle.Refusal, answer oracle.Answer, now time.Time) Record {
+	r := TokenChecked(s, oracle.Findings{Cause: answer}, refusal, false, now)
+	r.AtDomain, r.RetryAt = true, now
+	return r
+}
+
+// TokenIssued returns the record after the identity domain issued a token to a reader again, with a check due at once.
+func TokenIssued(s Snapshot, now time.Time) Record {
+	r := TokenHeld(s)
+	r.RetryAt = now
 	return r
 }
 

@@ -7,8 +7,9 @@ import (
 
 // TokenVerdict returns the verdict for token access, which uses the same states as password access.
 func TokenVerdict(s Snapshot, now time.Time) Verdict {
+	s.Ledger = s.Ledger.at(s.Policy, now)
 	v := judgeToken(s, now).classified()
-	v.Message = v.Reason.row().text(messageInput{s, s.TokenRecord(), v, now, true})
+	v.Message = failedCheckText(s, s.TokenRecord(), v) + v.Reason.row().text(messageInput{s, s.TokenRecord(), v, now, true})
 	return v
 }
 
@@ -20,6 +21,7 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 	r, signer := s.TokenRecord(), s.Token.Signer
 	ends := signer.CertificateEnds()
 	verdict := Verdict{Confidence: Confirmed, Expiry: ends, byToken: true}
+	observed, _ := observedProblem(s, r, now)
 	switch {
 	case s.Integration.Disabled:
 		verdict.Reason = ReasonDisabled
@@ -27,6 +29,8 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 		verdict.Reason = ReasonSignerDisabled
 	case s.Token.NotServed != nil:
 		verdict.Reason = ReasonNotSigned
+	case observed.Reason == ReasonLocked || observed.Reason == ReasonInactive:
+		verdict.Reason = observed.Reason
 	case !ends.IsZero() && !now.Before(ends):
 		verdict.Reason = ReasonCertificateExpired
 	case signer.State() == SignerRefused || ends.IsZero(),
@@ -38,7 +42,7 @@ func judgeToken(s Snapshot, now time.Time) Verdict {
 		verdict.Reason = ReasonTokenDenied
 	case !s.HostAllowed:
 		verdict.Reason = ReasonHostNotAllowed
-	case r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Failures >= s.Policy.FailureThreshold):
+	case r.unreachable(s.Policy):
 		verdict.Reason = r.Cause
 	default:
 		verdict = tokenWorks(s, r, now, verdict)

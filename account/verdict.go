@@ -26,7 +26,7 @@ type rule func(s Snapshot, r Record, now time.Time) (Verdict, bool)
 
 // Judge returns the verdict for an integration. Status, reports, events and the sweep all rely on it.
 func Judge(s Snapshot, now time.Time) Verdict {
-	verdict, record := judge(s, now), s.Current()
+	verdict, record := judge(s, now).withStorage(s), s.Current()
 	if verdict.byToken {
 		record = s.TokenRecord()
 	}
@@ -56,9 +56,26 @@ func judge(s Snapshot, now time.Time) Verdict {
 	if now.Before(s.Integration.PausedUntil) && (v.Severity != SeverityCritical || v.State == StateUnreachable && v.Reason != ReasonSigner) {
 		v = Verdict{Reason: ReasonPaused, Confidence: v.Confidence}.classified()
 	}
+	if from := s.Integration.Rotation.unconfirmedFrom(); !from.IsZero() && !now.Before(from) && v.belowWarning() {
+		v = Verdict{Reason: ReasonUnconfirmed, Confidence: NoConfidence}.classified()
+	}
 	v.Expiry = expiry
 	v.ChangesAt = changesAt(s, v, now)
 	return v
+}
+
+func (v Verdict) belowWarning() bool {
+	return v.Severity == SeverityOK || v.Severity == SeverityUnknown
+}
+
+// withStorage turns a verdict into a warning while results cannot be stored. That is no part of judge, because the history of a
+// mount with this problem cannot be written either.
+func (v Verdict) withStorage(s Snapshot) Verdict {
+	if !s.StorageFailing || !v.belowWarning() {
+		return v
+	}
+	v.Reason, v.Confidence = ReasonStorageFailing, NoConfidence
+	return v.classified()
 }
 
 // judgePassword returns the verdict of an integration that has a password.
@@ -205,7 +222,7 @@ func loginRefused(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	case fresh && blamesPassword(status):
 		refused.Reason, refused.Confidence = ReasonWrongPassword, Inferred
 	case fresh && status.Expired == oracle.No && !s.Ledger.Observation.Observed.Before(expiry): // the directory rules out expiry
-	case !expiry.IsZero() && !now.Before(expiry):
+	case !expiry.IsZero() && !now.Before(expiry) && !s.outlivesMaxAge():
 		refused.Reason, refused.Confidence = ReasonRefusedPastAge, Inferred
 	}
 	return refused, true
@@ -227,12 +244,17 @@ func couldNotAsk(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 		unreachable.Reason = ReasonLoginUnanswered
 	case r.Cause == ReasonHostNotAllowed: // the host is allowed again, so wait for the next check
 		return Verdict{}, false
-	case r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Failures >= s.Policy.FailureThreshold):
+	case r.unreachable(s.Policy):
 		unreachable.Reason = r.Cause
 	default:
 		return Verdict{}, false
 	}
 	return unreachable, true
+}
+
+// unreachable reports whether failure_threshold checks got no usable answer, or one did for a cause that a retry does not fix.
+func (r Record) unreachable(p Policy) bool {
+	return r.Failures > 0 && (r.Cause == ReasonNoOracleAPI || r.Cause == ReasonBlocked || r.Failures >= p.FailureThreshold)
 }
 
 func moduleWithheld(s Snapshot, r Record, _ time.Time) (Verdict, bool) {
@@ -264,11 +286,15 @@ func nearExpiry(s Snapshot, r Record, now time.Time) (Verdict, bool) {
 	if now.Before(expiry) {
 		return Verdict{Reason: ReasonExpiring, Confidence: Inferred}, true
 	}
+	if s.outlivesMaxAge() {
+		return Verdict{Reason: ReasonPastMaxAge, Confidence: Inferred}, true
+	}
 	return Verdict{Reason: ReasonPastExpiry, Confidence: Inferred}, true
 }
 
+// loggedIn is the only rule that yields the state ok. It needs an accepted login, and a collection from each module.
 func loggedIn(_ Snapshot, r Record, _ time.Time) (Verdict, bool) {
-	if r.Login != LoginAccepted || len(r.Modules) == 0 {
+	if r.Login != LoginAccepted || len(r.Modules) == 0 || len(accessibleModules(r.Modules)) < len(r.Modules) {
 		return Verdict{}, false
 	}
 	verdict := Verdict{Reason: ReasonLoggedIn, Confidence: Confirmed}
@@ -295,6 +321,7 @@ func changesAt(s Snapshot, v Verdict, now time.Time) time.Time {
 	if s.Standby != nil {
 		instants = append(instants, changesAt(*s.Standby, Verdict{}, now))
 	}
+	instants = append(instants, s.Integration.Rotation.unconfirmedFrom())
 	instants = append(instants, s.tokenChangesAt()...)
 	if s.Access() == AccessBoth && v.Severity != SeverityOK {
 		instants = append(instants, s.Usage.Password.Add(UsageWindow), s.Usage.Token.Add(UsageWindow))

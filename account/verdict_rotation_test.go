@@ -84,7 +84,10 @@ var rotationVerdicts = map[string]verdictRow{
 		account.Day, "unverified", "critical", "rotation_unsettled", "inferred",
 	},
 	"a prepared rotation is nobody's trouble": {[]accounttest.Change{inPhase(account.PhasePrepared)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"a sent one neither":                      {[]accounttest.Change{inPhase(account.PhaseSent)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"sent under eight seconds ago":            {[]accounttest.Change{inPhase(account.PhaseSent)}, time.Hour + 8*time.Second - 1, "ok", "ok", "logged_in", "confirmed"},
+	"sent eight seconds ago": {
+		[]accounttest.Change{inPhase(account.PhaseSent)}, time.Hour + 8*time.Second, "unverified", "warning", "rotation_unconfirmed", "none",
+	},
 
 	"no rotation is tried any more": {
 		[]accounttest.Change{rotatesMonthly, afterTenFailures}, account.Day, "ok", "warning", "rotation_stopped", "confirmed",

@@ -64,6 +64,12 @@ var verdicts = map[string]verdictRow{
 	"throttled":                                   {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "critical", "throttled", "confirmed"},
 	"unavailable":                                 {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)}, account.Day, "unreachable", "critical", "unavailable", "confirmed"},
 	"html":                                        {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)}, account.Day, "unreachable", "critical", "unexpected_content", "confirmed"},
+	"one firewall block":                          {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"three firewall blocks":                       {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonFirewall)}, account.Day, "unreachable", "critical", "blocked_by_firewall", "confirmed"},
+	"one 403 that is not Fusion's":                {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonBlocked)}, account.Day, "unreachable", "critical", "request_forbidden", "confirmed"},
+	"storage fails":                               {[]accounttest.Change{withFailingStorage}, account.Day, "unchecked", "warning", "storage_failing", "none"},
+	"storage fails, never verified":               {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginNever)}, account.Day, "unchecked", "warning", "storage_failing", "none"},
+	"storage fails, refused":                      {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
 	"a pod without the API is one at once":        {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, account.Day, "unreachable", "critical", "no_oracle_api", "confirmed"},
 	"a refused password stays refused while down": {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
 	"the host is not allowed any more": {
@@ -243,6 +249,22 @@ func agesIn(d time.Duration) oracle.UserStatus {
 	return accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = &d })
 }
 
+// warnsFor is a directory whose passwords live 30 days, and that warns for the given number of days.
+func warnsFor(days time.Duration) accounttest.Change {
+	view := agesIn(30 * account.Day)
+	view.Rules.Warning = new(days * account.Day)
+	return accounttest.WithView(view)
+}
+
+// withoutPolicy is a directory that shows a healthy user, but no password policy.
+func withoutPolicy(s *account.Snapshot) {
+	view := accounttest.Counted(0)
+	view.Rules = oracle.Rules{}
+	accounttest.WithView(view)(s)
+}
+
+func withFailingStorage(s *account.Snapshot) { s.StorageFailing = true }
+
 // withAcceptance is an integration with an accepted login since the view.
 func withAcceptance(s *account.Snapshot) { s.Ledger = s.Ledger.Accepted() }
 
@@ -305,8 +327,8 @@ var directoryVerdicts = map[string]verdictRow{
 	},
 	"the directory does not count":             {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed"},
 	"the directory counted no refusal":         {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed"},
-	"refused past its age, not expired":        {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0)), seenAt(90 * account.Day)}, 90 * account.Day, "rejected", "critical", "login_refused", "confirmed"},
-	"refused past its age, not expired before": {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
+	"refused past its age, not expired":        {[]accounttest.Change{withRefusals(1), withoutPolicy, seenAt(90 * account.Day)}, 90 * account.Day, "rejected", "critical", "login_refused", "confirmed"},
+	"refused past its age, not expired before": {[]accounttest.Change{withRefusals(1), withoutPolicy}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
 	"refused past its age, which the directory does not know": {
 		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred",
 	},
@@ -349,8 +371,12 @@ var directoryVerdicts = map[string]verdictRow{
 	"its passwords age slower":            {[]accounttest.Change{accounttest.WithView(agesIn(120 * account.Day))}, 91 * account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"its passwords never expire":          {[]accounttest.Change{accounttest.WithView(agesIn(0))}, 5000 * account.Day, "ok", "ok", "logged_in", "confirmed"},
 	"this user's password cannot expire":  {[]accounttest.Change{accounttest.WithView(accounttest.With(agesIn(30*account.Day), func(v *oracle.UserStatus) { v.CannotExpire = oracle.Yes }))}, 5000 * account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"its warning is shorter":              {[]accounttest.Change{accounttest.WithView(accounttest.With(agesIn(30*account.Day), func(v *oracle.UserStatus) { v.Rules.Warning = new(2 * account.Day) }))}, 27 * account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"its warning has begun":               {[]accounttest.Change{accounttest.WithView(accounttest.With(agesIn(30*account.Day), func(v *oracle.UserStatus) { v.Rules.Warning = new(2 * account.Day) }))}, 28 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"its warning is shorter":              {[]accounttest.Change{warnsFor(2)}, 16 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"its warning is longer":               {[]accounttest.Change{warnsFor(20)}, 10 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"before both warnings":                {[]accounttest.Change{warnsFor(20)}, 10*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
+	"it sets no expiry":                   {[]accounttest.Change{accounttest.WithView(accounttest.Counted(0))}, 90 * account.Day, "expiring", "warning", "password_past_max_age", "inferred"},
+	"its policy is unreadable":            {[]accounttest.Change{withoutPolicy}, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
+	"it sets no expiry, and refused":      {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(0))}, 90 * account.Day, "rejected", "critical", "login_refused", "confirmed"},
 	"it knows an older date of setting":   {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day))}, accounttest.Shortly, "expiring", "warning", "password_expiring", "inferred"},
 	"refused past the age it knows":       {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.With(agesIn(account.Day), func(v *oracle.UserStatus) { v.Expired = oracle.NotKnown }))}, account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
 	"its date is of the password before":  {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), func(s *account.Snapshot) { s.Integration.CredentialVersion = 2 }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},

@@ -271,22 +271,3 @@ func TestRotationGap(t *testing.T) {
 		}
 	}
 }
-
-func TestCredentialTTL(t *testing.T) {
-	t.Parallel()
-	for name, test := range map[string]struct{ next, want time.Duration }{
-		"long missed":                    {-account.Day, time.Minute},
-		"now":                            {0, time.Minute},
-		"in a second":                    {time.Second, time.Minute},
-		"in a minute":                    {time.Minute, time.Minute},
-		"in a bit more than a minute":    {time.Minute + 1, time.Minute + 1},
-		"in a bit less than an hour":     {time.Hour - 1, time.Hour - 1},
-		"in an hour":                     {time.Hour, time.Hour},
-		"tomorrow":                       {account.Day, time.Hour},
-		"in the longest period there is": {account.MaxPeriod, time.Hour},
-	} {
-		if got := account.CredentialTTL(accounttest.Start.Add(test.next), accounttest.Start); got != test.want {
-			t.Errorf("%s: %v, want %v", name, got, test.want)
-		}
-	}
-}

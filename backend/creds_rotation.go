@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
@@ -12,27 +13,17 @@ import (
 // recognize that a secret without a lease rotates. The fields are integers, because those tools fail if ttl is a string.
 func rotationSchema() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
-		"rotation_period": {Type: framework.TypeInt64, Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password. Absent if the engine cannot rotate it."},
-		"ttl": {Type: framework.TypeInt64, Description: "Seconds until the application should read again: the time to the next scheduled rotation, within 60 to 3600. Without a schedule it is 60, because somebody may rotate at any time. " +
-			"Absent if the engine cannot rotate the password. No other field changes between two rotations."},
+		"rotation_period": {Type: framework.TypeInt64, Description: "Seconds between two scheduled rotations, or without a schedule the maximum age of a password."},
+		"ttl": {Type: framework.TypeInt64, Description: "Seconds until the application should read again: the time to the next scheduled rotation, at most 3600. " +
+			"For a single account it is 1 for up to two minutes while a rotation is due or running. For a pair it is at least 60. " +
+			"Without a schedule it is 60, because somebody may change the password at any time. No other field changes with time."},
 	}
 }
 
-// rotationFields returns ttl and rotation_period, which tell an application when to read its credential again. It returns both fields even
-// if no rotation is scheduled. Otherwise Vault Secrets Operator would stop polling, and would miss a manual rotation. The period is
-// computed from the time of the last rotation, so it stays constant between rotations, even while automated rotation is disabled.
-func rotationFields(p account.Policy, b account.RotationBasis, now time.Time) map[string]any {
-	ttl := account.MinCredentialTTL
-	if next := p.NextRotation(b, now); !next.IsZero() {
-		ttl = account.CredentialTTL(next, now)
-	}
+// rotationPeriod returns the field rotation_period in seconds. It is positive even if no rotation is scheduled. Otherwise Vault Secrets
+// Operator would stop polling, and would miss a later rotation. The period is computed from the time of the last rotation, so it stays
+// constant between rotations, even while automated rotation is disabled.
+func rotationPeriod(p account.Policy, last time.Time) int64 {
 	p.DisableAutomatedRotation = false
-	gap := seconds(p.RotationGap(b.Last))
-	if gap == 0 {
-		gap = seconds(p.PasswordMaxAge)
-	}
-	if gap == 0 {
-		gap = seconds(account.MaxPeriod)
-	}
-	return map[string]any{"rotation_period": gap, "ttl": seconds(ttl)}
+	return cmp.Or(seconds(p.RotationGap(last)), seconds(p.PasswordMaxAge), seconds(account.MaxPeriod))
 }

@@ -84,7 +84,7 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	}
 	if !verdict.Expiry.IsZero() && !snapshot.Integration.NoPassword {
 		answer.Data["password_expiry_time"] = clock.Stamp(verdict.Expiry)
-		if !now.Before(verdict.Expiry) {
+		if !now.Before(verdict.Expiry) && verdict.Reason != account.ReasonPastMaxAge {
 			m.Warnings = append(m.Warnings, "the password has expired by its age: set a new one in Fusion, or correct password_set_time or the policy's password_max_age")
 		}
 	}
@@ -96,6 +96,9 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 	}
 	aboutRotation := slices.ContainsFunc([]string{"auto_rotate", "policy", "directory", "self_managed"}, req.fields.has)
 	if warning := snapshot.ScheduleWarning(now); warning != "" && (aboutRotation || !m.Entry.NoAutoRotate) {
+		m.Warnings = append(m.Warnings, warning)
+	}
+	if warning := snapshot.PolicyWarning(); warning != "" {
 		m.Warnings = append(m.Warnings, warning)
 	}
 	for _, warning := range snapshot.ConfigurationWarnings(now) {

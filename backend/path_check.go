@@ -60,6 +60,7 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	if snapshot, found := b.cache.Snapshot(req.name); found && snapshot.Integration.Rotation.Open() && snapshot.Standby == nil {
 		return b.resumeNow(ctx, req, options)
 	}
+	began := time.Now()
 	decision, err := b.engine.CheckBoth(ctx, req.name, options)
 	if err != nil {
 		return nil, err
@@ -70,11 +71,17 @@ func (b *backend) checkNow(ctx context.Context, req request, options rotation.Ch
 	}
 	snapshot, _ := b.cache.Snapshot(req.name)
 	if decision.Denial != account.Allowed {
-		answer.AddWarning("no login was sent: " + account.Denied(decision))
-	} else if why := account.NoResultWarning(snapshot, time.Now()); why != "" {
-		answer.AddWarning(why)
+		markNoResult(answer, "no login was sent: "+account.Denied(decision))
+	} else if why := account.NoResult(snapshot, options.Side, began); why != "" {
+		markNoResult(answer, why)
 	}
 	return answer, nil
+}
+
+// markNoResult tells people and programs that a requested check left the status as it was.
+func markNoResult(answer *logical.Response, why string) {
+	answer.Data["no_result"] = true
+	answer.AddWarning(why)
 }
 
 // resumeNow continues an unfinished rotation and returns the status. It runs instead of a requested check, because the rotation verifies
@@ -87,7 +94,7 @@ func (b *backend) resumeNow(ctx context.Context, req request, options rotation.C
 	}
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil && (err != nil || outcome.Error != account.NoFailure) {
-		answer.AddWarning("no check was made: " + account.Denied(account.Decision{Denial: account.DenyRotating, Until: outcome.Until}))
+		markNoResult(answer, "no check was made: "+account.Denied(account.Decision{Denial: account.DenyRotating, Until: outcome.Until}))
 	}
 	return answer, statusErr
 }

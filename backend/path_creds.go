@@ -155,15 +155,20 @@ func (b *backend) credsRead(ctx context.Context, req request) (*logical.Response
 }
 
 // addSchedule adds ttl and rotation_period to data. They tell the application when to read again. addSchedule does not wait for the mount's
-// cache to load. After a storage error it sets the shortest ttl, so that the read still succeeds.
+// cache to load. After a storage error it sets a short ttl, so that the read still succeeds.
 func (b *backend) addSchedule(ctx context.Context, name string, entry store.IntegrationEntry, data map[string]any) {
-	if entry.Method() == account.MethodNone {
-		return
-	}
 	snapshot, err := b.cache.PartialSnapshot(ctx, name, entry)
-	maps.Copy(data, rotationFields(snapshot.Policy, snapshot.RotationBasis(), time.Now()))
+	if cached, found := b.cache.Cached(name); found {
+		snapshot.Record = cached.Record
+	}
+	now := time.Now()
+	ttl := snapshot.CredentialTTL(now)
 	if err != nil {
-		data["ttl"] = seconds(account.MinCredentialTTL)
+		ttl = min(ttl, account.MinCredentialTTL)
+	}
+	data["ttl"], data["rotation_period"] = seconds(ttl), rotationPeriod(snapshot.Policy, entry.BecameCurrent)
+	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
+		b.engine.Store().RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
 	}
 }
 

@@ -188,10 +188,10 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 		return usererror.New(usererror.LoginRefused, "nothing changed, because Oracle refused this password (HTTP 401): look at the account in Fusion before you try another one, because about five failed logins in a row lock it. If it was unlocked within the last hour, wait: until then, Oracle's API can refuse the right password too")
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing changed: %s Oracle may have received the login, so it counts against operator_login_budget.",
-			account.CouldNotAsk(result.Findings.Cause, serverURL))
+			account.CouldNotAsk(result.Findings, serverURL))
 	case oracle.LoginUnproved:
 	}
-	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings.Cause, serverURL))
+	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL))
 }
 
 // release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with

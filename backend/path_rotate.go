@@ -5,11 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -68,6 +70,11 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
 	before := snapshot.Integration.CredentialVersion
+	ended := before // the version whose password this rotation replaces
+	if snapshot.Standby != nil {
+		ended--
+	}
+	servedUntil := b.engine.Store().ServedUntil(req.name, ended)
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By: account.ByPerson, Actor: req.actor, Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {
@@ -87,6 +94,10 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.warnOfRotation(answer, req.name, before, outcome, err)
+		if err == nil && ended > 0 && time.Now().Before(servedUntil) {
+			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: let applications read creds/%s "+
+				"again now, because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
+		}
 	}
 	return answer, statusErr
 }

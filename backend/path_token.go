@@ -74,8 +74,8 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 	if err := checkTokensEnabled(b.cache, req.name); err != nil {
 		return nil, err
 	}
-	token, err := b.engine.Tokens().UserToken(ctx, req.name, entry, atLeast)
-	// The integration or signer may have been disabled while UserToken waited for the identity domain.
+	token, err := b.engine.ReadToken(ctx, req.name, entry, atLeast)
+	// The integration or signer may have been disabled while ReadToken waited for the identity domain.
 	if err := cmp.Or(checkTokensEnabled(b.cache, req.name), err); err != nil {
 		return nil, err
 	}

@@ -52,7 +52,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"directory_view":        object("Last report of the directory: observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),
 		"attempts_left":         number("Failed logins that remain before the account locks. Only if a directory counts them."),
 		"foreign_failed_logins": number("Failed logins of other clients, at the last check. Only if a directory counts them."),
-		"rules":                 object("Password rules in use: password_max_age, expiry_warning, lock_threshold, and source (policy or directory)."),
+		"rules":                 object("Password rules in use: password_max_age, expiry_warning, lock_threshold, and the source of password_max_age (policy or directory). max_age_enforced is false if the identity domain sets no expiry, and otherwise absent."),
 		"rotation_phase":        text("Phase of the rotation: idle, prepared, sent, unverified or unresolved."),
 		"last_rotation_error":   text("Why the last rotation failed: a code and an explanation. Absent if it succeeded."),
 		"last_rotation_time":    instant("Time at which a rotation last made a new password current."),
@@ -68,6 +68,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"auto_rotate":           {Type: framework.TypeBool, Description: "False while the policy's schedule does not rotate the password, and otherwise absent."},
 		"roles_change":          object("Last change of the user's roles in the past 35 days, as a fusion directory shows it: time, account, added and removed."),
 		"password_invalidated":  {Type: framework.TypeBool, Description: "True if retire/ has replaced the removed password in Oracle."},
+		"no_result":             {Type: framework.TypeBool, Description: "Only in the answer to a requested check: true if it left a password or the token unverified. A warning says why."},
 		"access":                text("How applications log in: password, token or both."),
 		"token":                 object("Access by tokens, if there is a signer: state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
 	}
@@ -217,8 +218,10 @@ func addRotation(data map[string]any, s account.Snapshot, now time.Time) {
 	if s.Integration.NotServed != nil && !s.Integration.NoPassword {
 		warnings = append(warnings, "not rotated: "+s.Integration.NotServed.Error())
 	}
-	if warning := s.ScheduleWarning(now); warning != "" {
-		warnings = append(warnings, warning)
+	for _, warning := range []string{s.ScheduleWarning(now), s.RotationBlocked(now), s.PolicyWarning()} {
+		if warning != "" {
+			warnings = append(warnings, warning)
+		}
 	}
 	if len(warnings) > 0 {
 		data["warnings"] = warnings
@@ -299,6 +302,9 @@ func rulesAnswer(rules account.Rules) map[string]any {
 	}
 	if rules.FromDirectory {
 		answer["source"] = store.SetByDirectory
+	}
+	if rules.Unenforced {
+		answer["max_age_enforced"] = false
 	}
 	if rules.LockAfter != nil {
 		answer["lock_threshold"] = *rules.LockAfter

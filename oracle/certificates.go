@@ -69,7 +69,8 @@ func (c *Client) RemoveCertificate(ctx context.Context, directory Directory, cer
 	})
 }
 
-// withCachedToken calls work with the directory's cached token. It returns false if there is none or the domain rejects it.
+// withCachedToken calls work with the directory's cached token. It returns false if there is none or the domain rejects it. The answer
+// to a rejected token is meant for a caller that has just logged in.
 func (c *Client) withCachedToken(ctx context.Context, directory Directory, work func(credential) Answer) (Answer, bool) {
 	if directory.Kind != IdentityDomain {
 		return unsent("only an identity domain has certificates"), true
@@ -81,7 +82,7 @@ func (c *Client) withCachedToken(ctx context.Context, directory Directory, work 
 	answer := work(credential{login: directory.Login, token: token})
 	if answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
-		return answer, false
+		return deniedWithNewToken(answer), false
 	}
 	return answer, true
 }

@@ -21,6 +21,8 @@ type Directory struct {
 	Kind     DirectoryKind
 	Endpoint Endpoint // Endpoint.ServerURL is the URL of the directory itself
 	Login    Login    // for an identity domain the client's id and secret
+	// SkipPolicy saves a lookup in an identity domain its second request. UserStatus.Rules is then zero.
+	SkipPolicy bool
 }
 
 // A Fact is a directory's answer to a yes-or-no question, or NotKnown if it gave none. NotKnown must never be treated as No.
@@ -69,9 +71,10 @@ type UserStatus struct {
 // MaxRoles limits the roles kept for a user. An integration user has only a few.
 const MaxRoles = 100
 
-// Rules is the password policy in force for a user, as far as the directory shows it.
+// Rules is the password policy in force for a user, as far as the directory shows it. The zero value means that the policy was not read.
 type Rules struct {
-	MaxAge       *time.Duration `json:"max_age,omitempty"`       // 0 if passwords never expire
+	Empty        bool           `json:"empty,omitempty"`         // the policy was read, and has none of the fields below
+	MaxAge       *time.Duration `json:"max_age,omitempty"`       // 0 if passwords never expire, nil if the policy does not say
 	Warning      *time.Duration `json:"warning,omitempty"`       // length of the warning period before expiry
 	LockAfter    *int           `json:"lock_after,omitempty"`    // consecutive failed logins that lock the account, or 0 for no limit
 	LockDuration *time.Duration `json:"lock_duration,omitempty"` // time until a lock ends automatically
@@ -139,7 +142,7 @@ func (c *Client) LookUpByToken(ctx context.Context, directory Directory, usernam
 	if !found {
 		return LookUp{Login: LoginUnproved}, false
 	}
-	look := c.queryDomain(ctx, directory.Endpoint, credential{login: directory.Login, token: token}, username)
+	look := c.queryDomain(ctx, directory, credential{login: directory.Login, token: token}, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, token)
 		return LookUp{Login: LoginUnproved}, false

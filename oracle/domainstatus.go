@@ -84,6 +84,7 @@ func rulesFrom(policy object) Rules {
 	if rules.LockDuration != nil && *rules.LockDuration == 0 { // the documented minimum is 5 minutes, so 0 has no known meaning
 		rules.LockDuration = nil
 	}
+	rules.Empty = rules == Rules{}
 	return rules
 }
 

@@ -102,7 +102,7 @@ func TestFusionAnswers(t *testing.T) {
 			json(403, `{"Errors":[{"description":"You are not authorized","code":"403"}]}`),
 			as(accepted, answered(oracle.Forbidden, 403, "not authorized"), oracle.UserStatus{}), 1,
 		},
-		"403 with a list": {json(403, list(whole)), as(accepted, answered(oracle.Forbidden, 403, ""), oracle.UserStatus{}), 1},
+		"403 with a list": {json(403, list(whole)), as(oracle.LoginUnproved, answered(oracle.Blocked, 403, ""), oracle.UserStatus{}), 1},
 		"403 with a page": {body(403, "text/html", "<p>"), as(unproved, answered(oracle.UnexpectedContent, 403, "HTML"), oracle.UserStatus{}), 1},
 		"404":             {http.NotFound, as(unproved, answered(oracle.NotFound, 404, "not found"), oracle.UserStatus{}), 1},
 		"429":             {after("0", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 2},

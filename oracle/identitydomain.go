@@ -38,18 +38,18 @@ func (c *Client) lookUpDomain(ctx context.Context, directory Directory, username
 	if key.token.IsZero() {
 		return LookUp{Login: login, Answer: answer}
 	}
-	look := c.queryDomain(ctx, directory.Endpoint, key, username)
+	look := c.queryDomain(ctx, directory, key, username)
 	if look.Answer.Outcome == Refused {
 		c.tokens.drop(directory, key.token)
 	}
-	look.Login = login
+	look.Login, look.Answer = login, deniedWithNewToken(look.Answer)
 	return look
 }
 
 // queryDomain reads a user and the password policy that applies to that user.
-func (c *Client) queryDomain(ctx context.Context, endpoint Endpoint, auth credential, username string) LookUp {
+func (c *Client) queryDomain(ctx context.Context, directory Directory, auth credential, username string) LookUp {
 	var list userList
-	answer := c.do(ctx, endpoint, request{
+	answer := c.do(ctx, directory.Endpoint, request{
 		method: http.MethodGet, place: domainUsersPath + userQuery(username, domainAttributes()...), accept: acceptSCIM,
 		auth: auth, parse: parseUsers(username, true, &list),
 	})
@@ -57,8 +57,10 @@ func (c *Client) queryDomain(ctx context.Context, endpoint Endpoint, auth creden
 	switch answer.Outcome {
 	case OK:
 		look.Status = statusFromDomain(list.user, auth)
-		policy := list.user.object(passwordState).object("applicablePasswordPolicy")
-		look.Status.Rules = c.queryPolicy(ctx, endpoint, auth, identifier(policy, "value", auth))
+		if !directory.SkipPolicy {
+			policy := list.user.object(passwordState).object("applicablePasswordPolicy")
+			look.Status.Rules = c.queryPolicy(ctx, directory.Endpoint, auth, identifier(policy, "value", auth))
+		}
 	case NoRows:
 		look.Status = UserStatus{Found: No}
 	default: // the user's status is unknown

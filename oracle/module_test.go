@@ -94,7 +94,7 @@ func TestOutcomes(t *testing.T) {
 			t.Errorf("%s verifies the login: %v", o, o.ProvesLogin())
 		}
 	}
-	if len(seen) != 12 {
-		t.Errorf("%d outcomes, want the 12 that docs name", len(seen))
+	if len(seen) != 14 {
+		t.Errorf("%d outcomes, want 14", len(seen))
 	}
 }

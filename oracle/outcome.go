@@ -21,9 +21,14 @@ const (
 	// Refused is 401, or OAuth's 400 with invalid_client. Basic authentication does not distinguish a wrong or expired password
 	// from a locked, disabled or unknown user.
 	Refused Outcome = "refused"
-	// Forbidden is a 403 that is not HTML. The login worked, but either the user lacks a privilege or Oracle's location-based access
-	// control does not list the caller's network.
+	// Forbidden is Oracle's own JSON 403: the login worked, but the user lacks a privilege. An identity domain's client that lacks an
+	// app role, a grant or a scope gets this outcome too, whatever the HTTP status.
 	Forbidden Outcome = "forbidden"
+	// Blocked is a 403 that is neither Oracle's JSON nor HTML. A privilege may be missing, or something in front of the pod may have
+	// answered without looking at the password, so it says nothing about the login.
+	Blocked Outcome = "blocked"
+	// Firewall is a 403 from Oracle's web application firewall. It says nothing about the login.
+	Firewall Outcome = "firewall"
 	// NotFound is 404: this pod does not have the resource; it says nothing about the login.
 	NotFound Outcome = "not_found"
 	// Throttled is 429.
@@ -47,13 +52,16 @@ const (
 // Outcomes lists every outcome.
 func Outcomes() []Outcome {
 	return []Outcome{
-		OK, NoRows, Refused, Forbidden, NotFound, Throttled, Unavailable,
+		OK, NoRows, Refused, Forbidden, Blocked, Firewall, NotFound, Throttled, Unavailable,
 		UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed,
 	}
 }
 
-// ProvesLogin reports whether Oracle authenticated the request.
+// ProvesLogin reports whether Oracle authenticated the request. Only data or Oracle's own JSON 403 shows that.
 func (o Outcome) ProvesLogin() bool { return o == OK || o == NoRows || o == Forbidden }
+
+// MayLackPrivilege reports whether a missing privilege is a possible cause of the outcome.
+func (o Outcome) MayLackPrivilege() bool { return o == Forbidden || o == Blocked }
 
 // Delivery records whether a request reached Oracle. The lockout guard needs it to count logins.
 type Delivery string
@@ -86,8 +94,8 @@ func classify(
 	switch {
 	case status == http.StatusUnauthorized:
 		return Refused, ""
-	case status == http.StatusForbidden && !looksLikeHTML(header, body):
-		return Forbidden, ""
+	case status == http.StatusForbidden:
+		return classifyForbidden(header, body)
 	case status == http.StatusNotFound:
 		return NotFound, ""
 	case status == http.StatusTooManyRequests:

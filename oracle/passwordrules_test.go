@@ -53,7 +53,7 @@ func TestPasswordRules(t *testing.T) {
 	} {
 		got := oracle.RulesFrom([]byte(`{` + policy + `}`))
 		if want == (rules{}) {
-			if got != (oracle.Rules{}) { // what can be compared so is not stored, and the rules known before it stay
+			if got != (oracle.Rules{Empty: true}) {
 				t.Errorf("%s: %+v, want nothing", policy, got.Password)
 			}
 			continue

@@ -77,6 +77,28 @@ func documentedProbes(m Module) []string {
 	return resources
 }
 
+// ResourceName returns the REST resource that a probe reads, without its version and query.
+func ResourceName(probe string) string {
+	resource, _, _ := strings.Cut(probe, "?")
+	if _, name, versioned := strings.Cut(resource, "/"); versioned {
+		return name
+	}
+	return resource
+}
+
+// Privilege returns the code of the privilege that opens a module's main resource, or "" for any other resource. The sources are in
+// docs/oracle-administrator.md.
+func Privilege(resource string) string {
+	return map[string]string{
+		"ledgersLOV":          "FUN_GET_ENTERPRISE_STRUCTURES_REST_SERVICE_PRIV",
+		"invoices":            "AP_VIEW_PAYABLES_INVOICE_PRIV",
+		"receivablesInvoices": "AR_CREATE_RECEIVABLES_INVOICE_PRIV",
+		"fixedAssetBooksLOV":  "FA_VIEW_FIXED_ASSET_BOOKS_PRIV",
+		"cashBankAccounts":    "CE_MANAGE_BANK_ACCOUNT_PRIV",
+		"projects":            "PJF_VIEW_PROJECT_SERVICE_PRIV",
+	}[resource]
+}
+
 // errProbe states the rule for probes without quoting the invalid value.
 var errProbe = errors.New("a probe must be a path and query under " + resourcesPath +
 	", such as 11.13.18.05/ledgersLOV?limit=1, without a scheme, //, @, .. or \\ in any encoding")

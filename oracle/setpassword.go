@@ -19,12 +19,12 @@ const (
 	SetAccepted SetResult = "accepted"
 	// SetPolicy is 400: the password or the request is invalid (Reset User Password, Common Features REST guide). Nothing changed.
 	SetPolicy SetResult = "policy"
-	// SetDenied is 401 or 403: the directory's login failed or lacks the privilege. Nothing changed.
+	// SetDenied is 401 or Oracle's own 403: the directory's login failed or lacks the privilege. Nothing changed.
 	SetDenied SetResult = "denied"
 	// SetNotDone means that the request was not sent, or was rejected with another 4xx such as 404, 409 or 429. Nothing changed.
 	SetNotDone SetResult = "not_done"
 	// SetUnknown means that the password may have changed. The response was missing, truncated or inconclusive: 5xx, 408, a redirect, a
-	// network proxy's HTML page with 400 or 403, or an unrecognized 2xx.
+	// network proxy's HTML page with 400, a 403 that is not Oracle's own, or an unrecognized 2xx.
 	SetUnknown SetResult = "unknown"
 )
 
@@ -158,13 +158,13 @@ func (c *Client) setInDomain(
 	key, login, answer := c.tokenFor(ctx, directory)
 	if key.token.IsZero() {
 		setting := notSet(login, answer)
-		if login == LoginRefused {
+		if login == LoginRefused || answer.Outcome == Forbidden {
 			setting.Result = SetDenied
 		}
 		return setting
 	}
 	setting := c.setByToken(ctx, directory, key.token, userID, password)
-	setting.Login = login
+	setting.Login, setting.Answer = login, deniedWithNewToken(setting.Answer)
 	return setting
 }
 
@@ -224,8 +224,9 @@ func parseSetting(userID string) func(int, []byte) (Outcome, string) {
 
 // setting returns the SetResult of a response, given its outcome from classify.
 //
-// A 4xx status means that the password is unchanged, with two exceptions. A 400 or 403 in HTML may be a network proxy's page that hides the
-// real response. A 408 may only mean that the response was late. A 401 in HTML is trusted, because identity domains always use HTML for it.
+// A 4xx status means that the password is unchanged, with two exceptions. A 400 in HTML, or a 403 that is not Oracle's own, may come from a
+// network proxy or firewall that hides the real response. A 408 may only mean that the response was late. A 401 in HTML is trusted, because
+// identity domains always use HTML for it.
 func (r reply) setting(outcome Outcome) SetResult {
 	switch {
 	case outcome == OK, r.status == http.StatusNoContent && len(r.body) == 0 && r.whole:

@@ -117,8 +117,10 @@ func TestSettingAnswers(t *testing.T) {
 		"401 with the user":          {json(401, whole), denied, refused, answered(oracle.Refused, 401, "Clerk")},
 		"401 that breaks":            {breakInBody(401), denied, refused, answered(oracle.Refused, 401, "broke during the answer")},
 		"403 of Fusion":              {json(403, `{"Errors":[{"description":"You may not have the roles.","code":"403"}]}`), denied, accepted, answered(oracle.Forbidden, 403, "roles")},
-		"403 of a domain":            {body(403, problem, `{"detail":"Not authorized.","status":"403"}`), denied, accepted, answered(oracle.Forbidden, 403, "Not authorized.")},
-		"403 without a word":         {body(403, "", ""), denied, accepted, answered(oracle.Forbidden, 403, "")},
+		"403 of a domain":            {body(403, problem, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"],"detail":"Not authorized.","status":"403"}`), denied, accepted, answered(oracle.Forbidden, 403, "Not authorized.")},
+		"403 without a word":         {body(403, "", ""), unsure, unproved, answered(oracle.Blocked, 403, "")},
+		"403 of a gateway":           {json(403, `{"message":"Forbidden"}`), unsure, unproved, answered(oracle.Blocked, 403, "")},
+		"403 of the firewall":        {body(403, "text/plain", firewallText), unsure, unproved, answered(oracle.Firewall, 403, "W4S-402")},
 		"403 with a page":            {body(403, "text/html", page), unsure, unproved, answered(odd, 403, "Blocked")},
 		"404":                        {json(404, `{"Errors":[{"description":"User not found","code":"404"}]}`), not, unproved, answered(oracle.NotFound, 404, "User not found")},
 		"404 with a page":            {body(404, "text/html", page), not, unproved, answered(oracle.NotFound, 404, "Blocked")},
@@ -145,14 +147,17 @@ func TestSettingAnswers(t *testing.T) {
 				p, directory := setterAt(t, kind, test.handler)
 				directory.Endpoint.RetryAttempts = 2
 				got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
-				login := test.login
+				login, answer := test.login, test.answer
 				if kind == oracle.IdentityDomain {
 					login = accepted
+					if answer.Outcome == oracle.Refused { // the token is new, so the client lacks an app role
+						answer.Outcome = oracle.Forbidden
+					}
 				}
 				if got.Result != test.result || got.Login != login {
 					t.Errorf("setting = %+v, want %s, login %s", got, test.result, login)
 				}
-				wantAnswer(t, got.Answer, test.answer)
+				wantAnswer(t, got.Answer, answer)
 				if n := raised(p); n != 1 {
 					t.Errorf("%d requests to set: %s", n, asked(p))
 				}
@@ -168,7 +173,7 @@ func TestSettingBodiesThatHang(t *testing.T) {
 		200: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Timeout, 200, "was not complete in time")},
 		400: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Timeout, 400, "was not complete in time")},
 		401: {Result: oracle.SetDenied, Login: oracle.LoginRefused, Answer: answered(oracle.Refused, 401, "was not complete in time")},
-		403: {Result: oracle.SetDenied, Login: oracle.LoginAccepted, Answer: answered(oracle.Forbidden, 403, "was not complete in time")},
+		403: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Blocked, 403, "was not complete in time")},
 		409: {Result: oracle.SetNotDone, Login: oracle.LoginUnproved, Answer: answered(oracle.Timeout, 409, "was not complete in time")},
 		503: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Unavailable, 503, "was not complete in time")},
 	} {

@@ -124,6 +124,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		set       = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
 		policy    = end{oracle.SetPolicy, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
 		forbidden = end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}
+		blocked   = end{oracle.SetUnknown, oracle.LoginUnproved, oracle.Blocked, 403}
 		refused   = end{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
 		lost      = end{oracle.SetUnknown, oracle.LoginUnanswered, oracle.NoConnection, 0}
 		page      = end{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 200}
@@ -154,8 +155,8 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"a refusal where nothing has effect": {want: policy, words: rule, password: "nodigits", switches: switches{ScimPasswordIgnored: true}},
 
 		"no privilege":                     {want: forbidden, setUp: unprivileged},
-		"no privilege, in plain text":      {want: forbidden, setUp: unprivileged, switches: switches{ForbiddenBody: "plain"}},
-		"no privilege, without a word":     {want: forbidden, setUp: unprivileged, switches: switches{ForbiddenBody: "empty"}},
+		"no privilege, in plain text":      {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "plain"}},
+		"no privilege, without a word":     {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "empty"}},
 		"no privilege, said by 401":        {want: refused, setUp: unprivileged, switches: switches{ScimWithoutPrivilege401: true}},
 		"no privilege, said by a page":     {want: end{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 403}, setUp: unprivileged, switches: switches{ForbiddenBody: "html"}},
 		"the user himself, unprivileged":   {want: forbidden, as: login()},
@@ -163,7 +164,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"a wrong password":                 {want: refused, setUp: func(p *oraclesim.Pod) error { return p.SetPassword(rotator, "Other-1234!") }},
 		"a rotator who is locked":          {want: refused, setUp: func(p *oraclesim.Pod) error { return p.Lock(rotator) }},
 		"from another place, said by 401":  {want: refused, switches: switches{LocationAccess: "unauthorized"}},
-		"from another place, said by 403":  {want: forbidden, switches: switches{LocationAccess: "forbidden"}},
+		"from another place, said by 403":  {want: blocked, switches: switches{LocationAccess: "forbidden"}},
 
 		"maintenance, 503":           {want: broken, switches: switches{Maintenance: "unavailable", RetryAfter: "0"}},
 		"maintenance, a page":        {want: page, words: "HTML", switches: switches{Maintenance: "page"}},
@@ -256,7 +257,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"too soon":                        {want: policy, words: "younger than", switches: switches{PasswordMinAge: time.Hour}},
 
 		"no right":                   {want: end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}, words: "permission", setUp: rights(oraclesim.RightReadUsers)},
-		"a new token that is no use": {want: end{oracle.SetDenied, oracle.LoginAccepted, oracle.Refused, 401}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 401, Body: "html"})},
+		"a new token that is no use": {want: end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 401}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 401, Body: "html"})},
 		"a user who is gone":         {want: end{oracle.SetNotDone, oracle.LoginAccepted, oracle.NotFound, 404}, setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
 		"throttled, to come again":   {want: end{oracle.SetNotDone, oracle.LoginAccepted, oracle.Throttled, 429}, switches: switches{DomainRateLimit: 1, RetryAfter: "0"}},
 		"503 once, to come again":    {want: end{oracle.SetUnknown, oracle.LoginAccepted, oracle.Unavailable, 503}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
@@ -272,7 +273,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"a token endpoint down at first": {want: set, by: changed, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
 		"a token that is lost":           {want: token("unanswered", "no_connection", 0), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "lost_reply"})},
 		"a token that is a page":         {want: token("unproved", "unexpected_content", 200), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "sso_page"})},
-		"a token that is forbidden":      {want: token("unproved", "forbidden", 403), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 403})},
+		"a token that is forbidden":      {want: token("unproved", "blocked", 403), unsent: true, faults: at(tokenPlace, oraclesim.Fault{Kind: "status", Status: 403})},
 		"a domain that is down":          {want: token("unproved", "no_connection", 0), unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDomainDown(true) }},
 	}
 	for name, test := range tests {

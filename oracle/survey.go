@@ -49,13 +49,15 @@ type Findings struct {
 	// LastUnanswered is set if the login worked at first, but the last request got no response. Every request logs in again, so Oracle
 	// may have counted the last one as a failed login.
 	LastUnanswered bool
-	// Cause is the answer to the last request. If the survey stopped early, this answer is the reason.
+	// Cause is the answer to the last request. If the survey stopped early, this answer is the reason. If nothing proved the login,
+	// and a request got a 403, it is the first such answer.
 	Cause   Answer
+	Probe   string    // the path and query that Cause answers
 	Modules []Finding // in the order of the plans; empty if the survey stopped without an accepted login
 }
 
 // Survey reads one row of each module, one request at a time. It stops at a 401, or if a request may have reached Oracle but got no
-// response. Until a response has shown that the login works, Survey also stops at any failure other than 400 or 404.
+// response. Until a response has shown that the login works, Survey also stops at any failure other than 400, 403 or 404.
 func (c *Client) Survey(ctx context.Context, endpoint Endpoint, login Login, plans []Plan) Findings {
 	return c.survey(ctx, endpoint, credential{login: login}, plans)
 }
@@ -76,6 +78,9 @@ func (c *Client) survey(ctx context.Context, endpoint Endpoint, auth credential,
 			break
 		}
 	}
+	if s.findings.Login == LoginUnproved && s.blocked != nil {
+		return *s.blocked
+	}
 	if s.findings.Login != LoginAccepted && s.ended {
 		s.findings.Modules = nil
 	}
@@ -87,6 +92,7 @@ type survey struct {
 	ask      func(resource string) Answer
 	findings Findings
 	ended    bool
+	blocked  *Findings // the result after the first 403 that did not prove the login
 }
 
 // module requests the plan's resources in order until one exists on the pod, and records the module's result.
@@ -94,18 +100,31 @@ func (s *survey) module(plan Plan) {
 	finding := Finding{Module: plan.Module, Result: Missing}
 	for _, resource := range plan.Candidates {
 		answer := s.ask(resource)
-		s.findings.Cause = answer
-		s.recordLogin(answer)
-		if shouldTryNext(answer) && !s.ended {
-			if finding.Probe == "" || answer.HTTPStatus != http.StatusNotFound {
-				finding = findingOf(plan.Module, resource, answer)
-			}
-			continue
+		s.findings.Cause, s.findings.Probe = answer, resource
+		if s.blocked == nil && isInconclusive403(answer) {
+			s.blocked = &Findings{Login: LoginUnproved, Cause: answer, Probe: resource}
 		}
-		finding = findingOf(plan.Module, resource, answer)
-		break
+		s.recordLogin(answer)
+		finding = finding.with(resource, answer)
+		if s.ended || !shouldTryNext(answer) {
+			break
+		}
 	}
 	s.findings.Modules = append(s.findings.Modules, finding)
+}
+
+// with returns a module's finding after the answer for one more of its resources.
+func (f Finding) with(resource string, answer Answer) Finding {
+	rows := answer.Outcome == OK || answer.Outcome == NoRows
+	switch {
+	case f.Result == NoPrivilege && rows:
+		// The module's main resource may be forbidden, and the others need different privileges, so they do not make it accessible.
+		f.Result = ModuleInError
+		return f
+	case f.HTTPStatus == http.StatusForbidden && !rows, f.Probe != "" && answer.Outcome == NotFound:
+		return f
+	}
+	return findingOf(f.Module, resource, answer)
 }
 
 func findingOf(module Module, probe string, answer Answer) Finding {
@@ -115,25 +134,26 @@ func findingOf(module Module, probe string, answer Answer) Finding {
 // shouldTryNext reports whether to try the module's next resource. A 404 means that the pod lacks the resource. A 400 means that the
 // resource requires a "finder" query parameter, as ledgerBalances does.
 func shouldTryNext(answer Answer) bool {
-	return answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest
+	return answer.Outcome == NotFound || answer.HTTPStatus == http.StatusBadRequest || isInconclusive403(answer)
+}
+
+// isInconclusive403 reports whether the answer is a 403 that proves no login. Another resource may still prove it.
+func isInconclusive403(answer Answer) bool {
+	return answer.HTTPStatus == http.StatusForbidden && !answer.Outcome.ProvesLogin()
 }
 
 // recordLogin updates the login result from a response, and ends the survey if necessary.
 func (s *survey) recordLogin(answer Answer) {
-	switch {
-	case answer.Outcome.ProvesLogin():
-		s.findings.Login = LoginAccepted
-	case answer.Outcome == Refused:
-		s.findings.Login, s.ended = LoginRefused, true
-	case answer.Delivery == Unanswered:
-		s.ended = true
-		if s.findings.Login == LoginAccepted {
-			s.findings.LastUnanswered = true
-		} else {
-			s.findings.Login = LoginUnanswered
-		}
-	case s.findings.Login != LoginAccepted && !shouldTryNext(answer):
-		s.ended = true
+	accepted := s.findings.Login == LoginAccepted
+	switch result := loginResultOf(answer, false); {
+	case result == LoginUnproved:
+		// A catalogue answers 200 without a login. After a 403 that must not keep the survey from the other modules.
+		catalogue := s.blocked != nil && answer.HTTPStatus == http.StatusOK
+		s.ended = !accepted && !shouldTryNext(answer) && !catalogue
+	case result == LoginUnanswered && accepted:
+		s.findings.LastUnanswered, s.ended = true, true
+	default:
+		s.findings.Login, s.ended = result, result != LoginAccepted
 	}
 }
 
@@ -152,11 +172,11 @@ func resultOf(answer Answer) ModuleResult {
 		return Accessible
 	case NoRows:
 		return Empty
-	case Forbidden:
+	case Forbidden, Blocked:
 		return NoPrivilege
 	case NotFound:
 		return Missing
-	case Refused, Throttled, Unavailable, UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed:
+	case Refused, Firewall, Throttled, Unavailable, UnexpectedContent, NoConnection, TLSFailure, Timeout, HostNotAllowed:
 	}
 	return ModuleInError
 }

@@ -57,9 +57,25 @@ func TestSurvey(t *testing.T) {
 			modules: []oracle.Module{gl, ap}, setUp: access(oraclesim.AccessDenied),
 			want: learned{"accepted", false, "rows", "GL forbidden 403, AP accessible 200", "ledgersLOV invoices"},
 		},
-		"a 403 page says nothing and ends it": {
-			modules: []oracle.Module{gl, ap}, faults: []fault{{Kind: "status", Status: 403, Body: "html"}},
-			want: learned{"unproved", false, "unexpected_content", "", "ledgersLOV"},
+		"403 pages prove nothing, and every resource is tried": {
+			modules: []oracle.Module{ap, "FA"}, faults: []fault{{Kind: "status", Status: 403, Body: "html"}},
+			want: learned{"unproved", false, "unexpected_content", "", "invoices payablesPayments suppliers fixedAssetBooksLOV"},
+		},
+		"an empty 403, then the next module proves the login": {
+			modules: []oracle.Module{"FA", gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
+			want: learned{"accepted", false, "rows", "FA forbidden 403, GL accessible 200", "fixedAssetBooksLOV ledgersLOV"},
+		},
+		"an empty 403, then the next resource proves the login but not the module": {
+			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
+			want: learned{"accepted", false, "rows", "AP error 403", "invoices payablesPayments"},
+		},
+		"an empty 403, then 404s": {
+			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}, {Kind: "status", Status: 404}},
+			want: learned{"unproved", false, "blocked", "", "invoices payablesPayments suppliers"},
+		},
+		"an empty 403, then 401": {
+			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}}, wrong: true,
+			want: learned{"refused", false, "refused", "", "invoices payablesPayments"},
 		},
 		"404 walks to the next resource": {
 			modules: []oracle.Module{gl}, setUp: without("ledgersLOV"),

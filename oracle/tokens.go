@@ -68,7 +68,19 @@ func tokenRequest(login Login, grant *issuedToken) request {
 			*grant, outcome = parseToken(status, body)
 			return outcome, ""
 		},
+		override: func(response reply, outcome Outcome) Outcome {
+			if response.status < http.StatusInternalServerError && lacksGrant(objectFrom(response.body).text("error")) {
+				return Forbidden
+			}
+			return outcome
+		},
 	}
+}
+
+// lacksGrant reports whether an OAuth error code means that the client may not use the grant or the scope (RFC 6749, 5.2). A client
+// without an app role has no scope.
+func lacksGrant(code string) bool {
+	return code == "invalid_scope" || code == "unauthorized_client" || code == "unsupported_grant_type"
 }
 
 // parseToken parses a token endpoint's response (RFC 6749, 5.1 and 5.2). It treats a 400 with invalid_client like a 401.

@@ -50,9 +50,12 @@ func TestTokenAnswers(t *testing.T) {
 		"401 with a token":            {json(401, tokenAnswer), oracle.LoginRefused, answered(oracle.Refused, 401, ""), 1},
 		"401 with a page":             {body(401, "text/html", "<p>"), oracle.LoginRefused, answered(oracle.Refused, 401, "HTML"), 1},
 		"400, another client":         {json(400, `{"error":"invalid_client"}`), oracle.LoginRefused, answered(oracle.Refused, 400, "invalid_client"), 1},
-		"400, another scope":          {json(400, `{"error":"invalid_scope","error_description":"No such scope."}`), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 400, "No such scope."), 1},
+		"400, another scope":          {json(400, `{"error":"invalid_scope","error_description":"No such scope."}`), oracle.LoginUnproved, answered(oracle.Forbidden, 400, "No such scope."), 1},
+		"401, another scope":          {json(401, `{"error":"invalid_scope"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 401, "invalid_scope"), 1},
+		"400, another grant":          {json(400, `{"error":"unauthorized_client"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 400, "unauthorized_client"), 1},
+		"403 of the firewall":         {body(403, "text/plain", firewallText), oracle.LoginUnproved, answered(oracle.Firewall, 403, "W4S-402"), 1},
 		"400, another client in text": {body(400, "text/plain", `{"error":"invalid_client"}`), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 400, "invalid_client"), 1},
-		"403":                         {json(403, `{"error":"x"}`), oracle.LoginUnproved, answered(oracle.Forbidden, 403, "x"), 1},
+		"403":                         {json(403, `{"error":"x"}`), oracle.LoginUnproved, answered(oracle.Blocked, 403, "x"), 1},
 		"404":                         {nil, oracle.LoginUnproved, answered(oracle.NotFound, 404, "not found"), 1},
 		"a redirect":                  {redirectTo("/x"), oracle.LoginUnproved, answered(oracle.UnexpectedContent, 302, "redirect"), 1},
 		"a redirect of the POST": {
@@ -167,13 +170,14 @@ func TestTokensAreRenewedOnce(t *testing.T) {
 }
 
 // A domain that takes none of its own tokens is asked for one, not for ever.
+// Its 401 to a new token means that the client lacks an app role.
 func TestTokensThatAreNeverAccepted(t *testing.T) {
 	t.Parallel()
 	p := domain{token: granting(tokenAnswer), users: body(401, "text/html", "<p>")}.start(t)
 	client := newClient(t)
 	for i := range 2 {
 		look := client.LookUp(within(t, patience), domainAt(p), someone)
-		wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.Refused, 401, "HTML")})
+		wantLookUp(t, look, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.Forbidden, 401, "HTML")})
 		if want := strings.TrimPrefix(strings.Repeat(", token Basic, Users Bearer", i+1), ", "); asked(p) != want {
 			t.Fatalf("asked %s, want %s", asked(p), want)
 		}

@@ -150,7 +150,8 @@ func parseRetryAfter(value string, serverTime time.Time) time.Duration {
 // code may be empty, because some domains and gateways omit it.
 func refusalOf(answer Answer, code string) Refusal {
 	switch {
-	case answer.Outcome != Refused && answer.HTTPStatus != http.StatusBadRequest && answer.HTTPStatus != http.StatusForbidden:
+	case answer.Outcome == Firewall,
+		answer.Outcome != Refused && answer.HTTPStatus != http.StatusBadRequest && answer.HTTPStatus != http.StatusForbidden:
 		return NotRefused
 	case code == string(ClientRefused) || code == "unauthorized_client":
 		return ClientRefused

@@ -87,6 +87,11 @@ func (e *Engine) CheckBoth(ctx context.Context, name string, options CheckOption
 		options.Permit = nil // hide the permit from the checks below, so that none of them releases it early
 	}
 	if byToken {
+		if !byPassword || e.skipsPassword(name, options.By) { // otherwise the check of the password asks the directory
+			if err := e.tokenChecker.observe(ctx, name); err != nil {
+				return account.Decision{}, err
+			}
+		}
 		if err := e.tokenChecker.checkToken(ctx, name, options); err != nil || !byPassword || e.skipsPassword(name, options.By) {
 			return account.Decision{}, err
 		}

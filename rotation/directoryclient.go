@@ -45,11 +45,10 @@ func (c *DirectoryClient) Looker(i account.Integration) Look {
 	}
 	return func(ctx context.Context) (Seen, bool) {
 		look, err := c.lookUp(ctx, i)
-		if err != nil {
+		if err != nil && !errors.Is(err, errDirectoryHeld) {
 			c.logError("a directory could not be asked", "directory", i.Directory, "integration", i.Name, "error", err)
-			return Seen{}, false
 		}
-		return look.seen(), look.Answered()
+		return look.seen(), err == nil && look.Answered()
 	}
 }
 
@@ -85,10 +84,20 @@ func isPermission(err error) bool {
 // lookUp queries the directory about an integration's user. Each call checks that the directory is still permitted to manage the
 // user, because the directory's settings may have changed since the integration was written.
 func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (timedLookUp, error) {
+	return c.query(ctx, i, false)
+}
+
+// lookUpWithoutPolicy is like lookUp, but does not read an identity domain's password policy.
+func (c *DirectoryClient) lookUpWithoutPolicy(ctx context.Context, i account.Integration) (timedLookUp, error) {
+	return c.query(ctx, i, true)
+}
+
+func (c *DirectoryClient) query(ctx context.Context, i account.Integration, skipPolicy bool) (timedLookUp, error) {
 	d, target, policy, err := c.permitted(ctx, i)
 	if err != nil {
 		return timedLookUp{}, err
 	}
+	target.SkipPolicy = skipPolicy
 	if look, answered := c.lookUps.LookUpByToken(ctx, target, i.Username); answered {
 		at := clock.Now()
 		c.saveHealth(ctx, d, look)
@@ -100,15 +109,19 @@ func (c *DirectoryClient) lookUp(ctx context.Context, i account.Integration) (ti
 		defer close(noted)
 		detached, cancel := c.detach(own)
 		defer cancel()
-		look, _, err := c.verify(detached, d.Account(), account.ByEngine, i.Username,
+		look, decision, err := c.verify(detached, d.Account(), account.ByEngine, i.Username,
 			func(loginCtx context.Context) (account.Directory, oracle.Directory, account.Policy, error) {
 				if err := ctx.Err(); err != nil { // the caller has given up
 					return d, target, policy, err
 				}
 				var err error
 				d, target, policy, err = c.permitted(loginCtx, i) // reload: the password may have changed while waiting for the lock
+				target.SkipPolicy = skipPolicy
 				return d, target, policy, err
 			})
+		if err == nil && decision.Denial != account.Allowed && decision.Denial != account.DenyInFlight {
+			err = errDirectoryHeld
+		}
 		answered <- answer{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
 			c.saveHealth(detached, d, look.LookUp)

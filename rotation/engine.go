@@ -110,7 +110,9 @@ func (e *Engine) Start(ctx context.Context, _ *logical.InitializationRequest) er
 				}
 			})
 			reloading.Go(func() { e.store.RereadFailedWrites(running) })
+			reloading.Go(func() { e.store.ProbeStorage(running) })
 			reloading.Go(func() { e.pruneAudit(running) })
+			reloading.Go(func() { e.lookUpAll(running) })
 			e.sweeper.Run(running, work)
 			reloading.Wait()
 		}

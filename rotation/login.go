@@ -64,9 +64,6 @@ type Attempt struct {
 	// read from storage whether another process has taken over. Because each process writes before it reads, at least one of the two
 	// notices the other.
 	BeforeSend func(ctx context.Context) error
-	// WatchRoles makes a token check look up the user's roles. A password check normally does that, but token-only integrations have
-	// no password check.
-	WatchRoles bool
 }
 
 // minLoginTime is the time that must remain before the deadline to start a login. A login that is cut off counts as unanswered.
@@ -254,7 +251,7 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 	case f.Login == oracle.LoginRefused:
 		ledger = ledger.Rejected(a.Fingerprint, now).Lagging(stored, a.Policy, a.Released, now)
 	case f.Login == oracle.LoginAccepted && !overtaken:
-		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now)
+		ledger = ledger.VerifiedBy(a.Fingerprint, a.Rotation, now).Dated(stored.ObservedBy(a.Directory))
 	}
 	if err := v.store.StoreLedger(saveCtx, user, ledger); err != nil {
 		return account.Ledger{}, fmt.Errorf("settle the login's charge: %w", err)
@@ -278,7 +275,7 @@ func (v *Verifier) VerifyToken(
 	}
 	// Skip the directory lookup while another login is in flight, because the ledger would discard the answer.
 	inFlight := clock.Now().Before(ledger.InFlightUntil(clock.Now()))
-	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && (a.WatchRoles || ledger.TokenNeedsLookup()) {
+	if ledger = a.applicable(ledger); a.Look != nil && !inFlight && ledger.TokenNeedsLookup() {
 		if ledger, _, err = v.firstLook(ctx, user, a, ledger); err != nil {
 			return oracle.Findings{}, account.Decision{}, err
 		}

@@ -40,6 +40,19 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 	return v.saveObservation(ctx, user, ledger)
 }
 
+// Observe queries the directory and stores the answer, unless a login is in flight, during which the ledger would discard it.
+func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) error {
+	unlock, err := v.locks.Lock(ctx, user)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if now := clock.Now(); now.Before(v.store.Cache().LedgerOf(user).InFlightUntil(now)) {
+		return nil
+	}
+	return v.lookOnly(ctx, user, a)
+}
+
 // firstLook queries the directory before a login, and returns the updated ledger without storing it. Only the active Vault node may send
 // the query. So unless the caller has just written to storage, firstLook starts with a write, which fails on other nodes.
 func (v *Verifier) firstLook(ctx context.Context, user account.ID, a Attempt, stored account.Ledger) (ledger account.Ledger, answered bool, err error) {

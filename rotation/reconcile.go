@@ -43,7 +43,7 @@ func (r *Rotator) Reconcile(ctx context.Context, owner account.Owner, o account.
 		}
 		verified, err := r.verify(ctx, cred, p)
 		result.Decision, result.Findings = verified.Decision, verified.Findings
-		if err != nil || verified.Decision.Denial != account.Allowed || verified.Findings.Login != oracle.LoginAccepted {
+		if err != nil || !verified.Accepted() {
 			return Outcome{}, err
 		}
 		return Outcome{}, r.saveReconciled(ctx, cred, o, password, &verified)

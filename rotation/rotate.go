@@ -102,6 +102,15 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 	if blocksLogins(seen.Status) && cred.Progress.By != account.ByPerson { // no login would be able to verify the new password
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.LoginHeldBack}, nil)
 	}
+	if cred.Method == account.MethodDirectory && cred.Progress.By != account.ByPerson {
+		outcome, result, err := r.checkOwnPassword(ctx, cred, seen.Status)
+		if err != nil {
+			return Outcome{}, err
+		}
+		if outcome.Error != account.NoFailure {
+			return r.fail(ctx, cred, cred.Settled(), outcome, result)
+		}
+	}
 	cred, err = r.redrawn(ctx, cred, before, seen.Status)
 	if err != nil {
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil)
@@ -111,6 +120,31 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 		*cred.Rotating() = cred.Rotating().Verified(cred.Progress.Began)
 	}
 	return r.sendOnce(ctx, cred, seen.Status)
+}
+
+// checkOwnPassword returns a failure unless the password in Oracle is still the stored one. A restored copy of this Vault would otherwise
+// replace a password that the original has set since. If the directory's status does not show that, it logs in once and returns the result.
+func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential, status oracle.UserStatus) (Outcome, *account.Verification, error) {
+	passwords := *cred.Rotating()
+	fingerprint, err := r.store.Fingerprint(ctx, cred.Account(passwords), passwords.Stored)
+	if err != nil {
+		return Outcome{}, nil, err
+	}
+	if s, found := r.store.Cache().Snapshot(cred.Owner.Name); found && s.OwnsPassword(status, fingerprint, clock.Now()) {
+		return Outcome{}, nil, nil
+	}
+	result, err := r.verify(ctx, cred, verification{
+		passwords: passwords, password: passwords.Stored, by: account.ByEngine, subject: cred.Subject(passwords),
+	})
+	switch {
+	case err != nil || result.Accepted():
+		return Outcome{}, nil, err
+	case result.Refused():
+		return Outcome{Error: account.NotOwnPassword}, &result, nil
+	case result.Decision.Denial != account.Allowed:
+		return Outcome{Error: account.LoginHeldBack, Denial: result.Decision.Denial, Until: result.Decision.Until}, nil, nil
+	}
+	return Outcome{Error: account.PodSilent, Detail: account.CauseText(result.Findings)}, &result, nil
 }
 
 // blocksLogins reports whether the user is locked or inactive.
@@ -227,7 +261,7 @@ const propagationDelay = 5 * time.Second
 // propagationDelay.
 func (r *Rotator) verifyNow(ctx context.Context, cred account.Credential, p verification) (account.Verification, error) {
 	result, err := r.verify(ctx, cred, p)
-	if err != nil || !p.twice || result.Decision.Denial != account.Allowed || result.Findings.Login != oracle.LoginRefused {
+	if err != nil || !p.twice || !result.Refused() {
 		return result, err
 	}
 	p.by = account.BySettling // retry on the engine's login budget; the operator may need theirs for a repair
@@ -262,9 +296,9 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 	now := clock.Now()
 	outcome := Outcome{Denial: result.Decision.Denial, Until: result.Decision.Until}
 	switch {
-	case result.Decision.Denial == account.Allowed && result.Findings.Login == oracle.LoginAccepted:
+	case result.Accepted():
 		return r.promote(ctx, cred, p.password, &result)
-	case result.Decision.Denial == account.Allowed && result.Findings.Login == oracle.LoginRefused:
+	case result.Refused():
 		outcome.Error = account.NotProved
 		if early {
 			return r.stillUnverified(ctx, cred, outcome)
@@ -277,6 +311,7 @@ func (r *Rotator) verifySet(ctx context.Context, cred account.Credential, p veri
 		_, err := r.save(ctx, cred, cred.Unverified(true, now), step)
 		return outcome, err
 	}
+	outcome.Detail = account.CauseText(result.Findings)
 	return r.stillUnverified(ctx, cred, outcome)
 }
 

@@ -143,6 +143,9 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 		result.State = verdict.State
 		if result.Action == account.ActionCheck {
 			result.Reason = string(verdict.Reason)
+			if r := after.Current(); r.Failures > 0 && r.Cause != "" && verdict.Severity == account.SeverityOK {
+				result.Reason = string(r.Cause) // the state is from an earlier check
+			}
 		}
 	}
 	return result

@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"context"
+	"errors"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
@@ -26,9 +27,11 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 	of.Username = cred.Rotating().Username
 	look, err := r.directories.lookUp(ctx, of)
 	switch {
+	case errors.Is(err, errDirectoryHeld) && of.DirectoryState == account.DirectoryRejected:
+		return Seen{}, Outcome{Error: account.DirectoryRefused}, nil
 	case err != nil:
 		return Seen{}, Outcome{Error: directoryError(err), Detail: err.Error(), Fault: err}, nil
-	case look.Login == oracle.LoginRefused, look.Answer.Outcome == oracle.Forbidden:
+	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
 	return found(look)
@@ -78,7 +81,7 @@ func (r *Rotator) findSelf(ctx context.Context, cred account.Credential) (Seen, 
 		return Seen{}, Outcome{Error: account.LoginHeldBack, Denial: verification.Decision.Denial, Until: verification.Decision.Until}, nil
 	case look.Login == oracle.LoginRefused:
 		return Seen{}, Outcome{Error: account.CurrentRefused}, nil
-	case look.Answer.Outcome == oracle.Forbidden:
+	case look.Answer.Outcome.MayLackPrivilege():
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	case look.Answer.Outcome == "": // the ping failed, so no login was sent
 		look.Answer = verification.Findings.Cause

@@ -53,6 +53,9 @@ func (r *Rotator) resumePrepared(ctx context.Context, cred account.Credential, n
 	if err != nil {
 		return Outcome{}, err
 	}
+	if cred.Progress.Stale(now) {
+		cred.Progress.By = account.ByEngine // the request may come from a snapshot, so the rules of a scheduled rotation apply
+	}
 	why := cred.MayBegin(ledger, cred.Progress.By, now)
 	if cred.Progress.By != account.ByPerson && now.Before(cred.Integration.PausedUntil) {
 		why = account.RotationPaused
@@ -84,7 +87,7 @@ func (r *Rotator) settle(ctx context.Context, cred account.Credential) (Outcome,
 		return Outcome{}, err
 	}
 	switch {
-	case cred.Integration.DirectoryKind == oracle.FusionDirectory && cred.Progress.Sends == 1:
+	case cred.Integration.DirectoryKind == oracle.FusionDirectory && cred.Progress.Sends == 1 && !cred.Progress.Stale(clock.Now()):
 		return r.sendOnce(ctx, cred, seen.Status)
 	case !cred.Progress.SetBefore.IsZero() && seen.Status.PasswordSet.Equal(cred.Progress.SetBefore):
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.NotApplied}, nil)

@@ -51,10 +51,64 @@ func (c *tokenChecker) checkToken(ctx context.Context, name string, options Chec
 				return record
 			}
 			record := account.TokenChecked(s, verified.findings, verified.refusal, options.LeastPrivilege, time.Now())
-			record.AtDomain = verified.atDomain
+			_, fresh := s.Ledger.Evidence()
+			record.AtDomain, record.DirectorySilent = verified.atDomain, s.Integration.Directory != "" && s.Integration.NoPassword && !fresh
 			return record
 		},
 	})
+}
+
+// observe asks the integration's directory about the user, who may be locked although a cached token still works.
+func (c *tokenChecker) observe(ctx context.Context, name string) error {
+	s, found := c.cache.Snapshot(name)
+	if !found || s.Integration.Directory == "" {
+		return nil
+	}
+	limited, cancel := c.jobs.LoginContext(ctx)
+	defer cancel()
+	return c.verifier.Observe(limited, s.Integration.Account(), c.attempt(s))
+}
+
+func (c *tokenChecker) attempt(s account.Snapshot) Attempt {
+	return Attempt{
+		IntegrationID: s.Integration.ID, CredentialVersion: s.Integration.CredentialVersion,
+		Policy: s.Policy, Directory: s.Integration.DirectoryID, Look: c.directories.Looker(s.Integration),
+	}
+}
+
+// ReadToken returns a token for a reader. If the identity domain has begun or stopped refusing the user since the last check, ReadToken
+// stores that and makes a check of the token due.
+func (e *Engine) ReadToken(ctx context.Context, name string, entry store.IntegrationEntry, atLeast time.Duration) (oracle.UserToken, error) {
+	token, err := e.tokens.UserToken(ctx, name, entry, atLeast)
+	cached, _ := e.cache.Cached(name)
+	if cached.Token == nil {
+		return token, err
+	}
+	last, at := e.tokens.LastRequest(entry)
+	denied := cached.Token.Cause == account.ReasonTokenDenied
+	refused := last.Refusal != oracle.NotRefused
+	if refused == denied || !at.After(cached.Token.LastCheck) || !e.vault.WriteSafeReplicationState() {
+		return token, err
+	}
+	saveCtx, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	now := time.Now()
+	saveErr := e.tokenChecker.saveTokenRecord(saveCtx, name, cached.Token.Of, account.Change{
+		At: now, Kind: account.EventCheck, Actor: account.ActorEngine,
+		Decide: func(s account.Snapshot) account.Record {
+			switch r := s.TokenRecord(); {
+			case (r.Cause == account.ReasonTokenDenied) == refused: // another reader was faster
+				return r
+			case refused:
+				return account.TokenDenied(s, last.Refusal, last.Answer, now)
+			}
+			return account.TokenIssued(s, now)
+		},
+	})
+	if saveErr != nil {
+		e.vault.Logger().Error("the result of a token request could not be stored", "integration", name, "error", saveErr)
+	}
+	return token, err
 }
 
 // A TokenSurveyor probes a pod's modules with an access token.
@@ -90,7 +144,7 @@ func (c *tokenChecker) verifyByToken(ctx context.Context, entry store.Integratio
 	limited, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 	kept := c.tokens.CachedToken(entry)
-	token, err := c.tokens.UserToken(limited, name, entry, 0)
+	token, err := c.tokens.CheckedToken(limited, name, entry)
 	if err != nil {
 		return withoutToken(err)
 	}
@@ -122,9 +176,7 @@ func (c *tokenChecker) surveyByToken(
 	ctx, cancel := context.WithTimeout(ctx, tokenCheckLimit)
 	defer cancel()
 	snapshot := c.cache.SnapshotWith(name, entry)
-	attempt := Attempt{Policy: snapshot.Policy, Directory: snapshot.Integration.DirectoryID, Look: c.directories.Looker(snapshot.Integration)}
-	attempt.WatchRoles = entry.NoPassword && snapshot.Integration.DirectoryKind == oracle.FusionDirectory
-	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), attempt, func(ctx context.Context) oracle.Findings {
+	findings, decision, err := c.verifier.VerifyToken(ctx, entry.Account(), c.attempt(snapshot), func(ctx context.Context) oracle.Findings {
 		return c.oracle.SurveyByToken(ctx, c.cache.PodEndpoint(entry), token.Token, plans)
 	})
 	switch {

@@ -129,10 +129,12 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): compare both with the application in the domain, and check that it is active", userField, secretField, look.Answer.HTTPStatus)
 	case look.Login == oracle.LoginRefused:
 		return usererror.New(usererror.LoginRefused, "nothing was stored, because %s and %s were refused (HTTP %d): look at the user in Oracle before you try again, because about five failed logins lock it", userField, secretField, look.Answer.HTTPStatus)
-	case look.Answer.Outcome == oracle.Forbidden && entry.Kind == oracle.FusionDirectory:
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but the user is not allowed to look users up: grant a role with the privilege Use REST Service - Identity Integration (ASE_REST_SERVICE_ACCESS_IDENTITY_INTEGRATION_PRIV)")
-	case look.Answer.Outcome == oracle.Forbidden:
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up: grant it the app role User Administrator or Identity Domain Administrator; if it only renews the certificates of signers, send verify_connection=false")
+	case look.Answer.Outcome.MayLackPrivilege() && entry.Kind == oracle.FusionDirectory:
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the user is not allowed to look users up (%s): %s",
+			account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
+	case look.Answer.Outcome.MayLackPrivilege():
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the client is not allowed to look users up (%s): %s; "+
+			"if it only renews the certificates of signers, send verify_connection=false", account.AnswerText(look.Answer), account.RightsAdvice(entry.Kind))
 	}
 	return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.DirectoryCouldNotAsk(look.Answer, entry.URL))
 }

@@ -22,7 +22,7 @@ func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.Integra
 		subject = stored.Subject() // the login uses the stored password, so record a refusal as that password's failure
 	}
 	verification, err := w.verifyAccount(ctx, req, m, integration, subject, m.Entry.PasswordsEntry)
-	if err != nil && verification != nil && verification.Findings.Login == oracle.LoginAccepted && subject != (account.Subject{}) {
+	if err != nil && verification != nil && verification.Accepted() && subject != (account.Subject{}) {
 		w.checkSoon(ctx, req.Name, verification.Ledger)
 	}
 	return verification, err
@@ -129,14 +129,15 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 			"%s in a row now, and Oracle locks an account after about five: look at the account in Fusion before you try again", refusedLogins(hold.Refused))
 	case oracle.LoginUnanswered:
 		return usererror.New(usererror.LoginUnanswered, "nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
-			"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f.Cause, serverURL))
+			"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
 	case oracle.LoginUnproved:
-		return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f.Cause, serverURL))
+		return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
 	}
 	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) == len(f.Modules) {
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but every selected module answers 403: grant the user its roles (such as Financial Integration Specialist); if location-based access is on, add Vault's outgoing address in Fusion")
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but every selected module answers 403. The user has no privilege for %s. %s",
+			account.MissingPrivileges(f.Modules), account.LocationAdvice)
 	} else if len(forbidden) > 0 {
-		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but the user has no privilege for %s: grant a role that has it, or deselect the module", strings.Join(forbidden, ", "))
+		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but the user has no privilege for %s", account.MissingPrivileges(f.Modules))
 	}
 	return nil
 }
@@ -166,8 +167,8 @@ func moduleWarnings(f oracle.Findings) []string {
 	if names := modulesWith(f, oracle.Empty); len(names) > 0 {
 		warnings = append(warnings, fmt.Sprintf("%s returned no row: if applications miss data, give the user data access in Fusion", strings.Join(names, ", ")))
 	}
-	if names := modulesWith(f, oracle.ModuleInError); len(names) > 0 {
-		warnings = append(warnings, fmt.Sprintf("%s gave no usable answer; the next check tries again", strings.Join(names, ", ")))
+	if text := account.ModuleErrors(f.Modules); text != "" {
+		warnings = append(warnings, text)
 	}
 	return warnings
 }

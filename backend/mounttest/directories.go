@@ -183,33 +183,46 @@ func Watched(t *testing.T, switches oraclesim.Switches, directory string) *Mount
 	return m
 }
 
-// Agrees holds what memory shows of directories and integrations, and what a new process shows of the same
-// storage against each other: they must be one.
+// Agrees checks that a new process shows the same directories, integrations and statuses as the running one. The warning about failing
+// storage is the exception, because it exists only in memory.
 func (m *Mount) Agrees(what string) {
 	m.T.Helper()
-	shown := func() map[string]string {
-		all := map[string]string{}
-		for noun, list := range map[string]string{"directories/": "directories/", "integrations/": "integrations/", "status/": "integrations/"} {
-			keys, _ := m.Ok(logical.ListOperation, list, nil).Data["keys"].([]string)
-			all[noun] = fmt.Sprint(keys)
-			for _, name := range keys {
-				read := map[string]any{}
-				for field, value := range m.Read(noun + name) {
-					read[field] = value
-				}
-				for _, ofTheProcess := range []string{"usage", "last_success_time"} {
-					delete(read, ofTheProcess)
-				}
-				all[noun+name] = fmt.Sprint(read)
+	before := m.readAll()
+	m.Restart()
+	after := m.readAll()
+	for path, was := range before {
+		is := after[path]
+		if was["reason"] == "storage_failing" && (is["severity"] == "ok" || is["severity"] == "unknown") {
+			for _, field := range []string{"state", "severity", "reason", "confidence", "message"} {
+				was[field] = is[field]
 			}
 		}
-		return all
+		if message, found := was["message"]; found {
+			was["message"], _, _ = strings.Cut(message, " Vault's storage refuses")
+		}
 	}
-	before := shown()
-	m.Restart()
-	if after := shown(); !cmp.Equal(before, after) {
-		m.T.Errorf("%s: memory and storage differ:\n%s", what, cmp.Diff(before, after))
+	if diff := cmp.Diff(before, after); diff != "" {
+		m.T.Errorf("%s: memory and storage differ:\n%s", what, diff)
 	}
+}
+
+// readAll returns the fields of each directory, integration and status by path, without those that are kept only in memory.
+func (m *Mount) readAll() map[string]map[string]string {
+	m.T.Helper()
+	all := map[string]map[string]string{}
+	for noun, list := range map[string]string{"directories/": "directories/", "integrations/": "integrations/", "status/": "integrations/"} {
+		keys, _ := m.Ok(logical.ListOperation, list, nil).Data["keys"].([]string)
+		for _, name := range keys {
+			read := map[string]string{}
+			for field, value := range m.Read(noun + name) {
+				if field != "usage" && field != "last_success_time" {
+					read[field] = fmt.Sprint(value)
+				}
+			}
+			all[noun+name] = read
+		}
+	}
+	return all
 }
 
 // Listed are the names at a path.

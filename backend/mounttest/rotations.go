@@ -1,6 +1,8 @@
 package mounttest
 
 import (
+	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -98,13 +100,14 @@ func NewRotatingMount(t *testing.T, w Way, switches oraclesim.Switches) *Mount {
 	return m
 }
 
-// Rotates rotates gl, and wants nothing to be said against it.
+// Rotates rotates gl and expects no warning, except about the ttl of the password that Rotates itself has just read.
 func (m *Mount) Rotates() {
 	m.T.Helper()
 	before := m.Read("creds/gl")["password"]
 	answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	if answer.Data["state"] != "ok" || len(answer.Warnings) != 0 || m.Read("creds/gl")["password"] == before {
-		m.T.Fatalf("it answered %v %v", answer.Data, answer.Warnings)
+	warnings := slices.DeleteFunc(answer.Warnings, func(warning string) bool { return strings.Contains(warning, "served with a ttl") })
+	if answer.Data["state"] != "ok" || len(warnings) != 0 || m.Read("creds/gl")["password"] == before {
+		m.T.Fatalf("it answered %v %v", answer.Data, warnings)
 	}
 }
 

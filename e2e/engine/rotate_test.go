@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -25,8 +26,11 @@ func TestRotationIsProvedServedAndTold(t *testing.T) {
 				answered := m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{
 					"state": "ok", "rotation_phase": "idle", "credential_version": n + 1, "last_rotation_error": nil,
 				})
-				if len(answered.Warnings) > 0 && w != e2etest.ByItself {
-					t.Errorf("rotation %d warns: %q", n, answered.Warnings)
+				// Each rotation ends a password that was just read, except the first of a pair.
+				endsServed := n > 1 || w != e2etest.AsPair
+				others := slices.DeleteFunc(slices.Clone(answered.Warnings), func(text string) bool { return strings.Contains(text, "with a ttl") })
+				if warned := len(others) < len(answered.Warnings); warned != endsServed || len(others) > 0 && w != e2etest.ByItself {
+					t.Errorf("rotation %d warns %q, want a warning about the ttl: %t", n, answered.Warnings, endsServed)
 				}
 				after := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 1})
 				if fault := r.Lost(pod.Pod(), after); fault != "" || after.Text("password") == before.Text("password") {

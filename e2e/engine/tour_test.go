@@ -86,8 +86,8 @@ func TestCredsAndConnectorServeTheSameCredential(t *testing.T) {
 	creds.Has(e2etest.Fields{
 		"server_url": pod.URL(), "rest_api_url": pod.URL() + "/fscmRestApi/resources/latest/", "username": e2etest.User,
 		"password": password, "timeout": 30, "retry_attempts": 3, "modules": []string{"GL"}, "credential_version": 1,
-		// The engine cannot rotate it, so nobody is told when to come back.
-		"ttl": nil, "rotation_period": nil,
+		// No rotation is scheduled, so readers come back in a minute, and the period is the password's maximum age.
+		"ttl": 60, "rotation_period": 90 * 24 * 60 * 60,
 	})
 	if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > time.Minute {
 		t.Errorf("last_vault_rotation is %s (%v), want the time of the write", creds.Text("last_vault_rotation"), err)

@@ -36,6 +36,9 @@ type Cache struct {
 	invalidations int64
 	mountData
 	pods podLogins
+	// writeFailing is set while the last write to storage has failed. unstored lists the integrations whose last record was not stored.
+	writeFailing bool
+	unstored     map[string]bool
 	// revision numbers the changes for incremental reports. epoch is a random ID that is replaced when earlier revisions become unusable.
 	epoch    string
 	revision int64
@@ -132,7 +135,7 @@ func (c *Cache) Cached(name string) (CachedIntegration, bool) {
 // snapshotOf combines an integration with its policy, ledgers and references. The caller must hold c.mu.
 func (c *Cache) snapshotOf(name string, k CachedIntegration) account.Snapshot {
 	snapshot := c.baseSnapshot(name, &k)
-	snapshot.Violations = violations(c, name, k.Entry)
+	snapshot.Violations, snapshot.StorageFailing = violations(c, name, k.Entry), c.writeFailing || c.unstored[name]
 	if directory := c.directories[k.Entry.Directory].Entry; directory.Kind == oracle.FusionDirectory {
 		snapshot.DirectoryPassword = c.directoryPolicyLocked(directory).Age(directory.PasswordSet())
 	}
@@ -166,7 +169,9 @@ func (c *Cache) snapshotFor(integration account.Integration, entry IntegrationEn
 	policy.DisableAutomatedRotation = policy.DisableAutomatedRotation || entry.NoAutoRotate
 	if known, found := c.directories[entry.Directory]; found {
 		integration.DirectoryID, integration.DirectoryKind = known.Entry.ID, known.Entry.Kind
-		integration.NotServed = known.Entry.ToAccount(entry.Directory).Serves(integration.Name, integration.Username, entry.ServerURL)
+		directory := known.Entry.ToAccount(entry.Directory)
+		integration.NotServed = directory.Serves(integration.Name, integration.Username, entry.ServerURL)
+		integration.DirectoryState = known.Health.StateOf(directory)
 	}
 	integration.Rotation.Shared = c.sharedLocked(entry.Accounts())
 	return account.Snapshot{

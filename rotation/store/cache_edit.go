@@ -84,8 +84,13 @@ func setDirectory(name string, next *CachedDirectory) cacheEdit {
 
 func setHealth(name string, health account.Health) cacheEdit {
 	return func(c *Cache) []Reference {
-		if cached, found := c.directories[name]; found {
-			c.directories[name] = CachedDirectory{cached.Entry, health}
+		cached, found := c.directories[name]
+		if !found {
+			return nil
+		}
+		c.directories[name] = CachedDirectory{cached.Entry, health}
+		if health.State != cached.Health.State { // the messages of its integrations name the directory's trouble
+			c.revise(c.findLocked(refersTo(DirectoryRef(name))))
 		}
 		return nil
 	}

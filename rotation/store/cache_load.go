@@ -195,7 +195,7 @@ func signal(to chan<- struct{}) {
 
 func newCache(d disk, logError func(string, ...any)) *Cache {
 	return &Cache{
-		disk: d, logError: logError, mountData: emptyMount(), deleted: map[string]int64{},
+		disk: d, logError: logError, mountData: emptyMount(), deleted: map[string]int64{}, unstored: map[string]bool{},
 		loading: make(chan struct{}, 1), dropped: make(chan struct{}, 1),
 	}
 }

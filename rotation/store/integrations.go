@@ -111,6 +111,20 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	}, IntegrationRef(name))
 }
 
+// MakeCheckDue brings the next check of an integration forward to now.
+func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
+	return s.Update(ctx, func(tx *Tx) error {
+		before, found := s.cache.Snapshot(name)
+		if !found {
+			return nil
+		}
+		now, after := time.Now(), before
+		after.Record = account.CheckDue(before, now)
+		after.Record.Reported = account.StateAfter(before, after, now)
+		return tx.PutRecords(ctx, before, after, account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine})
+	}, IntegrationRef(name))
+}
+
 // noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
 // PasswordsEntry.Previous only if it was verified.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {

@@ -164,7 +164,7 @@ func (e rotationEntry) state(passwords PasswordsEntry) account.RotationStatus {
 	t := e.progress()
 	last, full := passwords.keptUntil()
 	return account.RotationStatus{
-		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
+		Phase: t.InPhase(), Served: t.Served, Deadline: t.Deadline, Sends: t.Sends, Begun: t.Began, Refusals: t.Refusals, RefusedAt: t.RefusedAt,
 		Retry: e.Retry, KeptWait: e.KeptWait, Wait: t.Wait, Last: e.LastRotation, Error: e.LastError, Detail: e.LastErrorDetail,
 		KnownUser: passwords.KnownUser, LoggedIn: passwords.LoggedIn, Kept: passwords.Kept(), KeptUntil: last, FullUntil: full, Previous: passwords.Previous != "",
 	}

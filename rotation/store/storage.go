@@ -42,6 +42,7 @@ const (
 	auditPrefix       = "audit/"
 	auditSinceKey     = "audit_since"
 	fingerprintKey    = "fingerprint_key"
+	probeKey          = "probe" // written and deleted to test whether storage accepts writes again
 )
 
 // header is part of every stored struct.

@@ -29,6 +29,7 @@ type Store struct {
 	fingerprints fingerprinter
 	locks        keylock.Locks[Reference]
 	onChange     func(Reference)
+	writeFailed  chan struct{} // signals that a write to storage failed
 
 	started     time.Time
 	auditCount  atomic.Uint32 // orders audit events with equal times
@@ -40,7 +41,7 @@ func New(vault Vault, storage logical.Storage, onChange func(Reference)) *Store 
 	creds := &credsCache{writeFailed: make(chan struct{}, 1)}
 	d := disk{storage, creds}
 	return &Store{
-		vault: vault, disk: d, creds: creds, onChange: onChange, started: time.Now().UTC(),
+		vault: vault, disk: d, creds: creds, onChange: onChange, started: time.Now().UTC(), writeFailed: make(chan struct{}, 1),
 		cache:        newCache(d, func(text string, args ...any) { vault.Logger().Error(text, args...) }),
 		fingerprints: fingerprinter{disk: d, reading: make(chan struct{}, 1)},
 	}

@@ -64,6 +64,7 @@ func (tx *Tx) AfterUnlock(f func()) { tx.afterUnlock = f }
 // write stores value under key, or deletes the key if value is nil. On failure, it marks ref for reloading. All writes of a Tx use it.
 func (tx *Tx) write(ctx context.Context, ref Reference, key string, value versioned) error {
 	err := tx.store.disk.write(ctx, key, value)
+	tx.store.noteWrite(ctx, key, err)
 	if err != nil {
 		tx.stale = append(tx.stale, ref)
 	}

@@ -109,8 +109,15 @@ type reads struct {
 	last    time.Time
 	token   time.Time     // the last request for a token
 	watched time.Time     // the last read that asked for the password state
+	served  [2]servedTTL  // for the last two credential versions, by the version's parity
 	hours   []hourOfReads // unsorted; only hours with reads, at most usageHours
 	readers []Reader      // the most recent readers, unsorted
+}
+
+// servedTTL holds when the longest ttl ends that readers got with one version of a credential.
+type servedTTL struct {
+	version int
+	until   time.Time
 }
 
 type hourOfReads struct {
@@ -266,3 +273,33 @@ func (c *Cache) Usage(name string, now time.Time) UsageReport { return c.usage.r
 
 // RecordWatch records that a client asked for a password's state. A rotation that follows shortly then gives clients advance notice.
 func (s *Store) RecordWatch(name string) { s.cache.usage.recordWatch(name, time.Now()) }
+
+// RecordTTL records that a reader was told to keep a version of the credential until the given time.
+func (s *Store) RecordTTL(name string, version int, until time.Time) {
+	u := &s.cache.usage
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found {
+		if last := &r.served[version%2]; last.version != version || until.After(last.until) {
+			*last = servedTTL{version, until}
+		}
+	}
+}
+
+// ServedUntil returns the time until which a reader may keep a version of the credential. For reads from before this process
+// started it assumes the longest ttl.
+func (s *Store) ServedUntil(name string, version int) (until time.Time) {
+	cached, _ := s.cache.Cached(name)
+	for _, reader := range cached.readers {
+		if reader.Time.Before(s.started.Truncate(time.Second)) && (version < cached.Entry.CredentialVersion || cached.Entry.BecameCurrent.Before(s.started)) {
+			until = clock.Later(until, reader.Time.Add(account.MaxCredentialTTL))
+		}
+	}
+	u := &s.cache.usage
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	if r, found := u.byName[name]; found && r.served[version%2].version == version {
+		until = clock.Later(until, r.served[version%2].until)
+	}
+	return until
+}

@@ -221,6 +221,33 @@ func (m *Manager) CachedToken(entry store.IntegrationEntry) oracle.UserToken {
 	return m.tokens.peek(m.tokens.of(ownerOf(signer, entry))).token
 }
 
+// LastRequest returns the identity domain's refusal of the user's last token request, and its time. If there was none, it returns the
+// time at which the cached token was issued, or zero.
+func (m *Manager) LastRequest(entry store.IntegrationEntry) (refusal NoTokenError, at time.Time) {
+	signer, found := m.cache.Signer(entry.Signer)
+	if !found {
+		return NoTokenError{}, time.Time{}
+	}
+	known := m.tokens.peek(m.tokens.of(ownerOf(signer, entry)))
+	if errors.As(known.err, &refusal) && refusal.Refusal != oracle.NotRefused {
+		return refusal, known.failed
+	}
+	return NoTokenError{}, known.received
+}
+
+// CheckedToken is like UserToken, but does not return a cached token if the identity domain has refused a newer one and still does.
+func (m *Manager) CheckedToken(ctx context.Context, name string, entry store.IntegrationEntry) (oracle.UserToken, error) {
+	var atLeast time.Duration
+	if last, _ := m.LastRequest(entry); last.Refusal != oracle.NotRefused {
+		atLeast = account.MaxPeriod // longer than any token lives, to get a new one
+	}
+	token, err := m.UserToken(ctx, name, entry, atLeast)
+	if last, _ := m.LastRequest(entry); err == nil && last.Refusal != oracle.NotRefused {
+		return oracle.UserToken{}, last
+	}
+	return token, err
+}
+
 // permittedSigner returns an integration's signer, or an error if the signer may not get tokens for the integration.
 func (m *Manager) permittedSigner(ctx context.Context, name string, entry store.IntegrationEntry) (store.SignerEntry, error) {
 	if err := m.cache.Load(ctx); err != nil {

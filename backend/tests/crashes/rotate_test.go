@@ -1,6 +1,7 @@
 package crashes_test
 
 import (
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,7 +21,12 @@ func TestARotationIsVerifiedAndServed(t *testing.T) {
 			for n := range 3 {
 				before := m.Read("creds/gl")
 				answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-				if answer.Data["state"] != "ok" || answer.Data["rotation_phase"] != "idle" || len(answer.Warnings) != 0 {
+				warnings := 1 // the rotation ends a password whose ttl is still running
+				if w == mounttest.AsPair && n == 0 {
+					warnings = 0 // the standby has not been served yet
+				}
+				if answer.Data["state"] != "ok" || answer.Data["rotation_phase"] != "idle" || len(answer.Warnings) != warnings ||
+					warnings > 0 && !strings.Contains(answer.Warnings[0], "ttl") {
 					t.Fatalf("rotation %d answered %v %v", n, answer.Data, answer.Warnings)
 				}
 				after := m.Read("creds/gl")

@@ -42,8 +42,8 @@ func TestNobodyLogsInBeforeTheLock(t *testing.T) {
 func TestAPasswordOfTheDirectorysAge(t *testing.T) {
 	t.Parallel()
 	for age, want := range map[int]map[string]any{
-		79: {"state": "ok", "severity": "ok"},
-		81: {"state": "expiring", "severity": "warning", "reason": "password_expiring"},
+		75: {"state": "ok", "severity": "ok"},
+		77: {"state": "expiring", "severity": "warning", "reason": "password_expiring"},
 		91: {"state": "expired", "severity": "critical", "reason": "password_expired"},
 	} {
 		t.Run(fmt.Sprint(age), func(t *testing.T) {

@@ -24,7 +24,7 @@ var directoryTruths = map[string]struct {
 	"all is well, domain": {"domain", nil, map[string]any{
 		"state": "ok", "severity": "ok", "reason": "logged_in", "attempts_left": 5, "foreign_failed_logins": 0, "password_set_source": "directory",
 		"days_until_expiry": 89, "refused_logins": 0, "held": false,
-		"rules":     map[string]any{"password_max_age": 90 * 86400, "expiry_warning": 10 * 86400, "lock_threshold": 5, "source": "directory"},
+		"rules":     map[string]any{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "lock_threshold": 5, "source": "directory"},
 		"checklist": map[string]any{"account_active": "pass", "role_assigned": "pass", "rest_privilege": "pass", "api_tested": "pass", "modules_accessible": "pass", "base_url_confirmed": "pass"},
 	}, map[string]any{"found": true, "active": true, "locked": false, "expired": false, "must_change": false, "cannot_expire": false, "login_attempts": 0}, nil, 1},
 	"all is well, fusion": {"fusion", nil, map[string]any{
@@ -104,11 +104,21 @@ var directoryTruths = map[string]struct {
 		nil,
 		1,
 	},
+	"a wrong password is stored, domain": {
+		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) {
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
+		},
+		map[string]any{"state": "rejected", "reason": "wrong_password", "confidence": "inferred", "attempts_left": 4, "refused_logins": 1},
+		map[string]any{"login_attempts": 1},
+		nil,
+		1,
+	},
 	"another password, domain": {
 		"domain", func(m *mounttest.Mount, p *oraclesim.Pod) {
+			p.AdvanceClock(time.Second)
 			mounttest.Must(m.T, p.SetPassword(mounttest.User, "Second-Horse-9"))
 		},
-		map[string]any{"state": "rejected", "reason": "wrong_password", "confidence": "inferred", "attempts_left": 4, "foreign_failed_logins": 0, "refused_logins": 1},
+		map[string]any{"state": "rejected", "reason": "password_set_elsewhere", "attempts_left": 4, "foreign_failed_logins": 0, "refused_logins": 1},
 		map[string]any{"login_attempts": 1},
 		nil,
 		1,

@@ -54,9 +54,15 @@ var frontSwitches = map[string]switched{
 			m.AtMostDaily(10)
 		},
 	},
-	"Firewall": {on: oraclesim.Switches{Firewall: oraclesim.FirewallHTML}, late: true, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		m.Is("blocked", map[string]any{"state": "unreachable", "severity": "critical"})
-		m.Spent(0)
+	"Firewall": {on: oraclesim.Switches{Firewall: oraclesim.FirewallHTML}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		for _, form := range []oraclesim.Firewall{oraclesim.FirewallHTML, oraclesim.FirewallText} {
+			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{Firewall: form}))
+			p.ResetLogs()
+			m.Is(string(form), map[string]any{"state": "unreachable", "severity": "critical", "reason": "blocked_by_firewall", "refused_logins": 0})
+			m.Spent(0)
+			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
+			m.Is("after "+string(form), map[string]any{"state": "ok"})
+		}
 	}},
 	"RateLimit": {on: oraclesim.Switches{RateLimit: 1}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))

@@ -15,9 +15,14 @@ var restSwitches = map[string]switched{
 	"ForbiddenBody": {on: oraclesim.Switches{ForbiddenBody: oraclesim.BodyEmpty}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetPrivilege(mounttest.User, oraclesim.GeneralLedger, oraclesim.AccessDenied))
 		mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))
-		for _, form := range []oraclesim.BodyForm{oraclesim.BodyADF, oraclesim.BodyEmpty, oraclesim.BodyPlain} {
+		unproved := map[string]any{"state": "unreachable", "severity": "critical", "reason": "request_forbidden"}
+		for form, want := range map[oraclesim.BodyForm]map[string]any{
+			oraclesim.BodyADF:   {"state": "limited", "severity": "critical", "reason": "all_modules_forbidden"},
+			oraclesim.BodyEmpty: unproved,
+			oraclesim.BodyPlain: unproved,
+		} {
 			mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{ForbiddenBody: form}))
-			m.Is(string(form), map[string]any{"state": "limited", "reason": "all_modules_forbidden"})
+			m.Is(string(form), want)
 			mounttest.Shows(m.T, string(form), m.Read("directories/fusion"), map[string]any{"state": "forbidden"})
 		}
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{ForbiddenBody: oraclesim.BodyHTML}))

@@ -76,7 +76,7 @@ func TestFourRefusedTokensAndADirectory(t *testing.T) {
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 				mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 				m.Passes(20 * day)
-				mounttest.Shows(t, "locked", m.Read("status/gl"), map[string]any{"reason": "token_refused"})
+				mounttest.Shows(t, "locked", m.Read("status/gl"), map[string]any{"reason": "account_locked", "severity": "critical"})
 				if n := len(m.Sim.Pod().BearerRequests(mounttest.User)); n > 40 {
 					t.Errorf("%d tokens were sent", n)
 				}

@@ -112,13 +112,13 @@ func TestAFailedImportNamesItsCause(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{TokenLifetime: time.Minute}, func(m *mounttest.Mount) {
 		kept(m)
-		for _, status := range []int{400, 403, 503, 401} {
+		for _, status := range []int{400, 403, 503, 401} { // 401 for a new token means that an app role is missing
 			m.Sim.Pod().ClearFaults()
 			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Path: "/admin/v1/OAuth", Status: status}))
 			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 			m.Passes(61 * time.Minute)
 			message := m.Read("signers/fin")["message"].(string)
-			if !strings.Contains(message, fmt.Sprint("HTTP ", status)) || strings.Contains(message, "manage certificates") != (status == 403) {
+			if !strings.Contains(message, fmt.Sprint("HTTP ", status)) || strings.Contains(message, "manage certificates") != (status == 401 || status == 403) {
 				t.Errorf("after %d: %s", status, message)
 			}
 		}

@@ -166,7 +166,7 @@ var lateEnvironments = map[string]tale{
 	"the engine's first rotation": {
 		kind: overFusion, alter: []func(*world){answering(late)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
 	},

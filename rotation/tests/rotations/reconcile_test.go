@@ -179,10 +179,10 @@ func TestWhatAStatementTells(t *testing.T) {
 		done      bool
 	}{
 		"the stored one":                    {atRest, "old", account.UseCurrent, false, 0, false},
-		"the new one, which was sent":       {isSent, "new-1", account.UsePending, true, 14 * time.Second, true},
+		"the new one, which was sent":       {isSent, "new-1", account.UsePending, true, 16 * time.Second, true},
 		"the one before, as it was set":     {atRest, "older", account.UsePrevious, false, -30 * account.Day, true},
 		"one that was set by hand":          {atRest, byHand, account.Adopt, false, 2 * time.Second, true},
-		"the served one, which is verified": {isServed, "new-1", account.UseCurrent, true, 5 * time.Second, false},
+		"the served one, which is verified": {isServed, "new-1", account.UseCurrent, true, 7 * time.Second, false},
 		"a kept one, as it was sent":        {atRest, "kept", account.UsePending, true, -time.Hour, true},
 	}
 	for name, tt := range tests {

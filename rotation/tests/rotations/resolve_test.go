@@ -15,7 +15,7 @@ var settlings = map[string]tale{
 	"lost on its way there": {
 		kind: overFusion, alter: []func(*world){answering(lost)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: accepted, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -23,7 +23,7 @@ var settlings = map[string]tale{
 	"lost on its way back, and refused for being used before": {
 		kind: overFusion, alter: []func(*world){answering(lostButSet)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: policy, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -31,7 +31,7 @@ var settlings = map[string]tale{
 	"hangs until its deadline": {
 		kind: overFusion, alter: []func(*world){answering(hangs)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: accepted, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -39,7 +39,7 @@ var settlings = map[string]tale{
 	"hangs until its deadline, and was set": {
 		kind: overFusion, alter: []func(*world){answering(hangsButSet)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: policy, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -47,7 +47,7 @@ var settlings = map[string]tale{
 	"lost twice on its way there": {
 		kind: overFusion, alter: []func(*world){answering(lost, lost)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: refused, look, look, login old: accepted, store idle (rotation failed) -> not_applied`,
 			`idle | API_GL old or new-1 | not_applied tries=1`,
@@ -56,7 +56,7 @@ var settlings = map[string]tale{
 	"lost twice, and set by the second": {
 		kind: overFusion, alter: []func(*world){answering(lost, lostButSet)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
@@ -65,7 +65,7 @@ var settlings = map[string]tale{
 	"lost, and the administrator is refused when it is sent again": {
 		kind: overFusion, alter: []func(*world){answering(lost, denies)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: denied, ping, login new-1: refused, login old: accepted, store idle (rotation failed) -> not_applied`,
 			`idle | API_GL old or new-1 | not_applied tries=1`,
 		},
@@ -73,7 +73,7 @@ var settlings = map[string]tale{
 	"lost, and not sent again": {
 		kind: overFusion, alter: []func(*world){answering(lostButSet, didNothing)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: not_done, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -81,7 +81,7 @@ var settlings = map[string]tale{
 	"lost, and accepted without an effect when it is sent again": {
 		kind: overFusion, alter: []func(*world){answering(lost, saysSo)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: accepted, look, ping, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
 			`1h0m0s later: look, login new-1: refused, look, store idle (rotation failed) -> not_proved`,
 			`idle | API_GL old or new-1 | not_proved tries=1`,
@@ -90,16 +90,16 @@ var settlings = map[string]tale{
 	"lost, and accepted without an effect after one was verified": {
 		kind: overFusion, alter: []func(*world){verifiedOnce, answering(lost, saysSo)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: accepted, look, ping, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
 			`1h0m0s later: look, login new-1: refused, look, store idle (rotation failed) -> not_proved`,
 			`idle | API_GL new-1? was old | not_proved tries=1`,
 		},
 	},
 	"lost, and the directory is silent when it is settled": {
-		kind: overFusion, alter: []func(*world){answering(lostButSet), looking(accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL"}), accounttest.LookUpUnanswered)},
+		kind: overFusion, alter: []func(*world){answering(lostButSet), looking(foundLook, foundLook, accounttest.LookUpUnanswered)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -107,15 +107,15 @@ var settlings = map[string]tale{
 	"lost, and the permission is withdrawn before it is settled": {
 		kind: overFusion, alter: []func(*world){answering(lost), withdrawn(3)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, login new-1: refused, login old: accepted, store idle (rotation failed) -> not_applied`,
 			`idle | API_GL old or new-1 | not_applied tries=1`,
 		},
 	},
 	"lost, and the first login of the settling is lost, too": {
-		kind: overFusion, alter: []func(*world){answering(lost, lost), travelling(rotationtest.LosesRequest)},
+		kind: overFusion, alter: []func(*world){answering(lost, lost), travelling(rotationtest.Arrives, rotationtest.LosesRequest)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: unanswered, store sent -> outcome_unknown`,
 			`1m0s later: look, look, ping, login new-1: refused, look, look, store unresolved (rotation failed) -> outcome_unknown, unanswered_too_often`,
@@ -123,9 +123,9 @@ var settlings = map[string]tale{
 		},
 	},
 	"lost, and the settling finds the pod in maintenance": {
-		kind: overFusion, alter: []func(*world){answering(lost, lost), travelling(rotationtest.Unavailable)},
+		kind: overFusion, alter: []func(*world){answering(lost, lost), travelling(rotationtest.Arrives, rotationtest.Unavailable)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: unproved, store sent -> outcome_unknown`,
 			`1m0s later: look, look, login new-1: refused, look, look, login old: accepted, store idle (rotation failed) -> not_applied`,
@@ -135,7 +135,7 @@ var settlings = map[string]tale{
 	"lost, and neither logs in": {
 		kind: overFusion, alter: []func(*world){answering(lost, lost), func(w *world) { w.onSet = func() { w.user().Password = byHand } }},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: refused, look, look, login old: refused, look, store unresolved (rotation failed) -> outcome_unknown`,
 			`unresolved new=new-1 waits=1 | API_GL old | outcome_unknown`,
@@ -144,7 +144,7 @@ var settlings = map[string]tale{
 	"lost, and a budget of one": {
 		kind: overFusion, alter: []func(*world){answering(lost, lost), budget(1)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: refused, look, look, store unresolved (rotation failed) -> outcome_unknown, held_for_person`,
 			`unresolved new=new-1 waits=1 | API_GL old | outcome_unknown`,
@@ -153,7 +153,7 @@ var settlings = map[string]tale{
 	"lost, and a budget of one, and it was set": {
 		kind: overFusion, alter: []func(*world){answering(lost, lostButSet), budget(1)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
@@ -186,7 +186,7 @@ var settlings = map[string]tale{
 	"lost over a domain that shows no dates": {
 		kind: overDomain, alter: []func(*world){answering(lost), undated},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: look, look, ping, login new-1: refused, look, look, login old: accepted, store idle (rotation failed) -> not_applied`,
 			`idle | API_GL old or new-1 | not_applied tries=1`,
 		},
@@ -194,13 +194,13 @@ var settlings = map[string]tale{
 	"lost over a domain that shows no dates, and set": {
 		kind: overDomain, alter: []func(*world){answering(lostButSet), undated},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: look, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
 	},
 	"lost over a domain that is silent when it is settled": {
-		kind: overDomain, alter: []func(*world){answering(lost), looking(accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL", PasswordSet: accounttest.Start}), accounttest.LookUpUnanswered, accounttest.LookUpUnanswered)},
+		kind: overDomain, alter: []func(*world){answering(lost), looking(accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL", PasswordSet: worldStart}), accounttest.LookUpUnanswered, accounttest.LookUpUnanswered)},
 		want: []string{
 			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: look, look, ping, login new-1: refused, look, login old: accepted, store idle (rotation failed) -> not_applied`,
@@ -218,7 +218,7 @@ var settlings = map[string]tale{
 	"lost over a domain, and a budget of one": {
 		kind: overDomain, alter: []func(*world){answering(lost), undated, budget(1)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: look, look, ping, login new-1: refused, look, look, store unresolved (rotation failed) -> outcome_unknown, held_for_person`,
 			`unresolved new=new-1 waits=1 | API_GL old | outcome_unknown`,
 		},
@@ -266,7 +266,7 @@ var settlings = map[string]tale{
 	"lost of a pair over fusion": {
 		kind: pairOverFusion, alter: []func(*world){answering(lost)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old-2: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: accepted, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL_2 new-1 was old-2 | API_GL old`,
 		},
@@ -274,7 +274,7 @@ var settlings = map[string]tale{
 	"lost of a pair over fusion, and set": {
 		kind: pairOverFusion, alter: []func(*world){answering(lostButSet)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old-2: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: policy, look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL_2 new-1 was old-2 | API_GL old`,
 		},
@@ -298,7 +298,7 @@ var settlings = map[string]tale{
 	"lost of a pair, and neither logs in": {
 		kind: pairOverFusion, alter: []func(*world){answering(lost, lost), func(w *world) { w.onSet = func() { w.user().Password = byHand } }},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: unknown, store sent -> answer_lost`,
+			`draw, store prepared, look, look, login old-2: accepted, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, store sent, set new-1: unknown, store sent -> answer_lost`,
 			`5s later: ping, look, look, ping, login new-1: refused, look, look, login old-2: refused, look, store unresolved (rotation failed) -> outcome_unknown`,
 			`unresolved new=new-1 waits=1 | API_GL old | API_GL_2 old-2 | outcome_unknown`,

@@ -15,7 +15,7 @@ var rotations = map[string]tale{
 	"set and verified, over fusion": {
 		kind: overFusion,
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
 	},
@@ -36,7 +36,7 @@ var rotations = map[string]tale{
 	"set and verified, of a pair over fusion": {
 		kind: pairOverFusion,
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, look, login old-2: accepted, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL_2 new-1 was old-2 | API_GL old`,
 		},
 	},
@@ -57,7 +57,7 @@ var rotations = map[string]tale{
 	"refused by rules once": {
 		kind: overFusion, alter: []func(*world){answering(breaksRule)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: policy, draw, store prepared, look, store sent, set new-2: accepted, look, login new-2: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: policy, draw, store prepared, look, look, login old: accepted, store sent, set new-2: accepted, look, login new-2: accepted, store idle (rotation done)`,
 			`idle | API_GL new-2 was old`,
 		},
 	},
@@ -71,7 +71,7 @@ var rotations = map[string]tale{
 	"refused by rules three times": {
 		kind: overFusion, alter: []func(*world){answering(breaksRule, breaksRule, breaksRule)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: policy, draw, store prepared, look, store sent, set new-2: policy, draw, store prepared, look, store sent, set new-3: policy, store idle (rotation failed) -> policy_refused`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: policy, draw, store prepared, look, look, login old: accepted, store sent, set new-2: policy, draw, store prepared, look, look, login old: accepted, store sent, set new-3: policy, store idle (rotation failed) -> policy_refused`,
 			`idle | API_GL old | policy_refused tries=1`,
 		},
 	},
@@ -85,7 +85,7 @@ var rotations = map[string]tale{
 	"refused by rules, and no other password can be made": {
 		kind: overFusion, alter: []func(*world){answering(breaksRule), drawFails(2)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: policy, draw fails, store idle (rotation failed) -> generator_failed`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: policy, draw fails, store idle (rotation failed) -> generator_failed`,
 			`idle | API_GL old | generator_failed tries=1`,
 		},
 	},
@@ -114,7 +114,7 @@ var rotations = map[string]tale{
 	"the administrator may not": {
 		kind: overFusion, alter: []func(*world){answering(forbids)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: denied, store idle (rotation failed) -> directory_refused`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: denied, store idle (rotation failed) -> directory_refused`,
 			`idle | API_GL old | directory_refused tries=1`,
 		},
 	},
@@ -128,7 +128,7 @@ var rotations = map[string]tale{
 	"nothing was done": {
 		kind: overFusion, alter: []func(*world){answering(didNothing)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: not_done, store idle (rotation failed) -> not_done`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: not_done, store idle (rotation failed) -> not_done`,
 			`idle | API_GL old | not_done tries=1`,
 		},
 	},
@@ -142,7 +142,7 @@ var rotations = map[string]tale{
 	"nothing is sent": {
 		kind: overFusion, alter: []func(*world){answering(unreached)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: not_done, store idle (rotation failed) -> directory_unanswered`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: not_done, store idle (rotation failed) -> directory_unanswered`,
 			`idle | API_GL old | directory_unanswered tries=1`,
 		},
 	},
@@ -198,7 +198,7 @@ var rotations = map[string]tale{
 	"the permission is withdrawn before the password is sent": {
 		kind: overFusion, alter: []func(*world){withdrawn(2)},
 		want: []string{
-			`draw, store prepared, look, store sent, store idle (rotation failed) -> directory_forbids`,
+			`draw, store prepared, look, look, login old: accepted, store sent, store idle (rotation failed) -> directory_forbids`,
 			`idle | API_GL old | directory_forbids tries=1`,
 		},
 	},
@@ -247,7 +247,7 @@ var rotations = map[string]tale{
 	"one is kept, and sent again": {
 		kind: overFusion, alter: []func(*world){keeping("kept")},
 		want: []string{
-			`store prepared, look, store sent, set kept: accepted, look, login kept: accepted, store idle (rotation done)`,
+			`store prepared, look, look, login old: accepted, store sent, set kept: accepted, look, login kept: accepted, store idle (rotation done)`,
 			`idle | API_GL kept was old`,
 		},
 	},
@@ -261,7 +261,7 @@ var rotations = map[string]tale{
 	"the kept one is refused by rules": {
 		kind: overFusion, alter: []func(*world){keeping("kept"), answering(breaksRule)},
 		want: []string{
-			`store prepared, look, store sent, set kept: policy, draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
+			`store prepared, look, look, login old: accepted, store sent, set kept: policy, draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old or kept`,
 		},
 	},
@@ -292,7 +292,7 @@ var rotations = map[string]tale{
 			w.edit(func(c *account.Credential) { targetOf(c).Candidates[0].Deadline = time.Now().Add(-25 * time.Hour) })
 		}},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
 	},

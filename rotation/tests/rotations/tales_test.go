@@ -72,6 +72,7 @@ func tellAll(t *testing.T, tales map[string]tale) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
 				w := newWorld(t, tt.kind, tt.alter...)
+				w.noteLastLogin()
 				if tt.by == "" {
 					tt.by = account.ByEngine
 				}
@@ -82,6 +83,17 @@ func tellAll(t *testing.T, tales map[string]tale) {
 			})
 		})
 	}
+}
+
+// noteLastLogin stores the password date that an identity domain showed at the last accepted login. Without such a date, a scheduled
+// rotation logs in with the stored password first.
+func (w *world) noteLastLogin() {
+	if !w.kind.overDomain() || w.undated {
+		return
+	}
+	ledger := w.Ledger(w.account())
+	ledger.LoggedIn, ledger.LoggedInSet = w.Fingerprint(w.account(), w.target().Stored.Reveal()), w.target().Set
+	w.SetLedger(w.account(), ledger)
 }
 
 // byHand is a password that a person set in Oracle, and told nobody.

@@ -14,9 +14,12 @@ func seenLocked(w *world) {
 	w.SetLedger(w.account(), account.Ledger{SeenLocked: true, Revision: 1, Observation: &account.Observation{Directory: accounttest.DirectoryID}})
 }
 
+// foundLook is a directory's answer that shows only the user's ID.
+var foundLook = accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL"})
+
 // What the directory then shows of the lock.
 var (
-	unlockedLook    = accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL", Active: oracle.Yes, Locked: oracle.No})
+	unlockedLook    = accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL", Active: oracle.Yes, Locked: oracle.No, PasswordSet: worldStart})
 	stillLockedLook = accounttest.LookUpOf(oracle.UserStatus{Found: oracle.Yes, ID: "id-API_GL", Active: oracle.Yes, Locked: oracle.Yes})
 )
 
@@ -67,9 +70,9 @@ var unverified = map[string]tale{
 		},
 	},
 	"the login that verifies is not answered": {
-		kind: overFusion, alter: []func(*world){travelling(rotationtest.LosesAnswer)},
+		kind: overFusion, alter: []func(*world){travelling(rotationtest.Arrives, rotationtest.LosesAnswer)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: unanswered, store unverified (rotation) -> not_proved`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: unanswered, store unverified (rotation) -> not_proved`,
 			`1m0s later: look, ping, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -83,17 +86,17 @@ var unverified = map[string]tale{
 		},
 	},
 	"the login that verifies finds the pod in maintenance": {
-		kind: overFusion, alter: []func(*world){travelling(rotationtest.Unavailable)},
+		kind: overFusion, alter: []func(*world){travelling(rotationtest.Arrives, rotationtest.Unavailable)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: unproved, store unverified (rotation) -> not_proved`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: unproved, store unverified (rotation) -> not_proved`,
 			`1m0s later: look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
 	},
 	"the login that verifies finds the pod in maintenance, of a pair": {
-		kind: pairOverFusion, alter: []func(*world){verifiedOnce, travelling(rotationtest.Unavailable)},
+		kind: pairOverFusion, alter: []func(*world){verifiedOnce, travelling(rotationtest.Arrives, rotationtest.Unavailable)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: unproved, store unverified (rotation) -> not_proved`,
+			`draw, store prepared, look, look, login old-2: accepted, store sent, set new-1: accepted, look, login new-1: unproved, store unverified (rotation) -> not_proved`,
 			`1m0s later: look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL_2 new-1 was old-2 | API_GL old`,
 		},
@@ -101,7 +104,7 @@ var unverified = map[string]tale{
 	"the API lags": {
 		kind: overFusion, alter: []func(*world){answering(lags)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
 			`1h0m0s later: look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL new-1 was old`,
 		},
@@ -117,9 +120,9 @@ var unverified = map[string]tale{
 	"the API lags, of a pair": {
 		kind: pairOverFusion, alter: []func(*world){verifiedOnce, answering(lags)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
-			`57m6s later: look, login old: accepted`,
-			`2m52s later: look, login new-1: accepted, store idle (rotation done)`,
+			`draw, store prepared, look, look, login old-2: accepted, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
+			`57m4s later: look, login old: accepted`,
+			`2m54s later: look, login new-1: accepted, store idle (rotation done)`,
 			`idle | API_GL_2 new-1 was old-2 | API_GL old`,
 		},
 	},
@@ -173,9 +176,9 @@ var unverified = map[string]tale{
 		},
 	},
 	"the second verification is not answered": {
-		kind: overFusion, alter: []func(*world){verifiedOnce, answering(saysSo), travelling(rotationtest.Arrives, rotationtest.LosesRequest)},
+		kind: overFusion, alter: []func(*world){verifiedOnce, answering(saysSo), travelling(rotationtest.Arrives, rotationtest.Arrives, rotationtest.LosesRequest)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
 			`1h0m0s later: look, login new-1: unanswered, store unverified -> not_proved`,
 			`1m0s later: look, store unverified -> not_proved, unanswered_too_often`,
 			`2m0s later: look, store unverified -> not_proved, unanswered_too_often`,
@@ -206,7 +209,7 @@ var unverified = map[string]tale{
 	"a budget of one, after one was verified": {
 		kind: overFusion, alter: []func(*world){verifiedOnce, answering(saysSo), budget(1)},
 		want: []string{
-			`draw, store prepared, look, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
+			`draw, store prepared, look, look, login old: accepted, store sent, set new-1: accepted, look, login new-1: refused, look, store unverified (rotation failed) -> not_proved`,
 			`1h0m0s later: look, store unverified -> not_proved, held_for_person`,
 			`1m0s later: look, store unverified -> not_proved, held_for_person`,
 			`2m0s later: look, store unverified -> not_proved, held_for_person`,

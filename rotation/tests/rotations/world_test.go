@@ -87,6 +87,9 @@ const (
 	podURL  = "https://pod.example"
 )
 
+// worldStart is the time at which synctest starts its clock, and so the date of a new world's passwords.
+var worldStart = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+
 // newWorld is of an owner whose password "old" is live and has logged in.
 func newWorld(t *testing.T, k kind, alter ...func(*world)) *world {
 	t.Helper()

@@ -1,0 +1,78 @@
+package account
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// LocationAdvice names the cause of a 403 that no privilege repairs.
+const LocationAdvice = "If location-based access is on, add Vault's outgoing address in Fusion"
+
+func modulesIn(r Record, result oracle.ModuleResult) string {
+	var names []string
+	for _, f := range r.Modules {
+		if f.Result == result {
+			names = append(names, moduleName(f.Module))
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+func moduleName(m oracle.Module) string { return string(m) + " (" + m.Title() + ")" }
+
+// MissingPrivileges lists the modules that answer 403, each with its resource and privilege, followed by the repair. It returns "" if
+// there are none.
+func MissingPrivileges(findings []oracle.Finding) string {
+	var missing []string
+	for _, f := range findings {
+		if f.Result == oracle.NoPrivilege {
+			missing = append(missing, moduleName(f.Module)+", "+resourceText(f.Probe))
+		}
+	}
+	if len(missing) == 0 {
+		return ""
+	}
+	return strings.Join(missing, "; ") + ": grant the privilege, set probes to a resource that the user may read, or deselect the module"
+}
+
+// ModuleErrors describes the modules that gave no usable answer, followed by the next step. It returns "" if there are none.
+func ModuleErrors(findings []oracle.Finding) string {
+	var failed []string
+	for _, f := range findings {
+		if f.Result == oracle.ModuleInError {
+			cause := oracle.Findings{Cause: oracle.Answer{HTTPStatus: f.HTTPStatus, Detail: f.Detail}, Probe: f.Probe}
+			failed = append(failed, fmt.Sprintf("%s gave no usable answer (%s)", moduleName(f.Module), CauseText(cause)))
+		}
+	}
+	if len(failed) == 0 {
+		return ""
+	}
+	return strings.Join(failed, ", and ") + ": the next check tries again, and if the resource stays slow or forbidden, set probes to another one"
+}
+
+// CauseText describes the answer that ended a survey. It names the resource if another one might have answered.
+func CauseText(f oracle.Findings) string {
+	answer := f.Cause
+	switch text := AnswerText(answer); {
+	case f.Probe == "" || answer.Delivery == oracle.NotSent:
+		return text
+	case answer.HTTPStatus == http.StatusForbidden && answer.Detail == "", answer.Outcome == oracle.Blocked:
+		return text + ", for " + resourceText(f.Probe)
+	case answer.Outcome == oracle.Timeout || answer.Outcome == "":
+		return text + ", for the resource " + oracle.ResourceName(f.Probe)
+	default:
+		return text
+	}
+}
+
+// resourceText names a probe's resource and, if it is known, the privilege that opens it.
+func resourceText(probe string) string {
+	name := oracle.ResourceName(probe)
+	if privilege := oracle.Privilege(name); privilege != "" {
+		return "the resource " + name + ", which needs " + privilege
+	}
+	return "the resource " + name
+}

@@ -1,0 +1,93 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// The engine cannot tell a restored snapshot from a restart, so another Vault may have replaced the stored password. This file decides
+// whether the password in Oracle is still the stored one.
+
+// maxCheckGap is the longest time without a check after which an expired password is still taken to be the engine's own.
+const maxCheckGap = 7 * Day
+
+// Dated returns the ledger after an accepted login, with the password date that the directory showed just before that login.
+func (l Ledger) Dated(before Ledger) Ledger {
+	if status, fresh := before.Evidence(); fresh {
+		l.LoggedInSet = status.PasswordSet
+	}
+	return l
+}
+
+// dateChanged reports whether the directory shows another password date than at the last accepted login.
+func (l Ledger) dateChanged(status oracle.UserStatus) bool {
+	return !l.LoggedInSet.IsZero() && !status.PasswordSet.IsZero() && !status.PasswordSet.Equal(l.LoggedInSet)
+}
+
+// interruptedAt reports whether checks have paused for longer than maxCheckGap between the last accepted login and now.
+func (r Record) interruptedAt(now time.Time) bool {
+	return r.Interrupted || !r.SlotBase.IsZero() && now.Sub(r.SlotBase) > maxCheckGap
+}
+
+// OwnsPassword reports whether a scheduled rotation may replace the password without first logging in with it. The status is the
+// directory's latest report about the account that is rotated, and stored identifies that account's stored password.
+func (s Snapshot) OwnsPassword(status oracle.UserStatus, stored Fingerprint, now time.Time) bool {
+	target := s.rotating()
+	if l := target.Ledger; stored != "" && l.LoggedIn == stored && !l.LoggedInSet.IsZero() && l.LoggedInSet.Equal(status.PasswordSet) {
+		return true
+	}
+	return (status.Expired == oracle.Yes || target.expired(now)) && target.ownsExpired(status, now)
+}
+
+// ownsExpired reports whether an expired password, which no login can test, is still the stored one. A date decides if there is one to
+// compare. Otherwise the engine must have kept checking the account, and Oracle must not have refused the password before its expiry.
+func (s Snapshot) ownsExpired(status oracle.UserStatus, now time.Time) bool {
+	r := s.Current()
+	switch {
+	case !s.Ledger.LoggedInSet.IsZero() && !status.PasswordSet.IsZero():
+		return !s.Ledger.dateChanged(status)
+	case status.PasswordSet.After(clock.Later(r.LastSuccess, s.Integration.BecameCurrent).Add(clock.MaxStep)), r.interruptedAt(now):
+		return false
+	}
+	return status.Expired == oracle.Yes || !s.Ledger.refusedBefore(s.Integration.Subject(), s.Expiry().Add(-Day))
+}
+
+// refusedBefore reports whether Oracle refused this credential before the given time, and has accepted no login since.
+func (l Ledger) refusedBefore(what Subject, at time.Time) bool {
+	for _, c := range l.Charges {
+		if c.State == ChargeRefused && c.For == what && c.Time.Before(at) {
+			return true
+		}
+	}
+	return false
+}
+
+// ChangedSinceCheck reports whether a lookup shows another password date than the last one, or a new reason to refuse a login.
+func (s Snapshot) ChangedSinceCheck(status oracle.UserStatus) bool {
+	last, _, _ := s.UserStatus()
+	// The last report may be from a write or rotation that was interrupted, so the date of the last login counts too.
+	unverified := s.Ledger.dateChanged(status) && s.Current().Login == LoginAccepted
+	return unverified || !status.PasswordSet.Equal(last.PasswordSet) || hasProblem(status) != hasProblem(last)
+}
+
+// RotationBlocked returns a warning if a scheduled rotation is due, but does not run because Oracle refuses the password that it would
+// replace. Otherwise it returns "".
+func (s Snapshot) RotationBlocked(now time.Time) string {
+	next := s.NextRotation(now)
+	if next.IsZero() || next.After(now) || !s.rotating().StoredRefused() || s.Integration.Rotation.Method != MethodDirectory ||
+		s.Integration.Rotation.Phase != PhaseIdle || s.ReplacesExpired(now) {
+		return ""
+	}
+	return "not rotated: " + RefusedToRotate(s.Integration, NotOwnPassword)
+}
+
+// NeedsLookup reports whether to look up the integration's accounts after a start. That is not needed if the domain has been asked since,
+// or if a check or rotation is about to ask it.
+func (s Snapshot) NeedsLookup(started, now time.Time) bool {
+	_, observed, _ := s.UserStatus()
+	_, due := s.Due(now)
+	return s.Integration.DirectoryKind == oracle.IdentityDomain && s.Integration.NotServed == nil && s.HostAllowed &&
+		!now.Before(s.Integration.PausedUntil) && observed.Before(started) && (due.IsZero() || due.After(now)) && !s.Barred()
+}

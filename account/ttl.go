@@ -1,0 +1,53 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+const (
+	// rotatingTTL is the TTL of a password that is about to be replaced. The Vault Secrets Operator waits for a rotation if the TTL is
+	// at most two seconds, and Vault Agent treats zero as an error.
+	rotatingTTL = time.Second
+	// rotatingTime limits how long readers get rotatingTTL, so that a rotation that is stuck does not load Vault.
+	rotatingTime = 2 * time.Minute
+)
+
+// CredentialTTL returns how long readers may cache the password. The TTL of a single account ends with the next scheduled rotation,
+// because the password then stops working. Without a schedule it is MinCredentialTTL, because somebody may rotate at any time.
+func (s Snapshot) CredentialTTL(now time.Time) time.Duration {
+	r := s.Integration.Rotation
+	switch {
+	case r.Method == MethodNone:
+		return MinCredentialTTL
+	case s.Standby != nil:
+		return ttlUntil(s.Policy.NextRotation(s.RotationBasis(), now), now, MinCredentialTTL)
+	case r.Phase != PhaseIdle && !r.Served && now.Sub(r.Begun) < rotatingTime:
+		return rotatingTTL
+	case r.Phase != PhaseIdle:
+		return MinCredentialTTL
+	}
+	// NextRotation moves an overdue retry up to the time that it is given, so ask it for the earliest time that matters here.
+	since := now.Add(-rotatingTime)
+	next := s.NextRotation(since)
+	if !next.After(since) || !next.After(now) && s.beginsAt(now).IsZero() {
+		next = s.NextRotation(now) // the window of a cron schedule may have closed since
+		if !next.After(now) {
+			return MinCredentialTTL
+		}
+	}
+	if end := s.Integration.PausedUntil; end.After(now) {
+		// An operator may end the pause early, and an overdue rotation then starts at once.
+		return ttlUntil(clock.Earlier(next, now.Add(MinCredentialTTL)), now, rotatingTTL)
+	}
+	return ttlUntil(next, now, rotatingTTL)
+}
+
+// ttlUntil returns the time until next in whole seconds, from shortest to MaxCredentialTTL.
+func ttlUntil(next, now time.Time, shortest time.Duration) time.Duration {
+	if next.IsZero() {
+		return MinCredentialTTL
+	}
+	return min(max(next.Sub(now).Truncate(time.Second), shortest), MaxCredentialTTL)
+}

@@ -1,0 +1,57 @@
+package oracle_test
+
+import (
+	"net/http"
+	"testing"
+
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+const firewallText = "W4S-402: Blocked by WAF4SaaS"
+
+func TestOnlyFusions403ProvesLogin(t *testing.T) {
+	t.Parallel()
+	const json, adf = "application/json", "application/vnd.oracle.adf.error+json"
+	tests := map[string]struct {
+		media, body string
+		want        oracle.Outcome
+	}{
+		"Oracle's media type":        {adf, `{"title":"Forbidden"}`, oracle.Forbidden},
+		"ADF's details":              {json, `{"o:errorDetails":[{"detail":"No role."}]}`, oracle.Forbidden},
+		"ADF's title and status":     {json, `{"title":"Forbidden","status":"403"}`, oracle.Forbidden},
+		"Fusion's SCIM errors":       {json, `{"Errors":[{"description":"No role.","code":"403"}]}`, oracle.Forbidden},
+		"SCIM's schema":              {json, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"]}`, oracle.Forbidden},
+		"firewall as text":           {"text/plain", firewallText, oracle.Firewall},
+		"firewall as HTML":           {"text/html", "<html><body>" + firewallText + "</body></html>", oracle.Firewall},
+		"firewall as JSON":           {json, `{"message":"` + firewallText + `"}`, oracle.Firewall},
+		"firewall in ADF's format":   {adf, `{"title":"` + firewallText + `","status":"403"}`, oracle.Firewall},
+		"firewall's code alone":      {"text/plain", "W4S-101", oracle.Firewall},
+		"firewall's name alone":      {"", "Blocked by WAF4SaaS", oracle.Firewall},
+		"gateway's message":          {json, `{"code":403,"message":"Forbidden"}`, oracle.Blocked},
+		"gateway's problem details":  {"application/problem+json", `{"title":"Forbidden","status":403}`, oracle.Blocked},
+		"gateway's schema":           {json, `{"schemas":["urn:example:error"]}`, oracle.Blocked},
+		"empty":                      {"", "", oracle.Blocked},
+		"empty, Oracle's media type": {adf, "", oracle.Blocked},
+		"ADF's format as text":       {"text/plain", `{"title":"Forbidden","status":"403"}`, oracle.Blocked},
+		"HTML":                       {"text/html", "<title>Forbidden</title>", oracle.UnexpectedContent},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			p := startServer(t, body(http.StatusForbidden, test.media, test.body))
+			plans := []oracle.Plan{oracle.PlanFor(oracle.Payables, "")}
+			got := newClient(t).Survey(within(t, patience), p.endpoint, login(), plans)
+			login, requests := oracle.LoginUnproved, len(plans[0].Candidates)
+			if test.want == oracle.Forbidden {
+				login, requests = oracle.LoginAccepted, 1
+			}
+			if got.Cause.Outcome != test.want || got.Login != login || p.logins() != requests {
+				t.Errorf("got %s and login %s after %d requests, want %s and %s after %d",
+					got.Cause.Outcome, got.Login, p.logins(), test.want, login, requests)
+			}
+			if got.Probe != plans[0].Candidates[0] {
+				t.Errorf("Probe = %q, want the first resource", got.Probe)
+			}
+		})
+	}
+}

@@ -1,0 +1,76 @@
+package store
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
+)
+
+// probeInterval is how often storage is tested while it refuses writes.
+const probeInterval = time.Minute
+
+// noteWrite records the result of a write, so that statuses warn while results cannot be stored. A write that its caller canceled says
+// nothing about storage.
+func (s *Store) noteWrite(ctx context.Context, key string, err error) {
+	failed := StorageFailed(err)
+	if err != nil && (!failed || errors.Is(ctx.Err(), context.Canceled)) {
+		return
+	}
+	s.cache.setWriteResult(key, failed)
+	if failed {
+		signal(s.writeFailed)
+	}
+}
+
+func (c *Cache) setWriteResult(key string, failed bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.writeFailing != failed {
+		c.writeFailing = failed
+		c.markChangedLocked(sortedKeys(c.integrations))
+	}
+	name, isRecord := strings.CutPrefix(key, recordPrefix)
+	if !isRecord || c.unstored[name] == failed {
+		return
+	}
+	if delete(c.unstored, name); failed {
+		c.unstored[name] = true
+	}
+	c.markChangedLocked([]string{name})
+}
+
+func (c *Cache) lastWriteFailed() bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	return c.writeFailing
+}
+
+// ProbeStorage tests storage after a failed write, until a write succeeds. Otherwise the warning would last until the next check. It
+// returns when ctx ends.
+func (s *Store) ProbeStorage(ctx context.Context) {
+	for {
+		select {
+		case <-s.writeFailed:
+		case <-ctx.Done():
+		}
+		if !jobs.Sleep(ctx, probeInterval) {
+			return
+		}
+		if s.cache.lastWriteFailed() {
+			s.probe(ctx)
+		}
+	}
+}
+
+func (s *Store) probe(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, jobs.SaveTimeout)
+	defer cancel()
+	err := s.disk.put(ctx, probeKey, &header{})
+	if err == nil {
+		err = s.disk.delete(ctx, probeKey)
+	}
+	s.noteWrite(ctx, probeKey, err)
+}
