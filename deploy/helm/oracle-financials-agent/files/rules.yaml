@@ -96,6 +96,8 @@ groups:
               (time() - oracle_financials_credential_password_expiry_timestamp_seconds) > 0
               and
               max without (state) (oracle_financials_credential_state{state=~"expired|expiring|limited|unreachable|unverified"}) == 1
+              unless
+              max without (reason) (oracle_financials_credential_reason{reason=~"password_past_max_age|rotation_unconfirmed"}) == 1
             )
             or
             0 * max without (state) (oracle_financials_credential_state{state="expired"} == 1)
@@ -160,6 +162,34 @@ groups:
             and write it to the engine. If the engine should have rotated it on schedule, find out why it did not.
             Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresSoon.md
+
+      - alert: OracleFinancialsPasswordPastMaxAge
+        expr: max without (reason, instance, pod) (oracle_financials_credential_reason{reason="password_past_max_age"}) == 1
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}/{{ $labels.name }}: the password is older than its policy allows"
+          description: >-
+            The password of {{ $labels.name }} is older than password_max_age. The identity domain sets no expiry, so it keeps working.
+            Start with: vault read {{ $labels.mount }}/status/{{ $labels.name }}
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordPastMaxAge.md
+
+      # One alert for a mount, because its integrations share the storage.
+      - alert: OracleFinancialsStorageFailing
+        expr: |-
+          count without (name) (
+            max without (reason, instance, pod) (oracle_financials_credential_reason{reason="storage_failing"}) == 1
+          )
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.mount }}: the results of checks cannot be stored"
+          description: >-
+            Vault's storage refuses the writes of {{ $labels.mount }}, so a lock or a refused password may go unnoticed.
+            Start with: vault list -detailed {{ $labels.mount }}/status
+          runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStorageFailing.md
 
       # The engine tries again after unlock_delay (1h) by itself. Longer than that, it has not helped.
       - alert: OracleFinancialsRotationUnverified
@@ -271,6 +301,8 @@ groups:
         expr: |-
           max without (instance, pod) (
             max without (state) (oracle_financials_credential_state{state="unchecked"}) == 1
+            unless
+            max without (reason) (oracle_financials_credential_reason{reason="storage_failing"}) == 1
             unless
             oracle_financials_credential_held == 1
           )

@@ -1,0 +1,54 @@
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+tests:
+  - name: a password past its maximum age is a warning, and a rotation of it pages nobody
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_credential_password_expiry_timestamp_seconds{mount="fin",name="gl"}'
+        values: 1x20
+      - series: 'oracle_financials_credential_state{mount="fin",name="gl",state="expiring"}'
+        values: 1x10 0x9
+      - series: 'oracle_financials_credential_state{mount="fin",name="gl",state="unverified"}'
+        values: 0x10 1x9
+      - series: 'oracle_financials_credential_reason{mount="fin",name="gl",reason="password_past_max_age"}'
+        values: 1x10 stale
+      - series: 'oracle_financials_credential_reason{mount="fin",name="gl",reason="rotation_unconfirmed"}'
+        values: _x11 1x9
+    alert_rule_test:
+      - {eval_time: 5m, alertname: OracleFinancialsPasswordExpired}
+      - eval_time: 5m
+        alertname: OracleFinancialsPasswordPastMaxAge
+        exp_alerts:
+          - exp_labels: {severity: warning, mount: fin, name: gl}
+            exp_annotations:
+              summary: "fin/gl: the password is older than its policy allows"
+              description: >-
+                The password of gl is older than password_max_age. The identity domain sets no expiry, so it keeps working.
+                Start with: vault read fin/status/gl
+              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordPastMaxAge.md
+      - {eval_time: 15m, alertname: OracleFinancialsPasswordPastMaxAge}
+      - {eval_time: 15m, alertname: OracleFinancialsPasswordExpired}
+      - {eval_time: 15m, alertname: OracleFinancialsRotationUnverified}
+
+  - name: failing storage is one alert for a mount
+    interval: 1m
+    input_series:
+      - series: 'oracle_financials_credential_reason{mount="fin",name="gl",reason="storage_failing"}'
+        values: 1x420
+      - series: 'oracle_financials_credential_reason{mount="fin",name="ap",reason="storage_failing"}'
+        values: 1x420
+      - series: 'oracle_financials_credential_state{mount="fin",name="gl",state="unchecked"}'
+        values: 1x420
+    alert_rule_test:
+      - {eval_time: 4m, alertname: OracleFinancialsStorageFailing}
+      - eval_time: 6m
+        alertname: OracleFinancialsStorageFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, mount: fin}
+            exp_annotations:
+              summary: "fin: the results of checks cannot be stored"
+              description: >-
+                Vault's storage refuses the writes of fin, so a lock or a refused password may go unnoticed.
+                Start with: vault list -detailed fin/status
+              runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsStorageFailing.md
+      - {eval_time: 7h, alertname: OracleFinancialsPasswordUnchecked}
