@@ -19,16 +19,25 @@ const failureThreshold = 3
 func (w *world) events() []func() {
 	all := []func(){
 		w.outage, w.outage, w.outage, w.userTrouble, w.userTrouble, w.refresh, w.restart, w.restore, w.slowPassword, w.redirect, w.disable,
-		w.movePod,
+		w.movePod, w.firewall, w.refuseWrites,
+	}
+	if w.access != "token" {
+		all = append(all, w.restoreAfterFailedLogins, w.approachExpiry)
 	}
 	if w.access != "token" && w.directory != "none" {
-		all = append(all, w.failRotation)
+		all = append(all, w.restoreAfterRotations, w.failRotation, w.crashInRotation, w.obeyTTL, w.drill)
 	}
 	if w.access != "password" {
 		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
 	}
+	if w.access == "token" && w.directory == "domain" {
+		all = append(all, w.lockTokenUser)
+	}
 	if w.renewal == "automatic" {
 		all = append(all, w.loseTrust)
+	}
+	if w.directory == "domain" {
+		all = append(all, w.hidePolicy)
 	}
 	if w.directory == "domain" || w.renewal == "automatic" {
 		all = append(all, w.replaceSecret)
@@ -197,15 +206,6 @@ func (w *world) restart() {
 	w.start(w.copyOf(w.storage))
 	w.pass(2 * time.Hour)
 	w.wantAccess(7, "")
-}
-
-func (w *world) restore() {
-	snapshot := w.copyOf(w.storage)
-	w.live(pick(w, day, 35*day))
-	w.note("a snapshot is restored")
-	w.start(snapshot)
-	w.wantTrueStatus(1)
-	w.wantRepair()
 }
 
 func (w *world) slowPassword() {

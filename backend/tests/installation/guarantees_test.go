@@ -27,7 +27,7 @@ func TestInstallation(t *testing.T) {
 		pair-password-fusion-expiry-hand-proxy-never pair-both-domain-expiry-automatic-direct-late
 		single-password-domain-quarter-hand-client-never pair-password-domain-period-hand-direct-never
 		single-password-self-monthly-hand-direct-never single-both-none-manual-hand-client-never
-		single-token-none-manual-hand-proxy-early`)) {
+		single-token-domain-manual-hand-proxy-early`)) {
 		setups = append(setups, parseSetup(name))
 	}
 	if testing.Short() {
@@ -53,7 +53,10 @@ func (w *world) play(atLeast time.Duration) {
 	if w.lasts {
 		quiet = 170 * day // two lives of a password
 	}
-	w.live(quiet)
+	snapshot := w.copyOf(w.storage)
+	if w.live(quiet); quiet > 100*day && w.rotates() && os.Getenv("EVENT") == "" {
+		w.runCopy(snapshot)
+	}
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
 	played := 0
 	for played == 0 || time.Since(w.began) < atLeast {
@@ -83,6 +86,7 @@ func (w *world) play(atLeast time.Duration) {
 func (w *world) live(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		w.wantAccess(1, w.retired)
+		w.wantExpiryAnnounced()
 		clear(w.tried)
 		w.attendAll(true)
 		expiries := w.expiries()

@@ -47,6 +47,7 @@ type status struct {
 	State, Severity, Reason, Message, Alias, Certificate, Username string
 	StandbyUsername                                                string    `json:"standby_username"`
 	NextRotation                                                   time.Time `json:"next_rotation_time"`
+	LastSuccess                                                    time.Time `json:"last_success_time"`
 	Version                                                        int       `json:"credential_version"`
 	Warnings                                                       []string
 	Standby                                                        *status
@@ -55,9 +56,13 @@ type status struct {
 func (w *world) look(path string) (s status) {
 	secret, err := w.asPerson(read, path, nil)
 	w.must(err)
-	text, _ := json.Marshal(secret.Data)
-	w.must(json.Unmarshal(text, &s))
+	w.decode(secret, &s)
 	return s
+}
+
+func (w *world) decode(secret *api.Secret, into any) {
+	text, _ := json.Marshal(secret.Data)
+	w.must(json.Unmarshal(text, into))
 }
 
 // attend does what the status of an integration advises.
@@ -201,6 +206,9 @@ func init() {
 		return w.run(patch, "signers/fin", fields{"allowed_usernames": "API_*"})
 	})
 	add(`[Ll]et applications read token/.* vault patch oracle-financials/(\S+)`+assignments, func(w *world, name string, m []string) bool {
+		if !w.pod.Switches().PasswordLoginsEnded {
+			return false
+		}
 		w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.name == name && a.path == "creds" })
 		return w.run(patch, m[1], arguments(m[2]))
 	})

@@ -13,6 +13,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
@@ -72,7 +73,7 @@ type world struct {
 
 	mu       sync.Mutex
 	backend  logical.Backend
-	storage  logical.Storage
+	storage  *storage
 	down     string   // the address that refuses connections
 	received []string // by the server at otherURL
 }
@@ -94,7 +95,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}, Timeout: time.Minute,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	w.start(&logical.InmemStorage{})
+	w.start(&storage{})
 	t.Cleanup(func() {
 		w.backend.Cleanup(context.Background())
 		for _, server := range w.servers {
@@ -127,24 +128,52 @@ func (w *world) record(response http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(response, `{"items":[{"LedgerId":1}],"count":1}`)
 }
 
-// start makes a new process the active one, and then stops the previous one.
-func (w *world) start(storage logical.Storage) {
+// storage is Vault's storage, which can refuse writes.
+type storage struct {
+	logical.InmemStorage
+	readOnly atomic.Bool
+}
+
+func (s *storage) Put(ctx context.Context, entry *logical.StorageEntry) error {
+	if s.readOnly.Load() {
+		return logical.ErrSetupReadOnly
+	}
+	return s.InmemStorage.Put(ctx, entry)
+}
+
+func (s *storage) Delete(ctx context.Context, key string) error {
+	if s.readOnly.Load() {
+		return logical.ErrSetupReadOnly
+	}
+	return s.InmemStorage.Delete(ctx, key)
+}
+
+func (w *world) newBackend(s *storage) logical.Backend {
 	config := logical.TestBackendConfig()
-	config.StorageView, config.Logger = storage, hclog.NewNullLogger()
+	config.StorageView, config.Logger = s, hclog.NewNullLogger()
 	b, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(w.dial), Jitter: func() float64 { return 1 }})(w.t.Context(), config)
 	w.must(err)
-	previous := w.backend
-	w.locked(func() { w.backend, w.storage = b, storage })
-	w.must(b.Initialize(context.Background(), &logical.InitializationRequest{Storage: storage}))
+	return b
+}
+
+func (w *world) initialize(b logical.Backend, s *storage) {
+	w.must(b.Initialize(context.Background(), &logical.InitializationRequest{Storage: s}))
+}
+
+// start makes a new process the active one, and then stops the previous one.
+func (w *world) start(s *storage) {
+	b, previous := w.newBackend(s), w.backend
+	w.locked(func() { w.backend, w.storage = b, s })
+	w.initialize(b, s)
 	if previous != nil {
 		previous.Cleanup(context.Background())
 	}
 }
 
-func (w *world) copyOf(storage logical.Storage) logical.Storage {
-	ctx, copied := w.t.Context(), &logical.InmemStorage{}
-	w.must(logical.ScanView(ctx, storage, func(key string) {
-		if entry, _ := storage.Get(ctx, key); entry != nil {
+func (w *world) copyOf(s *storage) *storage {
+	ctx, copied := w.t.Context(), &storage{}
+	w.must(logical.ScanView(ctx, s, func(key string) {
+		if entry, _ := s.Get(ctx, key); entry != nil {
 			w.must(copied.Put(ctx, entry))
 		}
 	}))
