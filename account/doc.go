@@ -54,6 +54,9 @@
 //	when a check or rotation is due   Policy.NextSlot applies the schedule, Snapshot.DueAt adds pauses, holds and retries, and
 //	                                  Snapshot.Due adds rotations
 //	how a check is recorded           checked.go
+//	what a success rests on           docs/design/evidence.md lists the functions
+//	restores and copies               ownership.go; rotation/start.go looks accounts up after a start
+//	the ttl of a password             ttl.go
 //	which passwords are kept          passwords.go and credential.go
 //	token access                      token.go (records), token_verdict.go, token_guard.go (when to check), reason_token.go
 //	the end of password logins        passwords_ended.go

@@ -9,6 +9,8 @@
 // after a 401, or if it may have reached Oracle but got no response. So Survey and LookUp cause at most one failed login. A request
 // that sets a password is never retried.
 //
+// Only data or Oracle's own JSON 403 proves a login. Any other 403 may come from a firewall, and proves nothing.
+//
 // A missing or malformed attribute from a directory is unknown, not false. Directory tokens are cached in the Client's memory.
 //
 //	client := oracle.NewClient()
