@@ -23,7 +23,7 @@ func (c *call) users() {
 	attributes := scim.AttributeNames(c.r.URL.Query().Get("attributes"))
 	var found []map[string]any
 	c.domain.users.Visit(wanted, users.DomainID, func(a *users.Account, now time.Time) {
-		found = append(found, domainUser(a.InDomain(c.switches), "https://"+c.r.Host, now, attributes))
+		found = append(found, c.domainUser(a.InDomain(c.switches), "https://"+c.r.Host, now, attributes))
 	})
 	c.show(found, part)
 }

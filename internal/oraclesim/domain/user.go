@@ -36,7 +36,7 @@ type attribute struct {
 }
 
 // attributesOf returns a user's attributes by schema. The key of the core schema is "".
-func attributesOf(a *users.Account, host string, now time.Time) map[string][]attribute {
+func (c *call) attributesOf(a *users.Account, host string, now time.Time) map[string][]attribute {
 	core := []attribute{
 		{name: "meta", value: map[string]any{
 			"resourceType": "User", "created": domainTime(a.Created), "lastModified": domainTime(a.Modified),
@@ -68,7 +68,7 @@ func attributesOf(a *users.Account, host string, now time.Time) map[string][]att
 	password := []attribute{
 		{name: "expired", value: a.Expired(now), onRequest: true},
 		{name: "mustChange", value: a.MustChange, onRequest: true},
-		{name: "cantExpire", value: a.PasswordExpiry.IsZero(), onRequest: true},
+		{name: "cantExpire", value: a.PasswordExpiry.IsZero() && !c.switches.PolicyWithoutExpiry, onRequest: true},
 		{name: "cantChange", value: false, onRequest: true},
 		{name: "lastSuccessfulSetDate", value: domainTime(a.PasswordSet), onRequest: true},
 		{name: "lastSuccessfulValidationDate", value: domainTime(a.Accepted), onRequest: true},
@@ -89,9 +89,9 @@ func domainTime(t time.Time) any {
 }
 
 // domainUser returns the JSON form of a user with the wanted attributes, or with the default attributes if wanted is empty.
-func domainUser(a *users.Account, host string, now time.Time, wanted []string) map[string]any {
+func (c *call) domainUser(a *users.Account, host string, now time.Time, wanted []string) map[string]any {
 	user := map[string]any{"id": a.DomainID, "schemas": []string{coreUserSchema, userStateSchema, passwordStateSchema}}
-	for schema, attributes := range attributesOf(a, host, now) {
+	for schema, attributes := range c.attributesOf(a, host, now) {
 		for _, attribute := range attributes {
 			if attribute.value != nil && attribute.isReturned(schema, wanted) {
 				setAttribute(user, schema, attribute)
