@@ -48,6 +48,7 @@ var mayImport = map[string][]string{
 	"backend/mounttest":          {"backend", "rotation", "account", "oracle", "internal/secret", "internal/oraclesim", "internal/usererror"},
 	"backend/tests/crashes":      {},
 	"backend/tests/directories":  {},
+	"backend/tests/evidence":     {},
 	"backend/tests/fleet":        {},
 	"backend/tests/installation": {},
 	"backend/tests/releases":     {},

@@ -1,0 +1,116 @@
+package evidence_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// restoreAfter stops the engine, lets somebody else replace the user's password, and starts the engine again after the delay.
+func restoreAfter(m *mounttest.Mount, user string, delay time.Duration) {
+	m.T.Helper()
+	m.End()
+	m.Passes(time.Minute)
+	mounttest.Must(m.T, m.Sim.Pod().SetPassword(user, otherPassword))
+	m.Passes(delay)
+	m.Restart()
+}
+
+func TestCopyDoesNotRotateNewerPassword(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"identity_domain", "fusion"} {
+		for _, user := range []string{mounttest.User, mounttest.StandbyUser} {
+			// The rotation is not due yet, is overdue, or is overdue for a password that has expired by its age.
+			for _, age := range []time.Duration{day, 31 * day, 100 * day} {
+				t.Run(fmt.Sprintf("%s/%s/%s", kind, user, age), func(t *testing.T) {
+					t.Parallel()
+					mounttest.InFakeTime(t, oraclesim.Switches{PasswordMaxAge: 900 * day}, func(m *mounttest.Mount) {
+						withDirectory(m, kind)
+						if user == mounttest.StandbyUser {
+							m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": user, "standby_password": mounttest.StandbyPassword})
+						}
+						// Without a retry after the hold, a login remains for the rotation of an expired password.
+						m.Ok(write, "policies/default", fields{"rotation_period": "30d", "check_period": "6d", "hold_period": 0})
+						restoreAfter(m, user, age)
+						m.Passes(120*day - age)
+						if state, _ := m.Sim.Pod().State(user); !m.Sim.Pod().HasPassword(user, otherPassword) || state.Locks > 0 {
+							t.Fatalf("the copy replaced the password or locked the account (%d locks)", state.Locks)
+						}
+						wantText(t, m.Read("status/gl"), "warnings", "rotate/gl")
+						if answer := m.Ok(write, "rotate/gl", nil); answer.Data["credential_version"] != 2 {
+							t.Errorf("the advised rotation answered %v", answer.Data["message"])
+						}
+					})
+				})
+			}
+		}
+	}
+}
+
+func TestStartFindsReplacedPassword(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		restoreAfter(m, mounttest.User, time.Minute)
+		m.Passes(5 * time.Second)
+		wantStatus(m, "after the start", fields{"severity": "critical", "reason": "password_set_elsewhere"})
+	})
+}
+
+func TestStartRepeatsLookupAfterOutage(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
+		restoreAfter(m, mounttest.User, time.Minute)
+		m.Passes(time.Minute)
+		m.Sim.Pod().ClearFaults()
+		m.Passes(2 * time.Minute)
+		wantStatus(m, "after the outage", fields{"severity": "critical"})
+	})
+}
+
+func TestChangedDateIsNotOKWhilePodIsDown(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Path: "/fscmRestApi"}))
+		restoreAfter(m, mounttest.User, time.Minute)
+		m.Passes(30 * time.Second)
+		wantStatus(m, "after the start", fields{"state": "unchecked"})
+	})
+}
+
+func TestStartIsPacedAndChangesNothing(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		const more = 29
+		withDirectory(m, "identity_domain")
+		for i := range more {
+			user := fmt.Sprintf("API_%d", i)
+			mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: user, Password: mounttest.Password}))
+			m.Ok(write, "integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
+		}
+		lookups := func() int {
+			return m.Requests(func(r oraclesim.Request) bool { return strings.HasPrefix(r.Path, "/admin/") })
+		}
+		m.Passes(time.Minute)
+		seq := m.Read("status/gl")["event_seq"]
+		m.Sim.Pod().ResetLogs()
+		m.Restart()
+		if m.Passes(time.Second - time.Millisecond); lookups() != 10 {
+			t.Errorf("%d requests in the first second, want 10", lookups())
+		}
+		if m.Passes(time.Hour); lookups() != more+1 {
+			t.Errorf("%d requests, want one for each of %d accounts", lookups(), more+1)
+		}
+		m.Spent(0)
+		wantStatus(m, "after the start", fields{"state": "ok", "event_seq": seq})
+	})
+}

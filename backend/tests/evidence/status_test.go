@@ -1,0 +1,169 @@
+package evidence_test
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestFirewallDoesNotClearFailedLogins(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, otherPassword))
+		for range 8 {
+			for _, s := range []oraclesim.Switches{{}, {Firewall: oraclesim.FirewallText}} {
+				setSwitches(m, s)
+				m.Ok(write, "check/gl", fields{"force": true})
+				m.Passes(2 * time.Hour)
+			}
+		}
+		if state, _ := m.Sim.Pod().State(mounttest.User); state.Locks > 0 {
+			t.Error("the engine locked the account")
+		}
+	})
+}
+
+func TestFailedCheckHasNoResult(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable}))
+		m.Is("during an outage", fields{"state": "ok", "no_result": true})
+		wantText(t, m.Read("status/gl"), "message", "had no result")
+		m.Sim.Pod().ClearFaults()
+		m.Is("after the outage", fields{"state": "ok", "no_result": nil})
+	})
+}
+
+func TestExpiryStaysAnnouncedWhileDomainIsDown(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(write, "policies/default", fields{"expiry_warning": "21d", "check_period": "30d"})
+		m.Passes(76 * day)
+		m.Aged(0)
+		withDirectory(m, "identity_domain")
+		wantStatus(m, "with the domain", fields{"state": "expiring"})
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable, Domain: true}))
+		m.Is("without an answer of the domain", fields{"state": "expiring"})
+	})
+}
+
+func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{PolicyWithoutExpiry: true}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		m.Ok(write, "policies/default", fields{"check_period": "30d"})
+		m.Passes(200 * day)
+		wantStatus(m, "after 200 days", fields{"severity": "warning", "reason": "password_past_max_age"})
+		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})
+		m.Passes(time.Minute)
+		wantStatus(m, "with a schedule", fields{"state": "ok", "credential_version": 2})
+	})
+}
+
+func TestPolicyThatBecomesUnreadableIsReported(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		setSwitches(m, oraclesim.Switches{DomainPolicyUnreadable: true})
+		wantText(t, m.Is("unreadable", fields{"severity": "ok"}), "warnings", "password policy")
+		setSwitches(m, oraclesim.Switches{})
+		m.Is("readable", fields{"warnings": nil})
+	})
+}
+
+func TestResetIsNotTakenForEndOfPasswords(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Signs(nil)
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"signer": "fin"})
+		withDirectory(m, "identity_domain")
+		m.Passes(time.Second)
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, otherPassword))
+		m.Is("after a reset", fields{"severity": "critical", "reason": "password_set_elsewhere"})
+	})
+}
+
+func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Signs(nil)
+		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_OTHER", Password: mounttest.Password}))
+		m.Ok(write, "integrations/other", m.Fields(fields{"username": "API_OTHER", "signer": "fin"}))
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"signer": "fin"})
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"password": nil})
+		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+		m.Passes(20 * time.Minute)
+		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
+		m.Passes(time.Second)
+		checked := wantStatus(m, "after the refusal", fields{"severity": "critical", "reason": "token_denied"})["last_check_time"]
+		m.Passes(time.Minute)
+		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
+		m.Passes(time.Second)
+		wantStatus(m, "after another refusal", fields{"last_check_time": checked})
+		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+		m.Passes(time.Minute)
+		m.Read("token/gl")
+		m.Passes(time.Second)
+		wantStatus(m, "after a new token", fields{"state": "ok"})
+	})
+}
+
+func TestUnwritableStorageIsAWarning(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		storage := &mounttest.Wavering{Storage: m.Storage}
+		m.Storage = storage
+		m.Restart()
+		revision := m.Read("report")["revision"]
+		storage.Decide(mounttest.Lose(""))
+		m.Refused(http.StatusInternalServerError, write, "check/gl", nil)
+		m.Passes(time.Hour)
+		wantStatus(m, "while writes fail", fields{"severity": "warning", "reason": "storage_failing"})
+		wantText(t, m.ReadSince(revision), "integrations", "storage_failing")
+		storage.Decide(nil)
+		m.Passes(2 * time.Minute)
+		wantStatus(m, "when writes work again", fields{"state": "ok"})
+	})
+}
+
+func TestUnknownOutcomeOfRotationIsAWarning(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		m.Passes(time.Minute)
+		revision := m.Read("report")["revision"]
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Method: http.MethodPut}))
+		m.Wire.Asked(func(call mounttest.Call) {
+			if call == mounttest.CallLogin {
+				time.Sleep(10 * time.Second)
+			}
+		})
+		m.Ok(write, "rotate/gl", nil)
+		m.Passes(9 * time.Second)
+		wantStatus(m, "after a lost answer", fields{"severity": "warning", "reason": "rotation_unconfirmed"})
+		wantText(t, m.ReadSince(revision), "integrations", "rotation_unconfirmed")
+		m.Passes(time.Minute)
+		wantStatus(m, "after the login", fields{"state": "ok", "credential_version": 2})
+	})
+}
+
+func TestRotateWarnsOnlyOfRunningTTL(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		m.Ok(write, "policies/default", fields{"rotation_period": "30d"})
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Read("creds/gl")
+		for i, want := range []int{0, 1, 0} { // only the second rotation ends the password that was read
+			if warnings := m.Ok(write, "rotate/gl", nil).Warnings; len(warnings) != want {
+				t.Errorf("rotation %d: warnings %s, want %d", i+1, fmt.Sprint(warnings), want)
+			}
+		}
+	})
+}
