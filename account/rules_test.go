@@ -1,6 +1,7 @@
 package account_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -134,6 +135,33 @@ func TestDueAtWithADirectory(t *testing.T) {
 		}
 		if due := s.DueAt(now); !due.Equal(tt.want) {
 			t.Errorf("%s: due at %v, want %v", name, due, tt.want)
+		}
+	}
+}
+
+func TestPolicyWarning(t *testing.T) {
+	t.Parallel()
+	read := accounttest.WithView(accounttest.Counted(0))
+	tests := map[string]struct {
+		kind  oracle.DirectoryKind
+		views []accounttest.Change
+		want  bool
+	}{
+		"read":                 {oracle.IdentityDomain, []accounttest.Change{read}, false},
+		"never read":           {oracle.IdentityDomain, []accounttest.Change{withoutPolicy}, true},
+		"read only before":     {oracle.IdentityDomain, []accounttest.Change{read, withoutPolicy}, true},
+		"read again":           {oracle.IdentityDomain, []accounttest.Change{read, withoutPolicy, read}, false},
+		"not asked yet":        {oracle.IdentityDomain, nil, false},
+		"Fusion has no policy": {oracle.FusionDirectory, []accounttest.Change{withoutPolicy}, false},
+	}
+	for name, test := range tests {
+		s := accounttest.Snapshot()
+		s.Integration.DirectoryKind = test.kind
+		for _, see := range test.views {
+			see(&s)
+		}
+		if got := s.PolicyWarning(); strings.Contains(got, "password policy") != test.want {
+			t.Errorf("%s: PolicyWarning = %q, want a warning: %v", name, got, test.want)
 		}
 	}
 }
