@@ -9,7 +9,7 @@ import (
 )
 
 // firewallMark matches the block page of Oracle's web application firewall, such as "W4S-402: Blocked by WAF4SaaS".
-var firewallMark = regexp.MustCompile(`(?i)\bW4S-\d{3}\b|WAF4SaaS`)
+var firewallMark = regexp.MustCompile(`(?i)\bW4S-\d{1,9}|WAF4SaaS`)
 
 // classifyForbidden returns the outcome of a 403 and, for the firewall, its code as the message.
 func classifyForbidden(header http.Header, body []byte) (Outcome, string) {

@@ -25,7 +25,7 @@ func TestOnlyFusions403ProvesLogin(t *testing.T) {
 		"firewall as HTML":           {"text/html", "<html><body>" + firewallText + "</body></html>", oracle.Firewall},
 		"firewall as JSON":           {json, `{"message":"` + firewallText + `"}`, oracle.Firewall},
 		"firewall in ADF's format":   {adf, `{"title":"` + firewallText + `","status":"403"}`, oracle.Firewall},
-		"firewall's code alone":      {"text/plain", "W4S-101", oracle.Firewall},
+		"firewall's code alone":      {"text/plain", "W4S-1011", oracle.Firewall},
 		"firewall's name alone":      {"", "Blocked by WAF4SaaS", oracle.Firewall},
 		"gateway's message":          {json, `{"code":403,"message":"Forbidden"}`, oracle.Blocked},
 		"gateway's problem details":  {"application/problem+json", `{"title":"Forbidden","status":403}`, oracle.Blocked},
