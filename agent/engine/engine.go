@@ -11,7 +11,6 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -98,7 +97,7 @@ func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Even
 // Check checks an integration now, and returns its status and the warnings of the response.
 func (e *Engine) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 	status, warnings, err := e.writeForStatus(ctx, mount, "check", name)
-	status.NoResult = status.NoResult || status.State == account.StateUnreachable || slices.ContainsFunc(warnings, noResultWarning.MatchString)
+	status.NoResult = status.NoResult || status.Unreachable() || slices.ContainsFunc(warnings, noResultWarning.MatchString)
 	return status, warnings, err
 }
 

@@ -66,13 +66,22 @@ type Status struct {
 	Raw json.RawMessage `json:"-"`
 }
 
+// OK reports whether the severity is ok.
+func (s Status) OK() bool { return s.Severity == account.SeverityOK }
+
+// Critical reports whether the severity is critical.
+func (s Status) Critical() bool { return s.Severity == account.SeverityCritical }
+
+// Unreachable reports whether the state is unreachable.
+func (s Status) Unreachable() bool { return s.State == account.StateUnreachable }
+
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
 func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken
 }
 
 // PastMaxAge reports whether Expiry has passed only by the engine's policy. Oracle does not expire such a password.
-func (s Status) PastMaxAge() bool { return s.Reason == "password_past_max_age" }
+func (s Status) PastMaxAge() bool { return s.Reason == account.ReasonPastMaxAge }
 
 // RolesChange is a change of a user's roles in Oracle.
 type RolesChange struct {

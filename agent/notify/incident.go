@@ -56,7 +56,7 @@ func (i Incident) fingerprint() string {
 // before the expiry (see Thresholds), instead of at the receiver's repeat_interval.
 func (i Incident) hasExpiryReminders() bool {
 	return i.State == string(account.StateExpiring) && i.Severity != account.SeverityCritical && i.Expiry != nil &&
-		i.Reason != string("password_past_max_age") // its date has passed
+		i.Reason != string(account.ReasonPastMaxAge) // its date has passed
 }
 
 // Expiring is a password that expires soon.

@@ -99,7 +99,7 @@ func (f *Findings) addMount(mount estate.Mount, down Outages, now time.Time) {
 
 // addStorage adds one incident for a mount whose results cannot be stored. The engine records no event for that, so the incident has none.
 func (f *Findings) addStorage(mount estate.Mount) {
-	first := slices.IndexFunc(mount.Statuses, func(s estate.Status) bool { return s.Reason == "storage_failing" })
+	first := slices.IndexFunc(mount.Statuses, func(s estate.Status) bool { return s.Reason == account.ReasonStorageFailing })
 	if first < 0 {
 		return
 	}
@@ -125,11 +125,11 @@ func (f *Findings) addIntegration(status estate.Status, hosts map[string][]Incid
 	if status.Severity == account.SeverityOK {
 		return
 	}
-	if status.Reason == "storage_failing" {
+	if status.Reason == account.ReasonStorageFailing {
 		f.Covered[key] = keyOf("storage", status.Mount)
 		return
 	}
-	if status.Reason == "rotation_unconfirmed" && status.Severity != account.SeverityCritical &&
+	if status.Reason == account.ReasonUnconfirmed && status.Severity != account.SeverityCritical &&
 		status.Since != nil && now.Sub(*status.Since) < unconfirmedAfter {
 		f.Covered[key] = key // an earlier incident of this integration stays open
 		return
@@ -243,7 +243,7 @@ func problemName(state, reason string) string {
 	case reason == string(account.ReasonDisabled):
 		return "disabled in Vault"
 	case state == string(account.StateOK) && reason != "",
-		reason == string("password_past_max_age"), reason == string("storage_failing"):
+		reason == string(account.ReasonPastMaxAge), reason == string(account.ReasonStorageFailing):
 		return withSpaces(reason)
 	}
 	return withSpaces(state)

@@ -18,7 +18,7 @@ func TestFailingStorageIsOneMessageForAMount(t *testing.T) {
 	t.Parallel()
 	poll := restarting(t, everything())
 	poll(0, 0, many(3, account.StateOK, 1)...)
-	failing := many(3, account.StateUnchecked, 1, warnsOf("storage_failing"))
+	failing := many(3, account.StateUnchecked, 1, warnsOf(account.ReasonStorageFailing))
 	failing[0].ServerURL = "https://other.example.com"
 	got := poll(1, time.Minute, failing...)
 	if len(got) != 1 || got[0].Reason != string(failing[0].Reason) || got[0].Name != "" {
@@ -29,7 +29,7 @@ func TestFailingStorageIsOneMessageForAMount(t *testing.T) {
 func TestBriefUnconfirmedRotationIsNoIncident(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 11, 23, 12, 0, 0, 0, time.UTC)
-	status := one("gl", account.StateUnverified, 1, warnsOf("rotation_unconfirmed"))
+	status := one("gl", account.StateUnverified, 1, warnsOf(account.ReasonUnconfirmed))
 	status.Since = &began
 	for age, want := range map[time.Duration]int{time.Minute: 0, 2 * time.Minute: 1} {
 		if got := notify.Look(estateOf(status), nil, began.Add(age)).Incidents; len(got) != want {

@@ -123,15 +123,15 @@ func reasonWords(reason account.Reason) string {
 		return "Its signer is disabled in Vault."
 	case account.ReasonUnsettled:
 		return "A password change got no answer, and it is not known yet which password is current."
-	case "rotation_unconfirmed":
+	case account.ReasonUnconfirmed:
 		return "Oracle has not confirmed a password change yet."
-	case "blocked_by_firewall":
+	case account.ReasonFirewall:
 		return "Oracle's firewall blocks the engine's requests."
-	case "request_forbidden":
+	case account.ReasonBlocked:
 		return "The engine's requests are forbidden, and nothing shows that they reach Fusion."
-	case "password_past_max_age":
+	case account.ReasonPastMaxAge:
 		return "The password is older than its policy allows, but Oracle does not expire it."
-	case "storage_failing":
+	case account.ReasonStorageFailing:
 		return "Vault cannot store the results of checks."
 	case account.ReasonAllModulesForbidden:
 		return "The login works, but every selected module is forbidden."
@@ -164,9 +164,9 @@ func effectWords(r row) string {
 		return "Vault gives applications no password and no token. Oracle still accepts those that were read before."
 	case account.ReasonSigner, account.ReasonSignerDisabled:
 		return "Applications that use it lose access when their current token expires."
-	case "blocked_by_firewall", "request_forbidden":
+	case account.ReasonFirewall, account.ReasonBlocked:
 		return "The password cannot be verified. Applications at other addresses may still work."
-	case "storage_failing":
+	case account.ReasonStorageFailing:
 		return "A lock or a refused password may go unnoticed."
 	case account.ReasonAllModulesForbidden:
 		return "Applications that use it get no data."

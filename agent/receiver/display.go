@@ -41,7 +41,7 @@ func (m Message) facts() []fact {
 	add("Since", displayTime(m.Since))
 	if m.Expiry != nil {
 		label := "Password expires"
-		if m.Reason == string("password_past_max_age") {
+		if m.Reason == string(account.ReasonPastMaxAge) {
 			label = "Maximum age reached"
 		}
 		add(label, displayTime(*m.Expiry))

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/agent/output"
@@ -80,7 +79,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	answers := fleet.Check(ctx, c.engine, selected.Statuses, c.runTasks)
 	var unverified []output.Fault
 	for _, answer := range answers {
-		if answer.Status.NoResult && answer.Status.Severity != account.SeverityCritical {
+		if answer.Status.NoResult && !answer.Status.Critical() {
 			why := cmp.Or(strings.Join(answer.Warnings, "; "), "the check had no result: "+answer.Status.Message)
 			unverified = append(unverified, output.Fault{Mount: answer.Mount, Name: answer.Name.Name, Message: why, NoResult: true})
 			continue
@@ -91,7 +90,7 @@ func (c *connection) check(ctx context.Context, selection fleet.Selection) error
 	}
 	shown := c.estateOfAnswers(answers)
 	// A problem from before is still worth showing, but an ok from before would pass for the result of this check.
-	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.Severity == account.SeverityOK })
+	shown.Statuses = slices.DeleteFunc(shown.Statuses, func(s estate.Status) bool { return s.NoResult && s.OK() })
 	shown.Faults = slices.Concat(selected.Faults, shown.Faults, unverified)
 	return c.show(shown)
 }
