@@ -35,6 +35,7 @@ type Status struct {
 	AutoRotate  *bool        `json:"auto_rotate"`  // nil means true; see RotationOff
 	RolesChange *RolesChange `json:"roles_change"` // the last change in the past 35 days, or nil
 
+	Rules        Rules      `json:"rules"`
 	Expiry       *time.Time `json:"password_expiry_time"`
 	ExpiryDays   *int       `json:"days_until_expiry"`
 	LastCheck    *time.Time `json:"last_check_time"`
@@ -80,8 +81,20 @@ func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken
 }
 
-// PastMaxAge reports whether Expiry has passed only by the engine's policy. Oracle does not expire such a password.
-func (s Status) PastMaxAge() bool { return s.Reason == account.ReasonPastMaxAge }
+// OutlivesMaxAge reports whether Expiry comes only from the engine's policy. Oracle does not expire such a password.
+func (s Status) OutlivesMaxAge() bool {
+	return s.Reason == account.ReasonPastMaxAge || s.Rules.MaxAgeEnforced != nil && !*s.Rules.MaxAgeEnforced
+}
+
+// PastMaxAge reports whether Expiry has passed for a password that Oracle does not expire.
+func (s Status) PastMaxAge(now time.Time) bool {
+	return s.OutlivesMaxAge() && s.Expiry != nil && !now.Before(*s.Expiry)
+}
+
+// Rules are the password rules in use.
+type Rules struct {
+	MaxAgeEnforced *bool `json:"max_age_enforced"` // nil means true; see Status.OutlivesMaxAge
+}
 
 // RolesChange is a change of a user's roles in Oracle.
 type RolesChange struct {

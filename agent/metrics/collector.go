@@ -153,6 +153,9 @@ func (s scrape) credential(mount, name string, status estate.Status) {
 		s.gauge(s.descs.severity, 1, mount, name, validLabel(string(status.Severity)))
 	}
 	s.timestamp(s.descs.expiry, status.Expiry, mount, name)
+	if status.OutlivesMaxAge() {
+		s.gauge(s.descs.unenforced, 1, mount, name)
+	}
 	s.timestamp(s.descs.lastCheck, status.LastCheck, mount, name)
 	s.timestamp(s.descs.lastSuccess, status.LastSuccess, mount, name)
 	s.timestamp(s.descs.nextCheck, status.NextCheck, mount, name)

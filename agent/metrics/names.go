@@ -12,7 +12,7 @@ func desc(name, help string, labels ...string) *prometheus.Desc {
 type descs struct {
 	state, reason, expiry, lastCheck, lastSuccess, nextCheck, lastRotation, rotationDue, held, module, directory *prometheus.Desc
 
-	severity, signerSeverity *prometheus.Desc
+	severity, signerSeverity, unenforced *prometheus.Desc
 
 	access, passwordEnd, passwordRead, signer, signerExpiry, signerDue *prometheus.Desc
 
@@ -29,6 +29,8 @@ func newDescs() descs {
 			"1 for the severity that the engine reports for the integration. Other severities have no series.", "mount", "name", "severity"),
 		expiry: desc("credential_password_expiry_timestamp_seconds",
 			"Last known expiry time of the stored password. No series if it never expires or the time is unknown.", "mount", "name"),
+		unenforced: desc("credential_max_age_unenforced",
+			"1 if the identity domain sets no expiry, so the password keeps working after its expiry time. No series otherwise.", "mount", "name"),
 		lastCheck: desc("credential_last_check_timestamp_seconds",
 			"Time of the last check. No series before the first check.", "mount", "name"),
 		lastSuccess: desc("credential_last_success_timestamp_seconds",
@@ -84,7 +86,7 @@ func newDescs() descs {
 func (d descs) all() []*prometheus.Desc {
 	return []*prometheus.Desc{
 		d.state, d.reason, d.expiry, d.lastCheck, d.lastSuccess, d.nextCheck, d.lastRotation, d.rotationDue, d.held, d.module, d.directory,
-		d.severity, d.signerSeverity,
+		d.severity, d.signerSeverity, d.unenforced,
 		d.access, d.passwordEnd, d.passwordRead, d.signer, d.signerExpiry, d.signerDue,
 		d.sweepLag, d.sourceUp, d.notifications, d.pending, d.pendingSince, d.stored, d.tokenExpiry, d.reloaded, d.build,
 	}

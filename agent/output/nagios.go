@@ -155,7 +155,7 @@ func (e Estate) perfData() string {
 	}
 	for _, s := range e.Statuses { // not sorted by urgency, because graphs need a stable order
 		critical := "0:"
-		if s.PastMaxAge() {
+		if s.OutlivesMaxAge() {
 			critical = ""
 		}
 		if s.ExpiryDays != nil {

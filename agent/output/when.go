@@ -48,7 +48,7 @@ func expiry(s estate.Status, now time.Time) string {
 	if s.Expiry == nil {
 		return unknownCell
 	}
-	if s.PastMaxAge() {
+	if s.PastMaxAge(now) {
 		return "past max age"
 	}
 	distance := "in " + span(s.Expiry.Sub(now))

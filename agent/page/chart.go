@@ -68,7 +68,7 @@ func (c *chart) DateY() int { return c.AxisY + 17 }
 func lifeOf(r row, s details, events []estate.Event, now time.Time) *chart {
 	times := []time.Time{now}
 	last := pinAt("Password expires", r.Expiry, now, toneCritical)
-	if r.PastMaxAge() {
+	if r.OutlivesMaxAge() {
 		last = pinAt("Maximum age", r.Expiry, now, toneWarning)
 	}
 	pins := []pin{
@@ -121,7 +121,7 @@ func lifeWords(r row, s details, now time.Time) string {
 	switch {
 	case r.Expiry == nil:
 		return "The expiry date of this password is unknown."
-	case r.PastMaxAge():
+	case r.PastMaxAge(now):
 		return "The password reached its maximum age " + relative(*r.Expiry, now) + "."
 	case !now.Before(*r.Expiry):
 		return "The password expired " + relative(*r.Expiry, now) + "."

@@ -38,7 +38,7 @@ func expiriesOf(all []row, q query, now time.Time) *expiries {
 		dated = dated || r.Expiry != nil && !r.Expiry.IsZero()
 		switch {
 		case r.Access == account.AccessToken: // no password
-		case r.Expiry == nil || r.Expiry.IsZero() || r.PastMaxAge():
+		case r.Expiry == nil || r.Expiry.IsZero() || r.PastMaxAge(now):
 			h.NoDate++
 		case !now.Before(*r.Expiry):
 			h.Past++

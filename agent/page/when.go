@@ -99,7 +99,7 @@ func expiryOf(r row, now time.Time) expiry {
 	e := expiry{At: momentOf(r.Expiry, now), Days: account.DaysUntil(*r.Expiry, now), Tone: toneQuiet}
 	e.Word = e.At.Relative
 	switch {
-	case r.PastMaxAge():
+	case r.PastMaxAge(now):
 		e.Word, e.Tone = "past its maximum age", toneWarning
 	case e.Days < 0:
 		e.Tone = toneCritical

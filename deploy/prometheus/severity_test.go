@@ -69,6 +69,36 @@ func scrape(t *testing.T, source mounts) map[string]string {
 	return series
 }
 
+// In each mount, the identity domain sets no expiry, and the name says what else is true.
+func TestUnenforcedMaxAgePagesNobody(t *testing.T) {
+	t.Parallel()
+	mount := func(path string, reason account.Reason, expiry time.Duration) estate.Mount {
+		m := mountWith(path, reason, account.SeverityWarning, account.SignerOK)
+		m.Statuses = m.Statuses[:1]
+		m.Statuses[0].Rules.MaxAgeEnforced, m.Statuses[0].Expiry = new(false), new(time.Unix(0, 0).Add(expiry))
+		return m
+	}
+	var input strings.Builder
+	for series, value := range scrape(t, mounts{
+		mount("last-day", account.ReasonExpiring, account.Day),
+		mount("past-and-limited", account.ReasonModuleForbidden, time.Second),
+	}) {
+		fmt.Fprintf(&input, "{series: '%s', values: '%sx6'},", series, value)
+	}
+	testRules(t, fmt.Sprintf(unenforcedTest, &input))
+}
+
+const unenforcedTest = `
+evaluation_interval: 5m
+tests:
+  - interval: 5m
+    input_series: [%s]
+    promql_expr_test:
+      - expr: count by (alertname, mount) (ALERTS{alertname=~"OracleFinancialsPasswordExpire.*",alertstate="firing"})
+        eval_time: 20m
+        exp_samples: [{labels: '{alertname="OracleFinancialsPasswordExpiresSoon",mount="last-day"}', value: 1}]
+`
+
 // Each verdict lasts for two hours in a mount of its own, and is then repaired.
 func TestAlertsAgreeWithStatus(t *testing.T) {
 	t.Parallel()
@@ -102,19 +132,24 @@ func TestAlertsAgreeWithStatus(t *testing.T) {
 	for series, value := range before {
 		fmt.Fprintf(&input, "{series: '%s', values: '%s%s'},", series, strings.Repeat(value+" ", 24), cmp.Or(after[series], "stale"))
 	}
+	testRules(t, fmt.Sprintf(agreementTest, &input, &want))
+}
+
+// testRules runs the tests of a promtool file against the shipped rules.
+func testRules(t *testing.T, tests string) {
+	t.Helper()
 	rules, err := filepath.Abs(rulesFile)
 	if err != nil {
 		t.Fatal(err)
 	}
 	file := filepath.Join(t.TempDir(), "test.yaml")
-	if err := os.WriteFile(file, fmt.Appendf(nil, agreementTest, rules, &input, &want), 0o600); err != nil {
+	if err := os.WriteFile(file, fmt.Appendf(nil, "rule_files: [%q]%s", rules, tests), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	succeeds(t, exec.CommandContext(t.Context(), promtool(t), "test", "rules", file))
 }
 
 const agreementTest = `
-rule_files: [%q]
 evaluation_interval: 5m
 tests:
   - interval: 5m

@@ -98,6 +98,8 @@ groups:
               max without (state) (oracle_financials_credential_state{state=~"expired|expiring|limited|unreachable|unverified"}) == 1
               unless
               max without (reason) (oracle_financials_credential_reason{reason=~"password_past_max_age|rotation_unconfirmed"}) == 1
+              unless
+              oracle_financials_credential_max_age_unenforced == 1
             )
             or
             0 * max without (state) (oracle_financials_credential_state{state="expired"} == 1)
@@ -122,6 +124,8 @@ groups:
             (oracle_financials_credential_password_expiry_timestamp_seconds - time()) >= 0 < 3 * 86400
             and
             max without (state) (oracle_financials_credential_state{state=~"expiring|limited|unreachable|unverified"}) == 1
+            unless
+            oracle_financials_credential_max_age_unenforced == 1
           )
         for: 0m
         labels:
@@ -135,10 +139,17 @@ groups:
           runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsPasswordExpiresNow.md
 
       # From expiry_warning of the integration's policy on. Where another state hides that one, from its default on (14 days).
+      # A password that the identity domain does not expire keeps this warning in its last three days.
       - alert: OracleFinancialsPasswordExpiresSoon
         expr: |-
           max without (instance, pod) (
-            (oracle_financials_credential_password_expiry_timestamp_seconds - time()) >= 3 * 86400
+            (
+              (oracle_financials_credential_password_expiry_timestamp_seconds - time()) >= 3 * 86400
+              or
+              (oracle_financials_credential_password_expiry_timestamp_seconds - time()) >= 0
+              and
+              oracle_financials_credential_max_age_unenforced == 1
+            )
             and
             (
               max without (state) (oracle_financials_credential_state{state="expiring"}) == 1
