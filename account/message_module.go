@@ -2,11 +2,12 @@ package account
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
 
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
+
+const statusForbidden = 403 // this package may not import net/http
 
 // LocationAdvice names the cause of a 403 that no privilege repairs.
 const LocationAdvice = "If location-based access is on, add Vault's outgoing address in Fusion"
@@ -59,7 +60,7 @@ func CauseText(f oracle.Findings) string {
 	switch text := AnswerText(answer); {
 	case f.Probe == "" || answer.Delivery == oracle.NotSent:
 		return text
-	case answer.HTTPStatus == http.StatusForbidden && answer.Detail == "", answer.Outcome == oracle.Blocked:
+	case answer.HTTPStatus == statusForbidden && answer.Detail == "", answer.Outcome == oracle.Blocked:
 		return text + ", for " + resourceText(f.Probe)
 	case answer.Outcome == oracle.Timeout || answer.Outcome == "":
 		return text + ", for the resource " + oracle.ResourceName(f.Probe)
