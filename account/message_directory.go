@@ -51,7 +51,32 @@ func rotateAdvice(s Snapshot) string {
 	if i.DirectoryState == DirectoryRejected || i.DirectoryState == DirectoryForbidden {
 		return fmt.Sprintf("To let the directory set a new password, repair directories/%s first, then write rotate/%s. Otherwise: ", i.Directory, i.Name)
 	}
-	return fmt.Sprintf("To let the directory set a new password, write rotate/%s. Otherwise: ", i.Name)
+	if s.Standby != nil && i.Rotation.Phase == PhaseUnverified {
+		return fmt.Sprintf("%sTo finish the rotation that has begun, write rotate/%s. No password can be written before it ends. Otherwise: ",
+			standbyRepair(s), i.Name)
+	}
+	return fmt.Sprintf("%sTo let the directory set a new password, write rotate/%s. Otherwise: ", standbyRepair(s), i.Name)
+}
+
+// standbyRepair returns the step that must precede a rotation if no login could verify the standby's new password, or "" otherwise.
+func standbyRepair(s Snapshot) string {
+	if s.Standby == nil {
+		return ""
+	}
+	l := s.Standby.Ledger
+	status, _ := l.Evidence()
+	var why string
+	switch denial := l.observedDenial(); {
+	case denial != Allowed:
+		why = Denied(Decision{Denial: denial})
+	case status.Active == oracle.No:
+		why = "the directory shows that it is not active: activate or unlock the user in Fusion's Security Console"
+	case l.inARowSpent(l.lockEnds()):
+		why = inARow("reconcile/" + reconcileArgs(*s.Standby))
+	default:
+		return ""
+	}
+	return fmt.Sprintf("A rotation must log in as the standby account %s, but %s. ", s.Standby.Integration.Username, why)
 }
 
 // reconcileArgs returns the arguments of reconcile/ for this account: the integration's name, and account=standby if needed.

@@ -29,8 +29,8 @@ func rotationText(s Snapshot, reason Reason, now time.Time) string {
 			serves = "applications still read the one before, which Oracle may refuse by now"
 			ignored = fmt.Sprintf(" If applications still get in after some minutes, Oracle changed nothing: write reconcile/%s action=use_current instead.", name)
 		}
-		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. %s, or write reconcile/%s%s action=release to try now.%s",
-			target.Username, serves, tryText(s, now), name, user, ignored)
+		return fmt.Sprintf("Oracle reported that it set a new password for %s, but no login has verified it yet: %s. %s%s, or write reconcile/%s%s action=release to try now.%s",
+			target.Username, serves, standbyRepair(s), tryText(s, now), name, user, ignored)
 	case ReasonUnsettled:
 		return fmt.Sprintf("The request to set a new password for %s got no answer, and no login could tell yet which one is valid: check whether the pod is up and the account is unlocked. %s.",
 			target.Username, tryText(s, now))

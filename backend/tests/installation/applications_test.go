@@ -75,7 +75,11 @@ func (w *world) callDirectly(path string) error {
 		!s.PasswordTakenFrom.IsZero() || w.pod.Switches().PasswordLoginsEnded {
 		return errors.New("the pod refuses the password")
 	}
-	return getLedgers(w.http, w.podURL, "Basic "+base64.StdEncoding.EncodeToString([]byte(user+":"+password)))
+	return getLedgers(w.http, w.podURL, basic(user, password))
+}
+
+func basic(user, password string) string {
+	return "Basic " + base64.StdEncoding.EncodeToString([]byte(user+":"+password))
 }
 
 func getLedgers(c *http.Client, server, authorization string) error {

@@ -27,6 +27,9 @@ func (w *world) events() []func() {
 	if w.access != "token" && w.directory != "none" {
 		all = append(all, w.restoreAfterRotations, w.failRotation, w.crashInRotation, w.obeyTTL, w.drill)
 	}
+	if w.accounts == "pair" && w.directory == "domain" {
+		all = append(all, w.blockStandby)
+	}
 	if w.access != "password" {
 		all = append(all, w.signerTrouble, w.withdraw, w.retireUser)
 	}
@@ -149,6 +152,33 @@ func (w *world) userTrouble() {
 	byHand := w.byHand
 	if w.wantRepair(); w.hasDirectory() && w.byHand > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
+	}
+}
+
+// blockStandby resets the current password of a pair while no login can verify a new one for the standby. A person rotates anyway.
+func (w *world) blockStandby() {
+	if len(w.expiries()) == 0 {
+		return
+	}
+	w.checkEvery(2 * time.Hour)
+	for _, kind := range []string{"disabled", "one failed login from a lock"} {
+		gl := w.look("integrations/gl")
+		w.note("%s is reset, and %s is %s", gl.Username, gl.StandbyUsername, kind)
+		w.setByHand(gl.Username)
+		if kind == "disabled" {
+			w.must(w.pod.Disable(gl.StandbyUsername))
+		} else {
+			standby, _ := w.pod.State(gl.StandbyUsername)
+			for range 4 - standby.FailedInARow {
+				_ = getLedgers(w.http, w.podURL, basic(gl.StandbyUsername, "Wrong-Horse-1")) // the pod refuses it
+			}
+		}
+		w.wantTrueStatus(1)
+		w.run(write, "rotate/gl", nil)
+		byHand := w.byHand
+		if w.wantRepair(); w.byHand > byHand {
+			w.fail("guarantee 3: the advice was to set a password by hand, instead of repairing the standby")
+		}
 	}
 }
 

@@ -157,6 +157,19 @@ func (w *world) repairAccounts(name string, _ []string) (needed bool) {
 	return needed
 }
 
+// clearFailedLogins makes Oracle count the failed logins of an integration's users from 0 again, and reports whether one had any.
+func (w *world) clearFailedLogins(name string, _ []string) (needed bool) {
+	for _, user := range usersOf(strings.TrimSuffix(name, " standby")) {
+		if s, _ := w.pod.State(user); s.FailedInARow >= 4 {
+			w.note("%s is locked and unlocked", user)
+			w.adminLocks[user]++
+			w.must(errors.Join(w.pod.Lock(user), w.pod.Unlock(user)))
+			needed = true
+		}
+	}
+	return needed
+}
+
 var advices []advice
 
 func init() {
@@ -180,6 +193,7 @@ func init() {
 		return w.run(write, path, arguments(account+" action=use_current"))
 	})
 	add(`unlock the user|Look at the account|active and not locked|the user is active`, (*world).repairAccounts)
+	add(`unlock the account or sign in once`, (*world).clearFailedLogins)
 	add(`[Ww]rite (?:it|the right password|the new one) to (integrations/\w+)( as standby_password)?`, func(w *world, _ string, m []string) bool {
 		if m[2] != "" {
 			return w.run(patch, m[1], fields{"standby_password": w.setByHand(w.look(m[1]).StandbyUsername)})

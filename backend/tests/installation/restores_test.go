@@ -2,7 +2,6 @@ package installation_test
 
 import (
 	"context"
-	"encoding/base64"
 	"strings"
 	"time"
 )
@@ -76,7 +75,7 @@ func (w *world) restoreAfterFailedLogins() {
 	w.note("%s is reset", user)
 	w.setByHand(user)
 	insist()
-	w.must(getLedgers(w.http, w.podURL, "Basic "+base64.StdEncoding.EncodeToString([]byte(user+":"+w.setByHand(user)))))
+	w.must(getLedgers(w.http, w.podURL, basic(user, w.setByHand(user))))
 	w.note("%s signs in with a new password, and a snapshot is restored", user)
 	w.start(snapshot)
 	insist()
