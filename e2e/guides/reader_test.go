@@ -76,7 +76,10 @@ func (r *reader) startOracle() {
 		Domain:       true,
 		Applications: []oraclesim.Application{{ID: application}},
 		Clients: []oraclesim.Client{
-			{ID: "0a1b2c", Secret: r.password, Rights: []oraclesim.Right{oraclesim.RightReadUsers, oraclesim.RightChangePasswords}},
+			{
+				ID: "0a1b2c", Secret: r.password,
+				Roles: []oraclesim.AppRole{oraclesim.AppRoleUserAdministrator, oraclesim.AppRoleSecurityAdministrator},
+			},
 			{ID: "1b2c3d", Secret: r.password, Rights: []oraclesim.Right{oraclesim.RightReadUsers, oraclesim.RightManageCertificates}},
 		},
 	}

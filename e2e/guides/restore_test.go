@@ -82,11 +82,18 @@ func TestRestore(t *testing.T) {
 		return err == nil && creds != nil && creds.Data["password"] == r.password
 	})
 	// Checks become due while people work through the page.
-	for _, name := range []string{"gl-prod", "ap-prod", "ar-prod"} {
+	for _, name := range []string{"ap-prod", "ar-prod"} {
 		r.as("operator").Write("check/"+name, nil).Has(e2etest.Fields{"severity": "critical"})
 	}
 	last := len(directories) - 1
-	r.follow(directories[:last])
+	r.follow(directories[:2])
+	// The domain answers once the engine has its current client secret. Nobody has requested a check of gl-prod.
+	e2etest.Await(t, 3*time.Minute, "gl-prod to show its replaced password", func() bool {
+		status := r.as("operator").Read("status/gl-prod")
+		return status.Text("severity") == "critical" && status.Text("reason") == "password_set_elsewhere"
+	})
+	r.as("operator").Write("check/gl-prod", nil).Has(e2etest.Fields{"severity": "critical"})
+	r.follow(directories[2:last])
 	r.replaceCertificates()
 	r.follow(directories[last:])
 	for i := range steps {
