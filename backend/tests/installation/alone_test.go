@@ -1,7 +1,10 @@
 package installation_test
 
 import (
+	"fmt"
 	"net/http"
+	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
@@ -26,10 +29,21 @@ func (w *world) expiries() map[string]time.Time {
 // wantRotatedInTime asserts that each password was replaced before the given expiry, if that has passed (guarantee 1).
 func (w *world) wantRotatedInTime(expiries map[string]time.Time) {
 	for user, expiry := range expiries {
-		if s, _ := w.pod.State(user); expiry.Before(time.Now()) && (s.Expired || s.PasswordSet.After(expiry)) {
+		if s, _ := w.pod.State(user); expiry.Before(time.Now()) && (s.Expired || s.PasswordSet.After(expiry)) && !w.standbyMayExpire(user) {
 			w.fail("guarantee 1: the policy rotates, but the password of %s expired on %s", user, expiry.UTC().Format(time.DateOnly))
 		}
 	}
+}
+
+// standbyMayExpire reports whether user is a standby whose password missed a rotation window, and the status warns of its expiry. That
+// happens if it was set before the import or before an outage. The engine does not leave a window; the next rotation replaces it.
+func (w *world) standbyMayExpire(user string) bool {
+	state, _ := w.pod.State(user)
+	missed := state.PasswordSet.Before(w.began) || state.PasswordSet.Before(w.lastOutage)
+	return w.schedule == "monthly" && missed && slices.ContainsFunc(names, func(name string) bool {
+		s := w.look("status/" + name)
+		return s.Standby != nil && s.Standby.Username == user && strings.Contains(fmt.Sprint(s.Warnings), "the standby password expires")
+	})
 }
 
 // rotates reports whether a rotation of gl is scheduled and matters to an application.

@@ -125,6 +125,7 @@ func (w *world) outage() {
 		w.pod.ReleaseLate()
 	}
 	w.note("the outage ends")
+	w.lastOutage = time.Now()
 	// The engine cannot know that these logins were not counted.
 	mayLock := !fault.Domain && (fault.Status == 401 || slices.Contains([]oraclesim.FaultKind{"slow", "hang", "reset", "lost_reply", "late"}, fault.Kind))
 	w.wantRecovery(mayLock && (length > day || fault.Status != 401))

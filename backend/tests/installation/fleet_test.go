@@ -68,6 +68,7 @@ func (w *world) movePod() {
 		}
 		w.pass(time.Minute) // the move met a check
 	}
+	w.lastOutage = time.Now()
 	w.pass(2 * time.Hour)
 	w.wantAccess(3, "")
 	w.locked(func() { w.down = "" })

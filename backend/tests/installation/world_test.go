@@ -68,8 +68,9 @@ type world struct {
 	tried      map[string]int // advice that was followed since everything last worked
 	byHand     int            // passwords that people set in Oracle
 	adminLocks map[string]int
-	lasts      bool   // the schedule got no warning
-	retired    string // an integration whose users stay disabled
+	lastOutage time.Time // when the last outage or move of the pod ended
+	lasts      bool      // the schedule got no warning
+	retired    string    // an integration whose users stay disabled
 
 	mu       sync.Mutex
 	backend  logical.Backend
