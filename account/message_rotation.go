@@ -42,6 +42,10 @@ func rotationText(s Snapshot, reason Reason, now time.Time) string {
 		return fmt.Sprintf("The login works, but the engine stopped rotating after %d failed rotations in a row: %s. Solve that, then write rotate/%s.",
 			r.Retry.Failures, RotationErrorText(s.Integration), name)
 	case ReasonStandby:
+		if lacking := s.StandbyLacks(); len(lacking) > 0 {
+			return fmt.Sprintf("The login works, but scheduled rotations wait, because the standby account %s has no privilege for %s.",
+				target.Username, MissingPrivileges(lacking))
+		}
 		if advice := rotateAdvice(*s.Standby); s.Standby.StoredRefused() && advice != "" {
 			return fmt.Sprintf("The login works, but Oracle refuses the standby account of the pair, which stops the next rotation. %sread standby in status/%s.",
 				advice, name)

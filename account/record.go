@@ -83,7 +83,8 @@ func (r RotationStatus) unconfirmedFrom() time.Time {
 	case r.Sends > 1:
 		return r.Begun
 	}
-	return clock.Later(r.Begun, r.Deadline.Add(-SetTime)).Add(confirmTime)
+	sent := clock.Later(r.Begun, r.Deadline.Add(-SetTime))
+	return clock.Earlier(sent.Add(confirmTime), r.Deadline) // a lost answer moves the deadline to the time of the loss
 }
 
 // Subject returns the key that links a login's result to the stored password.

@@ -138,7 +138,7 @@ func withStandby(s Snapshot, v Verdict, now time.Time) Verdict {
 	if s.Standby.expired(now) && !s.beginsAt(now).IsZero() {
 		return v // a scheduled rotation will replace the standby's expired password
 	}
-	if other := judge(*s.Standby, now); other.Severity == SeverityCritical || other.Reason == ReasonLoginsHeld {
+	if other := judge(*s.Standby, now); other.Severity == SeverityCritical || other.Reason == ReasonLoginsHeld || len(s.StandbyLacks()) > 0 {
 		v.Reason = ReasonStandby
 	}
 	return v

@@ -17,6 +17,12 @@ func inPhase(phase account.Phase) accounttest.Change {
 	}
 }
 
+// justSent starts a rotation an hour after the start, whose request has not been answered yet.
+func justSent(s *account.Snapshot) {
+	inPhase(account.PhaseSent)(s)
+	s.Integration.Rotation.Deadline = s.Integration.Rotation.Begun.Add(account.SetTime)
+}
+
 // rotatesMonthly is an integration with a schedule and a way to set its password.
 func rotatesMonthly(s *account.Snapshot) {
 	s.Integration.Rotation.Method, s.Integration.Rotation.KnownUser = account.MethodDirectory, true
@@ -84,9 +90,9 @@ var rotationVerdicts = map[string]verdictRow{
 		account.Day, "unverified", "critical", "rotation_unsettled", "inferred",
 	},
 	"a prepared rotation is nobody's trouble": {[]accounttest.Change{inPhase(account.PhasePrepared)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"sent under eight seconds ago":            {[]accounttest.Change{inPhase(account.PhaseSent)}, time.Hour + 8*time.Second - 1, "ok", "ok", "logged_in", "confirmed"},
+	"sent under eight seconds ago":            {[]accounttest.Change{justSent}, time.Hour + 8*time.Second - 1, "ok", "ok", "logged_in", "confirmed"},
 	"sent eight seconds ago": {
-		[]accounttest.Change{inPhase(account.PhaseSent)}, time.Hour + 8*time.Second, "unverified", "warning", "rotation_unconfirmed", "none",
+		[]accounttest.Change{justSent}, time.Hour + 8*time.Second, "unverified", "warning", "rotation_unconfirmed", "none",
 	},
 
 	"no rotation is tried any more": {

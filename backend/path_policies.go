@@ -41,7 +41,7 @@ func policyRows() []policyField {
 		},
 		{
 			"expiry_warning", func(p *account.Policy) any { return &p.ExpiryWarning }, false,
-			"How long before its expiry a password is shown as expiring (default 14d).",
+			"How long before its expiry a password is shown as expiring (default 14d). If the identity domain warns earlier, its period counts.",
 		},
 		{
 			"failure_threshold", func(p *account.Policy) any { return &p.FailureThreshold }, false,

@@ -94,6 +94,9 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	answer, statusErr := b.statusOf(req)
 	if statusErr == nil {
 		b.warnOfRotation(answer, req.name, before, outcome, err)
+		if lacking := snapshot.StandbyLacks(); err == nil && len(lacking) > 0 {
+			answer.AddWarning("at its last check, the account that becomes current had no privilege for " + account.MissingPrivileges(lacking))
+		}
 		if err == nil && ended > 0 && time.Now().Before(servedUntil) {
 			answer.AddWarning(fmt.Sprintf("this rotation ends a password that was served with a ttl until %s: let applications read creds/%s "+
 				"again now, because their logins with the old password can lock the account", clock.Stamp(servedUntil), req.name))
@@ -129,7 +132,14 @@ func (b *backend) warnOfRotation(answer *logical.Response, name string, before i
 	case errors.Is(err, rotation.ErrRunning):
 		answer.AddWarning("a rotation is already running, so no second one was started")
 	case outcome.Error != account.NoFailure:
-		answer.AddWarning("not rotated: " + account.RefusedToRotate(snapshot.Integration, outcome.Error))
+		why := account.RefusedToRotate(snapshot.Integration, outcome.Error)
+		if phase == account.PhaseUnverified && snapshot.Integration.Rotation.Refusals == 0 {
+			why = "Oracle reported that it set the new password, but no login could test it"
+			if outcome.Detail != "" {
+				why += " (" + outcome.Detail + ")"
+			}
+		}
+		answer.AddWarning("not rotated: " + why)
 		if outcome.Denial != account.Allowed {
 			answer.AddWarning("no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until}))
 		}

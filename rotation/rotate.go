@@ -130,7 +130,10 @@ func (r *Rotator) checkOwnPassword(ctx context.Context, cred account.Credential,
 	if err != nil {
 		return Outcome{}, nil, err
 	}
-	if s, found := r.store.Cache().Snapshot(cred.Owner.Name); found && s.OwnsPassword(status, fingerprint, clock.Now()) {
+	s, found := r.store.Cache().Snapshot(cred.Owner.Name)
+	// If the pod does not answer, no login could verify a first rotation, and applications would keep reading the replaced password.
+	untestable := cred.Awaited() && s.Current().Failures > 0 && !s.PasswordUnusable(clock.Now())
+	if found && !untestable && s.OwnsPassword(status, fingerprint, clock.Now()) {
 		return Outcome{}, nil, nil
 	}
 	result, err := r.verify(ctx, cred, verification{

@@ -144,7 +144,7 @@ func TestUnknownOutcomeOfRotationIsAWarning(t *testing.T) {
 				time.Sleep(10 * time.Second)
 			}
 		})
-		m.Ok(write, "rotate/gl", nil)
+		mounttest.Shows(t, "the answer", m.Ok(write, "rotate/gl", nil).Data, fields{"severity": "warning"})
 		m.Passes(9 * time.Second)
 		wantStatus(m, "after a lost answer", fields{"severity": "warning", "reason": "rotation_unconfirmed"})
 		wantText(t, m.ReadSince(revision), "integrations", "rotation_unconfirmed")
@@ -165,5 +165,35 @@ func TestRotateWarnsOnlyOfRunningTTL(t *testing.T) {
 				t.Errorf("rotation %d: warnings %s, want %d", i+1, fmt.Sprint(warnings), want)
 			}
 		}
+	})
+}
+
+func TestScheduleDoesNotSwapToStandbyWithoutPrivilege(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
+		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
+		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessDenied))
+		m.Passes(4 * day)
+		wantStatus(m, "without the privilege", fields{"reason": "standby_trouble", "credential_version": 1})
+		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessGranted))
+		m.Passes(day)
+		wantStatus(m, "with the privilege", fields{"reason": "logged_in", "credential_version": 2})
+	})
+}
+
+func TestFirstScheduledRotationWaitsForFirewall(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		withDirectory(m, "identity_domain")
+		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
+		setSwitches(m, oraclesim.Switches{Firewall: oraclesim.FirewallText})
+		if m.Passes(4 * day); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+			t.Error("the served password was replaced by one that no login could verify")
+		}
+		setSwitches(m, oraclesim.Switches{})
+		m.Passes(day)
+		wantStatus(m, "without the firewall", fields{"state": "ok", "credential_version": 2})
 	})
 }
