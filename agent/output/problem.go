@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
@@ -56,10 +57,14 @@ func (e Estate) explain(p estate.Problem) []string {
 	return lines
 }
 
-// notes returns sentences about facts that do not affect the severity: rotation that is turned off, and changed roles.
+// notes returns sentences about facts that do not affect the severity: checks without a result, rotation that is turned off,
+// and changed roles.
 func (e Estate) notes() []string {
-	var off, changed []estate.Status
+	var failed, off, changed []estate.Status
 	for _, s := range e.Statuses {
+		if s.Failures > 0 && s.Severity == account.SeverityOK && s.State != account.StatePaused {
+			failed = append(failed, s)
+		}
 		if s.RotationOff() {
 			off = append(off, s)
 		}
@@ -68,6 +73,10 @@ func (e Estate) notes() []string {
 		}
 	}
 	var notes []string
+	if len(failed) > 0 {
+		notes = append(notes, fmt.Sprintf("The last check had no result for %s, so the state is from before: %s. Run check to see why.",
+			count(len(failed), "integration"), e.names(failed)))
+	}
 	if len(off) > 0 {
 		notes = append(notes, fmt.Sprintf("Scheduled rotation is off for %s: %s. Set auto_rotate=true once applications read the password from this engine.",
 			count(len(off), "integration"), e.names(off)))

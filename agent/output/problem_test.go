@@ -68,3 +68,15 @@ func TestImportedUserIsDescribedAtAnyWidth(t *testing.T) {
 		t.Errorf("advises rotation without a password:\n%s", text)
 	}
 }
+
+func TestFailedCheckIsNoted(t *testing.T) {
+	t.Parallel()
+	for fields, want := range map[string]bool{`"consecutive_failures":1`: true, `"consecutive_failures":0`: false} {
+		e := output.Estate{Statuses: []estate.Status{status(t, "m", "gl", account.SeverityOK, account.StateOK, fields)}}
+		for _, format := range []output.Format{output.Text, output.Nagios} {
+			if text := written(t, e, format, output.Style{}); strings.Contains(text, "had no result") != want {
+				t.Errorf("with %s, the output is:\n%s", fields, text)
+			}
+		}
+	}
+}
