@@ -1155,7 +1155,7 @@ data:
           "id": 12,
           "type": "table",
           "title": "Days to expiry",
-          "description": "According to the password's age or the directory. Below zero the date has passed. Passwords that never expire or have no known date have no line.",
+          "description": "According to the password's age or the directory. Below zero the date has passed; with the reason password_past_max_age, Oracle does not expire the password. Passwords that never expire or have no known date have no line.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -1245,7 +1245,7 @@ data:
                 "type": "prometheus",
                 "uid": "${datasource}"
               },
-              "expr": "sort((max by (mount, name) (oracle_financials_credential_password_expiry_timestamp_seconds{mount=~\"$mount\",name=~\"$name\"}) - time()) / 86400)",
+              "expr": "sort((max by (mount, name) (oracle_financials_credential_password_expiry_timestamp_seconds{mount=~\"$mount\",name=~\"$name\"} unless oracle_financials_credential_max_age_unenforced{mount=~\"$mount\",name=~\"$name\"}) - time()) / 86400)",
               "legendFormat": "",
               "instant": true,
               "range": false,
