@@ -12,7 +12,7 @@ import (
 
 // NewOver is New over a transport of the test's.
 func NewOver(cfg config.Vault, logger hclog.Logger, transport http.RoundTripper) (*Session, error) {
-	return newSession(cfg, logger, func(http.RoundTripper) http.RoundTripper { return transport })
+	return NewWithTransport(cfg, logger, func(http.RoundTripper) http.RoundTripper { return transport })
 }
 
 // MaxAnswer is the bound of an answer.

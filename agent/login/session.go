@@ -50,11 +50,12 @@ var errNoLogin = &Failure{Reason: Unready, Text: "the agent has not logged in to
 
 // New returns a session that has not logged in yet. It does not use the network.
 func New(cfg config.Vault, logger hclog.Logger) (*Session, error) {
-	return newSession(cfg, logger, nil)
+	return NewWithTransport(cfg, logger, nil)
 }
 
-// newSession is like New, but lets tests wrap the transport.
-func newSession(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripper) http.RoundTripper) (*Session, error) {
+// NewWithTransport is like New, but sends requests through the transport that wrap returns, such as to a Vault in fake time. A nil wrap
+// keeps the usual transport.
+func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.RoundTripper) http.RoundTripper) (*Session, error) {
 	openBao, envNote := useOpenBao(cfg.Address)
 	chosen, err := newMethod(cfg.Auth, openBao)
 	if err != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"os"
 	"regexp"
 	"strings"
@@ -22,6 +23,7 @@ type process struct {
 	environ  func(string) string
 	in       *os.File
 	out, err io.Writer
+	wrap     func(http.RoundTripper) http.RoundTripper // replaces a command's transport to Vault in tests; nil otherwise
 }
 
 // exitError ends the program with an exit code and no further message.

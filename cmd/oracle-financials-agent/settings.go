@@ -129,7 +129,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 	if err != nil {
 		return nil, nil, nil, err
 	}
-	session, err := login.New(loaded.Vault, s.logger(loaded))
+	session, err := login.NewWithTransport(loaded.Vault, s.logger(loaded), s.proc.wrap)
 	if err != nil {
 		return nil, nil, nil, err
 	}
