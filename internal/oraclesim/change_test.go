@@ -183,3 +183,23 @@ func TestARemovedUserIsUnknown(t *testing.T) {
 		t.Errorf("users of the domain = %v", got)
 	}
 }
+
+func TestTryPasswordLeavesNoTrace(t *testing.T) {
+	t.Parallel()
+	pod := startSCIM(t, oraclesim.Switches{}).Pod()
+	try := func(password string, want oraclesim.Reason) {
+		t.Helper()
+		if got, err := pod.TryPassword(user, password); got != want || err != nil {
+			t.Errorf("TryPassword = %s, %v, want %s", got, err, want)
+		}
+	}
+	for range oraclesim.DefaultLockThreshold {
+		try("Wrong-Horse-1", oraclesim.ReasonWrongPassword)
+	}
+	if failed, logins := pod.FailedInARow(user), pod.Logins(user); failed != 0 || len(logins) != 0 {
+		t.Errorf("the pod counts %d failed logins, and logged %v", failed, logins)
+	}
+	try(password, oraclesim.ReasonAccepted)
+	must(t, pod.Lock(user))
+	try(password, oraclesim.ReasonLocked)
+}

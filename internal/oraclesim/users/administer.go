@@ -23,6 +23,18 @@ func (u *Users) HasPassword(user, password string) bool {
 	return err == nil && has
 }
 
+// TryPassword returns the outcome that a login at the pod would have now. It is not counted or logged, so it cannot lock the user.
+func (u *Users) TryPassword(user, password string) (Reason, error) {
+	reason := ReasonPasswordLoginsEnded
+	err := u.change(user, func(a *Account, now time.Time) {
+		if !u.switches.PasswordLoginsEnded {
+			tried := *a
+			reason = tried.login(password, now, u.switches)
+		}
+	})
+	return reason, err
+}
+
 // SetPrivilege sets the user's access to a module.
 func (u *Users) SetPrivilege(user string, module Module, access Access) error {
 	if err := validateAccess(module, access); err != nil {
