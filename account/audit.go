@@ -36,22 +36,31 @@ const (
 
 // An AuditEvent is one row of the audit record. It holds no secret.
 type AuditEvent struct {
-	ID                string        `json:"id"` // unique; IDs sort by time
-	Time              time.Time     `json:"time"`
-	Kind              AuditKind     `json:"kind"`
-	EntryType         string        `json:"entry_type"`
-	Name              string        `json:"name"`
-	Actor             string        `json:"actor"`
-	Result            AuditResult   `json:"result,omitempty"`
-	Reason            Failure       `json:"reason,omitempty"`
-	Account           string        `json:"account,omitempty"`
-	ServerURL         string        `json:"server_url,omitempty"`
-	CredentialVersion int           `json:"credential_version,omitempty"`
-	Alias             string        `json:"alias,omitempty"`  // the alias of a signer's certificate
-	Fields            []string      `json:"fields,omitempty"` // the names of the changed fields
-	RolesAdded        []string      `json:"roles_added,omitempty"`
-	RolesRemoved      []string      `json:"roles_removed,omitempty"`
-	Before            PasswordFacts `json:"before,omitzero"`
+	ID                string            `json:"id"` // unique; IDs sort by time
+	Time              time.Time         `json:"time"`
+	Kind              AuditKind         `json:"kind"`
+	EntryType         string            `json:"entry_type"`
+	Name              string            `json:"name"`
+	Actor             string            `json:"actor"`
+	Entity            Entity            `json:"entity,omitzero"`
+	Result            AuditResult       `json:"result,omitempty"`
+	Reason            Failure           `json:"reason,omitempty"`
+	Account           string            `json:"account,omitempty"`
+	ServerURL         string            `json:"server_url,omitempty"`
+	CredentialVersion int               `json:"credential_version,omitempty"`
+	Alias             string            `json:"alias,omitempty"`  // the alias of a signer's certificate
+	Fields            []string          `json:"fields,omitempty"` // the names of the changed fields
+	Values            map[string]string `json:"values,omitempty"` // the new values of changed switches, limits and dates
+	RolesAdded        []string          `json:"roles_added,omitempty"`
+	RolesRemoved      []string          `json:"roles_removed,omitempty"`
+	Before            PasswordFacts     `json:"before,omitzero"`
+}
+
+// An Entity is Vault's identity of a caller. Unlike a token's display name, it is not chosen by the caller, and child tokens keep it.
+// It is zero for the engine and for a token without an entity, such as the root token.
+type Entity struct {
+	ID   string `json:"id"`
+	Name string `json:"name,omitempty"`
 }
 
 // PasswordFacts describe an integration's password and its policy's limits just before an event, so that compliance can still be

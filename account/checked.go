@@ -8,9 +8,10 @@ import (
 
 // A Change describes an update to an integration's Record, and the history event that goes with it.
 type Change struct {
-	At    time.Time
-	Kind  EventKind
-	Actor string
+	At     time.Time
+	Kind   EventKind
+	Actor  string
+	Entity Entity // set by the store
 	// Result and Account are set for a rotation: how it ended, and whose password it rotated.
 	Result  AuditResult
 	Account string

@@ -49,6 +49,7 @@ type Event struct {
 	Reason            Reason       `json:"reason"`
 	CredentialVersion int          `json:"credential_version"`
 	Actor             string       `json:"actor"`
+	Entity            Entity       `json:"entity,omitzero"`
 	Result            AuditResult  `json:"result,omitempty"`  // set only for a rotation
 	Account           string       `json:"account,omitempty"` // the user whose password or roles changed
 	Roles             *RolesChange `json:"roles,omitempty"`
@@ -138,7 +139,7 @@ func EventsOf(before, after Snapshot, reported ReportedState, change Change) []E
 	version = after.Integration.CredentialVersion
 	n := len(events)
 	if add(reported, kindOf(before, after, change), change.At, change.Actor); len(events) > n {
-		events[n].Result, events[n].Account = change.Result, change.Account
+		events[n].Result, events[n].Account, events[n].Entity = change.Result, change.Account, change.Entity
 	}
 	return events
 }

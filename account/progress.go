@@ -45,9 +45,10 @@ type Progress struct {
 	RefusedAt time.Time `json:"refused_at,omitzero"`
 	Began     time.Time `json:"begun"`
 	// Wait is the backoff after failed attempts to find out which password is valid.
-	Wait  Retry     `json:"wait,omitzero"`
-	By    Initiator `json:"by"`
-	Actor string    `json:"actor"`
+	Wait   Retry     `json:"wait,omitzero"`
+	By     Initiator `json:"by"`
+	Actor  string    `json:"actor"`
+	Entity Entity    `json:"entity,omitzero"`
 }
 
 // InPhase returns the phase, which is PhaseIdle for the zero value.

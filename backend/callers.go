@@ -6,30 +6,35 @@ import (
 	"github.com/hashicorp/vault/sdk/helper/consts"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// callerName returns the display name of the caller's Vault token, followed by the role with which the caller logged in, if known. The role
-// is needed to tell callers apart, because all Vault tokens from an AppRole mount have the display name "approle".
-func callerName(system logical.SystemView, req *logical.Request) string {
+// identify returns the caller's name and entity. The name is the display name of the caller's Vault token, followed by the role with which
+// the caller logged in, if known. The role is needed because all Vault tokens from an AppRole mount have the display name "approle".
+func identify(system logical.SystemView, req *logical.Request) (string, account.Entity) {
 	if req.EntityID == "" {
-		return req.DisplayName
+		return req.DisplayName, account.Entity{}
 	}
-	entity, _ := system.EntityInfo(req.EntityID) // on an error, fall back to the display name
+	entity, _ := system.EntityInfo(req.EntityID) // on an error, fall back to the display name and the entity's ID
+	who := account.Entity{ID: req.EntityID, Name: entity.GetName()}
 	for _, alias := range entity.GetAliases() {
 		role := cmp.Or(alias.Metadata["role_name"], alias.Metadata["role"])
 		if role != "" && (len(entity.Aliases) == 1 || alias.MountType == req.DisplayName) {
-			return req.DisplayName + "-" + role
+			return req.DisplayName + "-" + role, who
 		}
 	}
-	return req.DisplayName
+	return req.DisplayName, who
 }
 
 // recordReader records who reads a password. A Vault standby node cannot write storage, so there recordReader returns ErrReadOnly for a
 // client's first read of the day. Vault then forwards the read to the active node, which records the reader. The standby node serves the
 // client's later reads itself, even if the forwarding failed.
 func (b *backend) recordReader(req request, entry store.IntegrationEntry) error {
-	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string { return callerName(b.System(), req.Request) })
+	name, first := b.readers.Name(req.name, req.EntityID, req.DisplayName, func() string {
+		name, _ := identify(b.System(), req.Request)
+		return name
+	})
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {
 		return logical.ErrReadOnly
 	}

@@ -31,7 +31,7 @@ func pathAudit(b *backend) *framework.Path {
 				Callback: handle(b.auditRead), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "audit-record"},
 				Responses: answers("OK", map[string]*framework.FieldSchema{
-					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: result, reason, account, server_url, credential_version, alias, fields, roles_added, roles_removed, and before, which has the earlier limits and password age."},
+					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, roles_removed, and before, which has the earlier limits and password age."},
 					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
 					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
@@ -41,7 +41,7 @@ func pathAudit(b *backend) *framework.Path {
 		HelpSynopsis: synopsis,
 		HelpDescription: `
 Events are kept for audit_retention, also after their entry is deleted. They name the changed
-fields, and never contain a secret.
+fields, with the new values of switches, limits and dates, and never contain a secret.
 
     vault read -format=json oracle-financials/audit from=2026-01-01 to=2027-01-01
 `,
@@ -76,12 +76,22 @@ func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response
 	return answer, nil
 }
 
+func addEntity(row map[string]any, entity account.Entity) {
+	addTexts(row, map[string]string{"entity_id": entity.ID, "entity_name": entity.Name})
+}
+
 func auditRow(e account.AuditEvent) map[string]any {
 	row := map[string]any{"time": clock.Stamp(e.Time), "kind": string(e.Kind), "entry_type": e.EntryType, "name": e.Name, "actor": e.Actor}
 	addTexts(row, map[string]string{
 		"result": string(e.Result), "reason": string(e.Reason), "account": e.Account, "server_url": e.ServerURL, "alias": e.Alias,
 	})
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
+	addEntity(row, e.Entity)
+	if len(e.Values) > 0 {
+		values := map[string]any{}
+		addTexts(values, e.Values)
+		row["values"] = values
+	}
 	if e.CredentialVersion > 0 {
 		row["credential_version"] = e.CredentialVersion
 	}

@@ -122,6 +122,10 @@ func (b *backend) readCredential(ctx context.Context, req request) (entry store.
 	entry, err = b.served(ctx, req.name)
 	if err == nil && !entry.NoPassword {
 		if err = b.recordReader(req, entry); err == nil && get(req.fields, "watch", false) {
+			if req.fields.has("refused_version") { // the report may start a check, which the history attributes to the reader
+				_, entity := identify(b.System(), req.Request)
+				ctx = store.WithActor(ctx, req.actor, entity)
+			}
 			entry, state, err = b.engine.WatchPassword(ctx, req.name, rotation.Refusal{
 				Actor: req.actor, Version: get(req.fields, "refused_version", 0), Logins: get(req.fields, "refused_logins", 0),
 			})

@@ -76,8 +76,9 @@ func (b *backend) serve(ctx context.Context, req *logical.Request, path *framewo
 	}
 	parsed := request{fields: sent, actor: cmp.Or(req.DisplayName, req.EntityID, "unknown")}
 	if writes(req.Operation) || req.Operation == logical.DeleteOperation {
-		parsed.actor = cmp.Or(callerName(b.System(), req), parsed.actor)
-		ctx = store.WithActor(ctx, parsed.actor)
+		name, entity := identify(b.System(), req)
+		parsed.actor = cmp.Or(name, parsed.actor)
+		ctx = store.WithActor(ctx, parsed.actor, entity)
 	}
 	ctx, cancel := context.WithTimeout(context.WithValue(ctx, requestKey{}, parsed), requestLimit)
 	defer cancel()

@@ -70,11 +70,12 @@ func (r *Rotator) prepare(ctx context.Context, cred account.Credential, o Rotate
 		}
 		password = fresh
 	}
-	begun := now
+	begun, entity := now, store.EntityOf(ctx, o.Actor)
 	if drawn > 0 {
-		begun = cred.Progress.Began
+		begun, entity = cred.Progress.Began, cred.Progress.Entity
 	}
 	next := cred.Prepared(password, drawn+1, o.By, o.Actor, begun)
+	next.Progress.Entity = entity
 	next, err := r.save(ctx, cred, next, store.Step{})
 	if err != nil {
 		return Outcome{}, err

@@ -22,6 +22,8 @@ type Event struct {
 	Account           string            `json:"account,omitempty"` // the Oracle user name
 	RolesAdded        []string          `json:"roles_added,omitempty"`
 	RolesRemoved      []string          `json:"roles_removed,omitempty"`
+	EntityID          string            `json:"entity_id,omitempty"` // Vault's identity of the actor
+	EntityName        string            `json:"entity_name,omitempty"`
 }
 
 // ReadHistory parses the data of a response from history/NAME.

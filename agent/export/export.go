@@ -49,6 +49,9 @@ type Event struct {
 	RolesRemoved []string               `json:"roles_removed,omitempty"`
 	Alias        string                 `json:"alias,omitempty"`
 	Before       *account.PasswordFacts `json:"before,omitempty"`
+	EntityID     string                 `json:"entity_id,omitempty"`
+	EntityName   string                 `json:"entity_name,omitempty"`
+	Values       map[string]string      `json:"values,omitempty"`
 }
 
 func (e Event) changes(fields ...string) bool {

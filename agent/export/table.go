@@ -4,7 +4,9 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -72,6 +74,12 @@ func cellText(field reflect.Value) string {
 		return value.UTC().Format(time.RFC3339)
 	case []string:
 		return strings.Join(value, "; ")
+	case map[string]string:
+		var pairs []string
+		for _, name := range slices.Sorted(maps.Keys(value)) {
+			pairs = append(pairs, name+"="+value[name])
+		}
+		return strings.Join(pairs, "; ")
 	default:
 		return fmt.Sprint(value)
 	}

@@ -37,18 +37,32 @@ type auditSinceEntry struct {
 	Since time.Time `json:"since"`
 }
 
-type actorKey struct{}
+type callerKey struct{}
 
-// WithActor returns a copy of ctx that carries actor. Changes made with that context are attributed to actor in the audit record.
-func WithActor(ctx context.Context, actor string) context.Context {
-	return context.WithValue(ctx, actorKey{}, actor)
+type caller struct {
+	actor  string
+	entity account.Entity
+}
+
+// WithActor returns a copy of ctx that carries an actor and its entity. The audit record attributes changes made with that context to them.
+func WithActor(ctx context.Context, actor string, entity account.Entity) context.Context {
+	return context.WithValue(ctx, callerKey{}, caller{actor, entity})
+}
+
+// EntityOf returns the entity that ctx carries for actor. It is zero for any other actor, and for the engine.
+func EntityOf(ctx context.Context, actor string) account.Entity {
+	if c, _ := ctx.Value(callerKey{}).(caller); c.actor == actor && actor != account.ActorEngine {
+		return c.entity
+	}
+	return account.Entity{}
 }
 
 // newEvent fills in the common fields of an audit event. Call it before updating the cache, which supplies event.Before.
 func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, event account.AuditEvent) account.AuditEvent {
-	actor, _ := ctx.Value(actorKey{}).(string)
+	c, _ := ctx.Value(callerKey{}).(caller)
 	event.Time, event.EntryType, event.Name = clock.Now().UTC(), ref.Noun(), ref.Name
-	event.Actor = cmp.Or(event.Actor, actor, account.ActorEngine)
+	event.Actor = cmp.Or(event.Actor, c.actor, account.ActorEngine)
+	event.Entity = EntityOf(ctx, event.Actor)
 	event.ID = fmt.Sprintf("%s-%08x-%s", event.Time.Format(auditIDLayout), s.auditCount.Add(1), rand.Text()[:6])
 	if entry, ok := value.(Entry); ok {
 		if event.ServerURL = entry.Endpoint().URL; len(entry.Logins()) > 0 {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -15,9 +16,9 @@ import (
 // changeEvents returns the audit events for the differences between two versions of an entry. For a new entry, existed is false.
 func changeEvents(old, next versioned, existed bool) (events []account.AuditEvent) {
 	if fields := changedFields(old, next); !existed {
-		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields}}
+		return []account.AuditEvent{{Kind: account.AuditCreate, Fields: fields, Values: newValues(next, fields)}}
 	} else if len(fields) > 0 {
-		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields})
+		events = append(events, account.AuditEvent{Kind: account.AuditChange, Fields: fields, Values: newValues(next, fields)})
 	}
 	before, _ := old.(*SignerEntry)
 	if after, ok := next.(*SignerEntry); ok {
@@ -31,6 +32,50 @@ func changeEvents(old, next versioned, existed bool) (events []account.AuditEven
 		}
 	}
 	return events
+}
+
+// newValues returns the values of those changed fields that the audit record shows.
+func newValues(entry versioned, changed []string) map[string]string {
+	values := shownValues(entry)
+	maps.DeleteFunc(values, func(name, value string) bool { return value == "" || !slices.Contains(changed, name) })
+	return values
+}
+
+// shownValues returns an entry's switches, limits and dates in the units of the API. Never add a secret or free text: an operator may
+// paste a secret into the wrong field, and nobody can delete an event.
+func shownValues(entry versioned) map[string]string {
+	flag := strconv.FormatBool
+	seconds := func(d time.Duration) string { return strconv.FormatInt(int64(d/time.Second), 10) }
+	stamp := func(at time.Time) string {
+		if at.IsZero() {
+			return ""
+		}
+		return clock.Stamp(at)
+	}
+	switch e := entry.(type) {
+	case *IntegrationEntry:
+		return map[string]string{
+			"disabled": flag(e.Disabled), "auto_rotate": flag(!e.NoAutoRotate), "self_managed": flag(e.SelfManaged),
+			"password_invalidated": flag(e.Invalidated), "password_set_time": stamp(e.PasswordSetTime), "paused_until": stamp(e.PausedUntil),
+		}
+	case *SignerEntry:
+		return map[string]string{
+			"disabled": flag(e.Signer.Disabled), "token_ttl": seconds(e.Signer.TokenTTL), "certificate_ttl": seconds(e.Signer.CertificateTTL),
+		}
+	case *policyEntry:
+		p := e.Policy
+		return map[string]string{
+			"disable_automated_rotation": flag(p.DisableAutomatedRotation), "password_max_age": seconds(p.PasswordMaxAge),
+			"rotation_period": seconds(p.RotationPeriod), "rotation_schedule": p.RotationSchedule, "rotation_window": seconds(p.RotationWindow),
+			"rotate_before_expiry": seconds(p.RotateBeforeExpiry), "password_length": strconv.Itoa(p.PasswordLength),
+		}
+	case *Settings:
+		return map[string]string{
+			"audit_retention": seconds(e.Retention()), "disable_automated_sweep": flag(e.DisableSweep),
+			"password_end_date": cmp.Or(e.PasswordEndDate, DefaultPasswordEnd),
+		}
+	}
+	return nil
 }
 
 // Unchanged reports whether two versions of an integration have the same settings and passwords.

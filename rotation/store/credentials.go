@@ -224,6 +224,9 @@ func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credentia
 	if seen.Owner.Kind == account.OwnerDirectory {
 		ref, save = DirectoryRef(seen.Owner.Name), s.saveDirectoryCredential
 	}
+	if step.Kind == account.EventRotation { // the caller may only be resuming a rotation that somebody else began
+		ctx = WithActor(ctx, step.Actor, seen.Progress.Entity)
+	}
 	next.Revision = seen.Revision + 1
 	step.result, step.username = account.RotationResult(seen, next, step.Side, step.Failed)
 	if step.result == account.ResultFailed || step.result == account.ResultUnresolved {

@@ -187,6 +187,7 @@ func (tx *Tx) writeRecords(ctx context.Context, before, after account.Snapshot, 
 	if cached.Recent.IntegrationID != id { // left behind by a deleted integration
 		cached.checkResults = checkResults{}
 	}
+	change.Entity = EntityOf(ctx, change.Actor)
 	events := account.EventsOf(before, after, after.Record.Reported, change)
 	roles, roleEvents := s.auditRoles(ctx, cached, after, change.At)
 	after.Record.Reported.Seq += int64(len(roleEvents))
