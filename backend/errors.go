@@ -19,7 +19,10 @@ func errorResponse(err error) (*logical.Response, error) {
 	var user *usererror.Error
 	switch {
 	case errors.As(err, &user) && user.Code.Status() == http.StatusBadRequest:
-		return logical.ErrorResponse(user.Text), nil
+		// Vault passes on data only with this status.
+		response := logical.ErrorResponse(user.Text)
+		response.Data["data"] = map[string]any{"code": string(user.Code), "throttled": user.Throttled, "failure": user.Failure}
+		return response, nil
 	case errors.As(err, &user):
 		return nil, logical.CodedError(user.Code.Status(), user.Text)
 	case errors.As(err, new(tokens.PacedError)): // token requests are being rate-limited; Vault's clients retry a 503

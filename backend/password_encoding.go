@@ -40,7 +40,9 @@ func withEncodingWarning(answer *logical.Response, f fields) *logical.Response {
 func withEncodingHint(err error, f fields) error {
 	var user *usererror.Error
 	if warning := encodingWarning(f); warning != "" && errors.As(err, &user) && user.Code == usererror.LoginRefused {
-		return &usererror.Error{Code: user.Code, Text: user.Text + "; " + warning}
+		hinted := *user
+		hinted.Text += "; " + warning
+		return &hinted
 	}
 	return err
 }

@@ -191,7 +191,7 @@ func (b *backend) applyStatement(ctx context.Context, owner account.Owner, o acc
 			account.CouldNotAsk(result.Findings, serverURL))
 	case oracle.LoginUnproved:
 	}
-	return usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL))
+	return usererror.ThrottledIf(result.Findings.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing changed: %s", account.CouldNotAsk(result.Findings, serverURL)))
 }
 
 // release handles action=release. If the account has an unfinished rotation, release continues the rotation. Otherwise it runs a check with

@@ -121,7 +121,9 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if outcome.Denial != account.Allowed {
 		words += "; no login was sent: " + account.Denied(account.Decision{Denial: outcome.Denial, Until: outcome.Until})
 	}
-	return usererror.New(usererror.RotationFailed, "nothing was rotated: %s", words)
+	return &usererror.Error{
+		Code: usererror.RotationFailed, Text: "nothing was rotated: " + words, Throttled: outcome.Throttled, Failure: string(outcome.Error),
+	}
 }
 
 // warnOfRotation adds a warning if the rotation failed, is unfinished or was already running.

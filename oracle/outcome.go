@@ -133,3 +133,6 @@ func looksLikeHTML(header http.Header, body []byte) bool {
 	text := bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff")))
 	return media == "text/html" || media == "application/xhtml+xml" || bytes.HasPrefix(text, []byte("<"))
 }
+
+// Throttled reports whether the answer is a 429.
+func (a Answer) Throttled() bool { return a.Outcome == Throttled }

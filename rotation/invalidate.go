@@ -52,8 +52,8 @@ func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
 			return err
 		}
 		if outcome.Error != account.NoFailure && (outcome.Error != account.NoSuchUser || user == entry.Username) {
-			return usererror.New(usererror.RotationFailed, "the password of %s is removed from Vault, but may still log in (%s): read directories/%s, then repeat the same command",
-				user, cmp.Or(outcome.Detail, string(outcome.Error)), entry.Directory)
+			return usererror.ThrottledIf(outcome.Throttled, usererror.New(usererror.RotationFailed, "the password of %s is removed from Vault, but may still log in (%s): read directories/%s, then repeat the same command",
+				user, cmp.Or(outcome.Detail, string(outcome.Error)), entry.Directory))
 		}
 	}
 	_, err := e.writer.WriteIntegration(ctx, Write{Name: name, Actor: actor}, func(stored store.IntegrationEntry, _ bool) (IntegrationChange, error) {
@@ -78,7 +78,7 @@ func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential) (Outc
 	case err != nil:
 		return Outcome{Error: account.NotDone, Detail: err.Error()}, nil //nolint:nilerr // the outcome reports it
 	case setting.Result != oracle.SetAccepted:
-		return Outcome{Error: account.NotDone, Detail: account.AnswerText(setting.Answer)}, nil
+		return Outcome{Error: account.NotDone, Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}, nil
 	}
 	return Outcome{}, nil
 }

@@ -186,7 +186,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 	if err != nil {
 		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: err.Error(), Fault: err})
 	}
-	outcome := Outcome{Detail: account.AnswerText(setting.Answer)}
+	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {
 	case oracle.SetAccepted:
 		return r.verifyNew(ctx, sent, stored)

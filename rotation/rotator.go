@@ -53,7 +53,9 @@ type Outcome struct {
 	Denial account.Denial  // why the guard denied the login
 	Until  time.Time       // when to retry, if known
 	Detail string
-	Fault  error // the Go error behind the failure; set only if the password change was not sent
+	// Throttled is set if Oracle answered 429.
+	Throttled bool
+	Fault     error // the Go error behind the failure; set only if the password change was not sent
 }
 
 // Running reports whether this process is rotating the given integration or directory.

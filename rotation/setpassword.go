@@ -40,7 +40,7 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 func found(look timedLookUp) (Seen, Outcome, error) {
 	switch {
 	case !look.Answered():
-		return Seen{}, Outcome{Error: account.DirectorySilent, Detail: account.AnswerText(look.Answer)}, nil
+		return Seen{}, Outcome{Error: account.DirectorySilent, Detail: account.AnswerText(look.Answer), Throttled: look.Answer.Throttled()}, nil
 	case look.Status.Found != oracle.Yes || look.Status.ID == "":
 		return Seen{}, Outcome{Error: account.NoSuchUser}, nil
 	}

@@ -55,10 +55,10 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 		return nil, usererror.New(usererror.TokenRefused, "nothing was stored, because the identity domain issued a token for %s, but %s refused it (HTTP 401): check that the signer %s has the domain and the scope of this pod",
 			m.Entry.Username, oracle.Host(m.Entry.ServerURL), m.Entry.Signer)
 	case f.Login != oracle.LoginAccepted && f.Probe != "":
-		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s To store it anyway, send verify_connection=false.",
-			account.CouldNotAsk(f, m.Entry.ServerURL))
+		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested: %s To store it anyway, send verify_connection=false.",
+			account.CouldNotAsk(f, m.Entry.ServerURL)))
 	case f.Login != oracle.LoginAccepted:
-		return nil, usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause))
+		return nil, usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored, because the user's token could not be tested (%s). To store it anyway, send verify_connection=false.", account.AnswerText(f.Cause)))
 	}
 	if missing := account.MissingPrivileges(f.Modules); missing != "" {
 		return nil, usererror.New(usererror.NoPrivilege, "nothing was stored: the token works, but the user has no privilege for %s", missing)

@@ -131,7 +131,7 @@ func refusal(verification account.Verification, policy account.Policy, serverURL
 		return usererror.New(usererror.LoginUnanswered, "nothing was stored: %s Oracle may have received the login, so it counts against operator_login_budget. "+
 			"To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
 	case oracle.LoginUnproved:
-		return usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL))
+		return usererror.ThrottledIf(f.Cause.Throttled(), usererror.New(usererror.Unreachable, "nothing was stored: %s To store it anyway, send verify_connection=false.", account.CouldNotAsk(f, serverURL)))
 	}
 	if forbidden := modulesWith(f, oracle.NoPrivilege); len(forbidden) == len(f.Modules) {
 		return usererror.New(usererror.NoPrivilege, "nothing was stored: the login works, but every selected module answers 403. The user has no privilege for %s. %s",

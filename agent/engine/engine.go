@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
-	"slices"
 	"sync"
 	"time"
 
@@ -36,10 +35,21 @@ type Vault interface {
 type Engine struct {
 	vault     Vault
 	pageSizes sync.Map // the report page size that last worked, by mount
+
+	maxQuotaWait time.Duration
+	onPause      func()
+	pacers       sync.Map // a *login.Pacer for each mount, because a quota on one mount must not delay the others
 }
 
 // New returns an Engine that uses the session.
 func New(vault Vault) *Engine { return &Engine{vault: vault} }
+
+// WaitForQuota makes each request wait for up to maxWait if a rate limit quota of Vault refuses it. It must be called before the first
+// request. If onPause is not nil, it is called whenever requests begin to wait.
+func (e *Engine) WaitForQuota(maxWait time.Duration, onPause func()) *Engine {
+	e.maxQuotaWait, e.onPause = maxWait, onPause
+	return e
+}
 
 // SweepRequest holds the parameters of a sweep.
 type SweepRequest struct {
@@ -97,12 +107,9 @@ func (e *Engine) History(ctx context.Context, mount, name string) ([]estate.Even
 // Check checks an integration now, and returns its status and the warnings of the response.
 func (e *Engine) Check(ctx context.Context, mount, name string) (estate.Status, []string, error) {
 	status, warnings, err := e.writeForStatus(ctx, mount, "check", name)
-	status.NoResult = status.NoResult || status.Unreachable() || slices.ContainsFunc(warnings, noResultWarning.MatchString)
+	status.NoResult = status.NoResult || status.Unreachable() || saysNoResult(warnings)
 	return status, warnings, err
 }
-
-// noResultWarning matches the warnings by which an engine without the field no_result says that a check verified nothing.
-var noResultWarning = regexp.MustCompile(`^(no login was sent|no check was made|the check had no result)`)
 
 // Rotate rotates an integration's password, and returns its status and the warnings of the response. The rotation may still be
 // running.

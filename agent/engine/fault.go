@@ -11,7 +11,9 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
 // Kind classifies a failed request.
@@ -37,8 +39,11 @@ const (
 
 // Fault is the error of a failed request.
 type Fault struct { //nolint:errname // the agent's output calls failed requests faults
-	Kind  Kind
-	Text  string // one sentence that says what went wrong and what to do
+	Kind   Kind
+	Text   string // one sentence that says what went wrong and what to do
+	Status int    // the HTTP status, or 0 if there was no response
+	// Details are set for a fault of kind Refused. Engines of earlier versions send no code.
+	usererror.Details
 	cause error
 }
 
@@ -52,6 +57,22 @@ func (f *Fault) Unwrap() error { return f.cause }
 func IsKind(err error, kinds ...Kind) bool {
 	var fault *Fault
 	return errors.As(err, &fault) && slices.Contains(kinds, fault.Kind)
+}
+
+// FaultOf returns the Fault in err's chain, or the zero Fault if there is none.
+func FaultOf(err error) Fault {
+	if fault, ok := errors.AsType[*Fault](err); ok {
+		return *fault
+	}
+	return Fault{}
+}
+
+// RecordedIn reports whether the fault is the failed rotation that the status shows.
+func (f *Fault) RecordedIn(s estate.Status) bool {
+	if f.Code == "" {
+		return f.Kind == Refused && quotesRotationError(f.Text, s.RotationError)
+	}
+	return f.Code == usererror.RotationFailed && f.Failure == string(s.RotationFailure())
 }
 
 // call describes a request, for sending it and for error messages.
@@ -109,12 +130,12 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 		return &Fault{Kind: kind, Text: fmt.Sprintf(format, values...), cause: response}
 	}
 	switch {
-	case response.StatusCode == http.StatusForbidden && strings.Contains(message, "invalid token"):
+	case response.StatusCode == http.StatusForbidden && saysInvalidToken(message):
 		return fail(Denied, "the agent's Vault token is no longer valid: the daemon logs in again by itself; if you ran a command, run it again")
 	case response.StatusCode == http.StatusForbidden:
 		return fail(Denied, "Vault denied the agent's token the capability %s on %s: give the token the policy %s with the path of this mount; if the engine was moved, correct mounts",
 			c.capability, c.fullPath(), c.policy())
-	case response.StatusCode == http.StatusNotFound && strings.Contains(message, "no handler for route"):
+	case response.StatusCode == http.StatusNotFound && saysNoMount(message):
 		return fail(NotFound, "no engine is mounted at %s: if it was moved, correct mounts (vault secrets list shows where it is)", c.mount)
 	case response.StatusCode == http.StatusNotFound && c.name != "" && message != "":
 		return fail(NotFound, "%s (mount %s)", message, c.mount)

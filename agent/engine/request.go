@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -14,14 +15,12 @@ import (
 
 	"github.com/hashicorp/vault/api"
 
+	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // Fields is the body of a write or patch. A secret.Value is converted to plain text only for sending. In a patch, nil resets a field.
 type Fields map[string]any
-
-// Client returns the session's Vault client, for requests to other secrets engines.
-func (e *Engine) Client() (*api.Client, error) { return e.vault.Client() }
 
 // Read reads a path of a mount, and decodes the data of the response into out. A missing entry is a Fault of kind NotFound.
 func (e *Engine) Read(ctx context.Context, mount, path string, query url.Values, out any) error {
@@ -57,7 +56,7 @@ func (e *Engine) List(ctx context.Context, mount, path string) ([]string, error)
 	return list.Keys, err
 }
 
-// Write writes fields to a path of a mount, without a retry. Unless out is nil, it decodes the data of the response into out.
+// Write writes fields to a path of a mount. Unless out is nil, it decodes the data of the response into out.
 func (e *Engine) Write(ctx context.Context, mount, path string, fields Fields, out any) (warnings []string, err error) {
 	return e.change(ctx, mount, path, "update", fields, out)
 }
@@ -72,11 +71,18 @@ func (e *Engine) change(ctx context.Context, mount, path, capability string, fie
 	if err != nil {
 		return nil, err
 	}
-	data, warnings, err := e.write(ctx, req, fields)
-	if err != nil || out == nil {
-		return warnings, err
+	body := Fields{}
+	maps.Copy(body, fields)
+	for name, value := range body {
+		if hidden, ok := value.(secret.Value); ok {
+			body[name] = hidden.Reveal()
+		}
 	}
-	return warnings, req.decode(data, out)
+	response, err := e.send(ctx, req, nil, body)
+	if err != nil || out == nil {
+		return response.Warnings, err
+	}
+	return response.Warnings, req.decode(response.Data, out)
 }
 
 // ValidName reports whether name is valid for an integration or another entry of the engine. Names become part of a Vault path, so a name
@@ -101,72 +107,106 @@ func (c call) decode(data []byte, out any) error {
 	return nil
 }
 
-// read returns the data of the response undecoded, so that numbers keep their precision.
 func (e *Engine) read(ctx context.Context, req call, query url.Values) ([]byte, error) {
-	client, err := e.vault.Client()
-	if err != nil {
-		return nil, noLogin(err)
-	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	response, err := client.Logical().ReadRawWithDataWithContext(ctx, req.fullPath(), query)
-	if response != nil {
-		defer response.Body.Close()
-	}
-	if err != nil {
-		return nil, e.failed(client, req, err)
-	}
-	body, err := io.ReadAll(response.Body)
-	if err != nil {
-		return nil, e.failed(client, req, err)
-	}
-	var envelope struct {
-		Data json.RawMessage `json:"data"`
-	}
-	if err := json.Unmarshal(body, &envelope); err != nil {
-		return nil, e.failed(client, req, err)
-	}
-	return envelope.Data, nil
+	response, err := e.send(ctx, req, query, nil)
+	return response.Data, err
 }
 
-// write sends a request once, and returns the data and warnings of the response. It does not use the Vault client's WriteRaw
-// methods, because they cancel their context before the caller can read the body.
-func (e *Engine) write(ctx context.Context, req call, fields Fields) (data []byte, warnings []string, err error) {
-	client, err := e.vault.Client()
-	if err != nil {
-		return nil, nil, noLogin(err)
+// ReadSecret reads a path of any secrets engine, such as KV. It returns nil if the path does not exist.
+func (e *Engine) ReadSecret(ctx context.Context, path string) (*api.Secret, error) {
+	return e.secret(ctx, path, "read", (*api.Logical).ReadWithContext)
+}
+
+// ListSecrets lists a path of any secrets engine. It returns nil if there is nothing below the path.
+func (e *Engine) ListSecrets(ctx context.Context, path string) (*api.Secret, error) {
+	return e.secret(ctx, path, "list", (*api.Logical).ListWithContext)
+}
+
+func (e *Engine) secret(
+	ctx context.Context, path, capability string, get func(*api.Logical, context.Context, string) (*api.Secret, error),
+) (found *api.Secret, err error) {
+	mount, rest, _ := strings.Cut(path, "/")
+	if fault := e.do(ctx, call{mount: mount, path: rest, capability: capability}, func(ctx context.Context, client *api.Client) error {
+		found, err = get(client.Logical(), ctx, path)
+		return err
+	}); fault != nil {
+		return nil, fault
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	send := client.Logical().WriteWithContext
-	if req.capability == "patch" {
-		send = client.Logical().JSONMergePatch
+	return found, nil
+}
+
+// A reply is the body of a response. Data stays undecoded, so that numbers keep their precision.
+type reply struct {
+	Data     json.RawMessage `json:"data"`
+	Warnings []string        `json:"warnings"`
+}
+
+// send sends a request to the engine. A nil body makes it a read.
+func (e *Engine) send(ctx context.Context, req call, query url.Values, body Fields) (reply, error) {
+	var response reply
+	fault := e.do(ctx, req, func(ctx context.Context, client *api.Client) (err error) {
+		response, err = req.exchange(ctx, client, query, body)
+		return err
+	})
+	if fault == nil {
+		return response, nil
 	}
-	body := Fields{}
-	maps.Copy(body, fields)
-	for name, value := range body {
-		if hidden, ok := value.(secret.Value); ok {
-			body[name] = hidden.Reveal()
+	if fault.Kind == Refused && (json.Unmarshal(response.Data, &fault.Details) != nil || fault.Code == "") {
+		fault.Throttled = saysThrottled(fault.Text)
+	}
+	return reply{}, fault
+}
+
+// exchange sends a request once. It also returns the body of an error response, which has the engine's error code.
+func (c call) exchange(ctx context.Context, client *api.Client, query url.Values, body Fields) (reply, error) {
+	request := client.NewRequest(http.MethodGet, "/v1/"+c.fullPath())
+	maps.Copy(request.Params, query)
+	if body != nil {
+		request.Method = http.MethodPut
+		if err := request.SetJSONBody(body); err != nil {
+			return reply{}, err
 		}
 	}
-	response, err := send(ctx, req.fullPath(), body)
-	switch {
-	case err != nil:
-		return nil, nil, e.failed(client, req, err)
-	case response == nil:
-		return nil, nil, nil
-	case response.Data == nil:
-		return nil, response.Warnings, nil
+	if c.capability == "patch" {
+		request.Method = http.MethodPatch
+		request.Headers.Set("Content-Type", "application/merge-patch+json")
 	}
-	if data, err = json.Marshal(response.Data); err != nil {
-		return nil, nil, unreadable(err)
+	response, err := client.RawRequestWithContext(ctx, request) //nolint:staticcheck // SA1019: the other methods drop the body of an error
+	if response == nil {
+		return reply{}, err
 	}
-	return data, response.Warnings, nil
+	defer response.Body.Close()
+	text, readErr := io.ReadAll(response.Body)
+	var decoded reply
+	if readErr == nil && (len(text) > 0 || body == nil) {
+		readErr = json.Unmarshal(text, &decoded)
+	}
+	if body != nil && string(decoded.Data) == "null" {
+		decoded.Data = nil
+	}
+	return decoded, cmp.Or(err, readErr)
 }
 
-// failed converts the error of a request to a Fault, and reports a 403 to the session.
-func (e *Engine) failed(client *api.Client, req call, err error) *Fault {
+// do makes every request to Vault. It calls send again while a quota refuses the request, and reports a 403 to the session. The wait for
+// a quota does not count towards requestTimeout.
+func (e *Engine) do(ctx context.Context, req call, send func(context.Context, *api.Client) error) *Fault {
+	client, err := e.vault.Client()
+	if err != nil {
+		return noLogin(err)
+	}
+	pacer, _ := e.pacers.LoadOrStore(req.mount, login.NewPacer(e.maxQuotaWait, e.onPause))
+	err = pacer.(*login.Pacer).Do(ctx, func() error {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		return send(ctx, client)
+	})
+	if err == nil {
+		return nil
+	}
 	fault := req.fault(err)
+	if response, ok := errors.AsType[*api.ResponseError](err); ok {
+		fault.Status = response.StatusCode
+	}
 	if fault.Kind == Denied {
 		e.vault.Rejected()
 	}

@@ -135,3 +135,9 @@ func ReadStatus(mount, name string, raw []byte) (Status, error) {
 	status.Raw = json.RawMessage(raw)
 	return status, nil
 }
+
+// RotationFailure returns the code with which last_rotation_error begins, or NoFailure.
+func (s Status) RotationFailure() account.Failure {
+	code, _, _ := strings.Cut(s.RotationError, ":")
+	return account.Failure(code)
+}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -129,7 +128,7 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
 	}
 	now, err := r.Engine.Status(ctx, s.Mount, s.Name)
-	if err != nil || !strings.HasPrefix(now.RotationError, string(account.NoSuchUser)+":") {
+	if err != nil || now.RotationFailure() != account.NoSuchUser {
 		return result
 	}
 	_, missing := rotatingAccount(now)
@@ -153,7 +152,8 @@ func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) 
 	case err != nil:
 		return Failure(err)
 	case !works(s.Token):
-		return Resultf(Failed, "no token was verified: %s", s.Token.Message).withWarnings(warnings...)
+		return Resultf(Failed, "no token was verified: %s", s.Token.Message).withWarnings(warnings...).
+			throttledIf(s.Token.Reason == account.ReasonThrottled)
 	}
 	return Resultf(Done, "tokens work")
 }

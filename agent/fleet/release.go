@@ -37,7 +37,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 			warnings = append(warnings, more...)
 		}
 		if len(heldSides(s)) > 0 {
-			return Resultf(Failed, "still held: %s", s.Message).withWarnings(warnings...)
+			return Resultf(Failed, "still held: %s", s.Message).withWarnings(warnings...).throttledIf(s.Reason == account.ReasonThrottled)
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}

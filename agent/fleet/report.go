@@ -48,6 +48,8 @@ type Result struct {
 	Outcome  Outcome  `json:"result"`
 	Message  string   `json:"message"`
 	Warnings []string `json:"warnings,omitempty"`
+
+	throttled bool // Oracle answered 429, so the runner repeats the task
 }
 
 // Resultf returns a result with a formatted message.
@@ -60,10 +62,16 @@ func (r Result) withWarnings(warnings ...string) Result {
 	return r
 }
 
+// throttledIf marks a result that Oracle's rate limit has caused.
+func (r Result) throttledIf(throttled bool) Result {
+	r.throttled = throttled
+	return r
+}
+
 // The and method combines the results of two steps of a task. The first failure decides the outcome.
 func (r Result) and(next Result) Result {
 	if r.Outcome.Succeeded() && next.Outcome != Unchanged {
-		r.Outcome = next.Outcome
+		r.Outcome, r.throttled = next.Outcome, next.throttled
 	}
 	r.Message = strings.Trim(r.Message+"; "+next.Message, "; ")
 	return r.withWarnings(next.Warnings...)
@@ -75,7 +83,7 @@ func Failure(err error) Result {
 	if engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.Standby) || errors.Is(err, context.Canceled) || errors.Is(err, context.DeadlineExceeded) {
 		return Resultf(Unfinished, "%v", err)
 	}
-	return Resultf(Failed, "%v", err)
+	return Resultf(Failed, "%v", err).throttledIf(engine.FaultOf(err).Throttled)
 }
 
 // Report is the output of a bulk command.

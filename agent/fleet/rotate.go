@@ -110,7 +110,8 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Failure(err)
 	case rotationOpen(s):
 		_, rotating := rotatingAccount(s)
-		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message)
+		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message).
+			throttledIf(rotating.Reason == account.ReasonThrottled)
 	case s.Phase == account.PhaseUnresolved:
 		return s, Resultf(Failed, "%s", s.Message)
 	case s.RotationError != "":

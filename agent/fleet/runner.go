@@ -2,7 +2,6 @@ package fleet
 
 import (
 	"context"
-	"regexp"
 	"sync"
 	"time"
 
@@ -28,13 +27,16 @@ type Limits struct {
 }
 
 // ReadLimits returns the lowest concurrency limits that any of the mounts has configured, capped at 8 tasks in total and 4 per pod.
-// It ignores a mount whose configuration cannot be read, because the caller's Vault policy may not allow that read.
+// It ignores a mount whose configuration the caller may not read. If the read fails for another reason, it assumes the lowest limits.
 func ReadLimits(ctx context.Context, e *engine.Engine, mounts []string) Limits {
 	limits := Limits{Total: 8, PerPod: 4}
 	for _, mount := range mounts {
 		configured := limits
-		if e.Read(ctx, mount, "config", nil, &configured) == nil {
+		switch err := e.Read(ctx, mount, "config", nil, &configured); {
+		case err == nil:
 			limits = Limits{min(limits.Total, configured.Total), min(limits.PerPod, configured.PerPod)}
+		case !engine.IsKind(err, engine.Denied, engine.NotFound):
+			return Limits{Total: 1, PerPod: 1}
 		}
 	}
 	return limits
@@ -83,10 +85,7 @@ const (
 	lastBackoff  = 32 * time.Second
 )
 
-// throttled matches the error message for a rate limit. The agent must match text, because Vault passes on only the message.
-var throttled = regexp.MustCompile(`\b(HTTP|answers|answered) 429\b`)
-
-// runWithBackoff runs a task, and retries it after a rate limit. Waiting for a retry does not delay the tasks for other pods.
+// runWithBackoff runs a task, and retries it after Oracle's 429. Waiting for a retry does not delay the tasks for other pods.
 func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct{}) Result {
 	if r.Progress != nil && ctx.Err() == nil {
 		defer r.Progress(task.Name)
@@ -95,7 +94,7 @@ func (r Runner) runWithBackoff(ctx context.Context, task Task, slots chan struct
 		slots <- struct{}{}
 		result := r.runOnce(ctx, task)
 		<-slots
-		if result.Outcome.Succeeded() || !throttled.MatchString(result.Message) || delay > lastBackoff || !once.Sleep(ctx, delay) {
+		if result.Outcome.Succeeded() || !result.throttled || delay > lastBackoff || !once.Sleep(ctx, delay) {
 			return result
 		}
 	}

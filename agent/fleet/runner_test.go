@@ -2,13 +2,13 @@ package fleet
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
@@ -55,21 +55,23 @@ func TestInterruptedRunReportsWhatRemains(t *testing.T) {
 
 func TestRunnerRepeatsOnlyAfterARateLimit(t *testing.T) {
 	t.Parallel()
+	var throttled engine.Fault
+	throttled.Throttled = true
 	for _, test := range []struct {
-		message  string
+		fault    engine.Fault
 		lasts    time.Duration
 		want     Outcome
 		attempts int
 	}{
-		{"HTTP 429", time.Minute, Done, 6},
-		{"HTTP 429", time.Hour, Failed, 6},
-		{"HTTP 401 for gl-429", time.Second, Failed, 1},
+		{throttled, time.Minute, Done, 6},
+		{throttled, time.Hour, Failed, 6},
+		{engine.Fault{Text: "HTTP 429"}, time.Second, Failed, 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			start, attempts := time.Now(), 0
 			results := Runner{}.Run(t.Context(), []Task{{Run: func(context.Context, bool) Result {
 				if attempts++; time.Since(start) < test.lasts {
-					return Failure(errors.New(test.message))
+					return Failure(&test.fault)
 				}
 				return Result{Outcome: Done}
 			}}})

@@ -9,13 +9,14 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
 // ErrEmpty is the error of a selection that has no criterion or matches no integration.
 var ErrEmpty = errors.New("no integration is selected")
 
 // Selection picks integrations. An integration must match at least one value in each nonempty list. In every list except States, *
-// matches any text and ? matches one character.
+// matches any text and ? matches one character. Letter case is ignored, unless an integration, directory or signer has exactly the name.
 type Selection struct {
 	All         bool     // select every integration; no list may be set
 	Names       []string // NAME or MOUNT/NAME
@@ -68,7 +69,7 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	for _, c := range s.criteria() {
 		var matchers []matcher
 		for i, value := range c.values {
-			matches := c.compile(value)
+			matches := c.compile(value, statuses)
 			if !c.mayMiss && !slices.ContainsFunc(statuses, matches) {
 				return nil, fmt.Errorf("%w, because %s matches none: the command status lists all integrations", ErrEmpty, c.describe(i))
 			}
@@ -84,17 +85,12 @@ func (s Selection) Select(statuses []estate.Status) ([]estate.Status, error) {
 	return selected, nil
 }
 
-// checkAmbiguity returns an error if an exact name without a mount exists in several mounts.
+// checkAmbiguity returns an error if a name that is not a pattern stands for several integrations.
 func (s Selection) checkAmbiguity(statuses []estate.Status) error {
-	for _, name := range s.Names {
-		var found []string
-		for _, status := range statuses {
-			if strings.EqualFold(status.Name, name) {
-				found = append(found, status.Mount+"/"+status.Name)
-			}
-		}
-		if len(found) > 1 {
-			return fmt.Errorf("%s exists in several mounts: use %s", name, strings.Join(found, " or "))
+	for _, text := range s.Names {
+		name := splitName(text)
+		if found := name.Find(statuses); len(found) > 1 {
+			return once.Ambiguous(name.Name, found)
 		}
 	}
 	return nil
@@ -105,7 +101,7 @@ type matcher = func(estate.Status) bool
 type criterion struct {
 	flag    string
 	values  []string
-	compile func(value string) matcher
+	compile func(value string, all []estate.Status) matcher
 	mayMiss bool // a value that matches no integration is not an error
 }
 
@@ -114,8 +110,8 @@ func (s Selection) criteria() []criterion {
 		{"NAME", s.Names, matchName, false},
 		{"--pod", s.Pods, matchPod, false},
 		{"--owner", s.Owners, matchField(func(s estate.Status) string { return s.Owner }), false},
-		{"--directory", s.Directories, matchField(func(s estate.Status) string { return s.Directory }), false},
-		{"--signer", s.Signers, matchField(signerOf), false},
+		{"--directory", s.Directories, matchEntry(func(s estate.Status) string { return s.Directory }), false},
+		{"--signer", s.Signers, matchEntry(signerOf), false},
 		{"--state", s.States, matchField(func(s estate.Status) string { return string(s.State) }), true},
 	}, func(c criterion) bool { return len(c.values) == 0 })
 }
@@ -129,24 +125,42 @@ func (c criterion) describe(i int) string {
 }
 
 // matchField returns a function that turns a pattern into a matcher for field. Patterns ignore case and never match an empty field.
-func matchField(field func(estate.Status) string) func(string) matcher {
-	return func(pattern string) matcher {
+func matchField(field func(estate.Status) string) func(string, []estate.Status) matcher {
+	return func(pattern string, _ []estate.Status) matcher {
 		quoted := regexp.QuoteMeta(strings.ToValidUTF8(strings.TrimSpace(pattern), "\uFFFD"))
 		re := regexp.MustCompile("(?i)^" + strings.NewReplacer(`\*`, ".*", `\?`, ".").Replace(quoted) + "$")
 		return func(s estate.Status) bool { return field(s) != "" && re.MatchString(field(s)) }
 	}
 }
 
-func matchName(pattern string) matcher {
-	slash := strings.LastIndex(pattern, "/")
-	matches := matchField(func(s estate.Status) string { return s.Name })(pattern[slash+1:])
-	return func(s estate.Status) bool {
-		return (slash < 0 || s.Mount == strings.Trim(pattern[:slash], "/")) && matches(s)
+// matchEntry is like matchField for a field that holds the name of an entry. A name that exists exactly matches no other spelling.
+func matchEntry(field func(estate.Status) string) func(string, []estate.Status) matcher {
+	return func(pattern string, all []estate.Status) matcher {
+		exact := func(s estate.Status) bool { return field(s) != "" && field(s) == strings.TrimSpace(pattern) }
+		if slices.ContainsFunc(all, exact) {
+			return exact
+		}
+		return matchField(field)(pattern, all)
 	}
 }
 
-func matchPod(pattern string) matcher {
-	return matchField(func(s estate.Status) string { return podOf(s.ServerURL) })(podOf(pattern))
+func matchName(pattern string, all []estate.Status) matcher {
+	name := splitName(pattern)
+	return matchEntry(func(s estate.Status) string {
+		if strings.Contains(pattern, "/") && s.Mount != name.Mount {
+			return ""
+		}
+		return s.Name
+	})(name.Name, all)
+}
+
+func splitName(text string) once.Name {
+	slash := strings.LastIndex(text, "/")
+	return once.Name{Mount: strings.Trim(text[:max(slash, 0)], "/"), Name: strings.TrimSpace(text[slash+1:])}
+}
+
+func matchPod(pattern string, all []estate.Status) matcher {
+	return matchField(func(s estate.Status) string { return podOf(s.ServerURL) })(podOf(pattern), all)
 }
 
 // podOf normalizes a URL or host name to a lower-case host. It keeps any port other than 443.

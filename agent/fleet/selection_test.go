@@ -51,3 +51,25 @@ func TestSelect(t *testing.T) {
 		}
 	}
 }
+
+func TestExactNameSelectsOneIntegration(t *testing.T) {
+	t.Parallel()
+	all := []estate.Status{
+		{Mount: "eu", Name: "gl", Directory: "prod"}, {Mount: "eu", Name: "GL", Directory: "Prod"}, {Mount: "us", Name: "Gl"}, {Mount: "us", Name: "ap"},
+	}
+	for name, want := range map[string]string{
+		"gl": "eu/gl", "GL": "eu/GL", "Gl": "us/Gl", "eu/GL": "eu/GL", "us/gl": "us/Gl", "AP": "us/ap", "eu/g?": "eu/gl eu/GL", "gL": "", "eu/Gl": "",
+	} {
+		selected, err := Selection{Names: []string{name}}.Select(all)
+		var names []string
+		for _, s := range selected {
+			names = append(names, s.Mount+"/"+s.Name)
+		}
+		if got := strings.Join(names, " "); got != want || (err != nil) != (want == "") {
+			t.Errorf("%s selects %q (%v), want %q", name, got, err, want)
+		}
+	}
+	if selected, _ := (Selection{Directories: []string{"Prod"}}).Select(all); len(selected) != 1 || selected[0].Name != "GL" {
+		t.Errorf("--directory Prod selects %v", selected)
+	}
+}

@@ -18,10 +18,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/login"
 )
 
-// Vault is the part of *api.Logical that reads a KV engine.
+// Vault is the part of *engine.Engine that reads a KV engine.
 type Vault interface {
-	ReadWithContext(ctx context.Context, path string) (*api.Secret, error)
-	ListWithContext(ctx context.Context, path string) (*api.Secret, error)
+	ReadSecret(ctx context.Context, path string) (*api.Secret, error)
+	ListSecrets(ctx context.Context, path string) (*api.Secret, error)
 }
 
 // A kvReader collects the users of one KV mount. Its methods take paths relative to the mount.
@@ -82,7 +82,7 @@ func ReadKV(ctx context.Context, vault Vault, root string, o Options, progress f
 // findMount finds the KV mount that contains root, and returns root relative to that mount. It uses the same endpoint as Vault's
 // CLI, which needs no extra permission.
 func (r *kvReader) findMount(ctx context.Context, root string) (string, error) {
-	found, err := r.vault.ReadWithContext(ctx, "sys/internal/ui/mounts/"+root)
+	found, err := r.vault.ReadSecret(ctx, "sys/internal/ui/mounts/"+root)
 	if err != nil {
 		return "", kvError("find the mount of --kv", err)
 	}
@@ -107,7 +107,7 @@ func (r *kvReader) apiPath(prefix, name string) string {
 }
 
 func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
-	listed, err := r.vault.ListWithContext(ctx, r.apiPath("metadata", folder))
+	listed, err := r.vault.ListSecrets(ctx, r.apiPath("metadata", folder))
 	if err != nil {
 		return nil, r.fail(folder, "list the folder", err)
 	}
@@ -134,7 +134,7 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 
 // read returns the latest version of a secret, or nil if that version is deleted. It ignores older versions as outdated.
 func (r *kvReader) read(ctx context.Context, name string) (map[string]any, error) {
-	secret, err := r.vault.ReadWithContext(ctx, r.apiPath("data", name))
+	secret, err := r.vault.ReadSecret(ctx, r.apiPath("data", name))
 	if err != nil || secret == nil {
 		return nil, err
 	}

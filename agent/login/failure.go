@@ -56,12 +56,17 @@ const (
 	statusPerformanceStandby = 473
 )
 
+const quotaAdvice = "a rate limit quota of Vault refused the request for longer than the agent could wait: run a command again, or with a " +
+	"longer --timeout; for the daemon, increase the quota, or the agent's interval"
+
 // Unavailable returns a Failure if err shows that Vault as a whole is unavailable, for example sealed. Otherwise it returns nil.
 func Unavailable(err error) *Failure {
 	var response *api.ResponseError
 	switch {
 	case err == nil:
 		return nil
+	case IsQuota(err):
+		return &Failure{Reason: Unreachable, Text: quotaAdvice, cause: err}
 	case errors.As(err, &response):
 		return responseFailure(response)
 	case isTransport(err):
@@ -136,7 +141,8 @@ func responseFailure(response *api.ResponseError) *Failure {
 	case isStandby(response.StatusCode, message):
 		return fail(Standby, "this Vault node is a standby that cannot reach an active node: check the cluster, or set vault.address to a load balancer for its nodes")
 	case response.StatusCode == http.StatusTooManyRequests:
-		return fail(Unreachable, "the agent exceeded a rate limit quota of Vault: increase the quota, or the agent's interval")
+		return fail(Unreachable, "Vault, or a proxy in front of it, answered 429%s: check its limits, and that the address leads to the active node",
+			quoted(message))
 	case response.StatusCode == http.StatusPreconditionFailed:
 		return fail(Unreachable, "this Vault node has not replicated the latest changes yet: the agent tries again in its next interval")
 	case slices.Contains([]int{http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout}, response.StatusCode):

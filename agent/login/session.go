@@ -30,7 +30,8 @@ type Session struct {
 	rejected    chan struct{} // tells Run that a request got a 403; holds at most one signal
 	lastRelogin time.Time     // when the agent last logged in again because Vault denied a token lookup
 	refused     ledger        // refused logins that count towards locking the AppRole role
-	envNote     string        // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
+	pacer       *Pacer
+	envNote     string // tells the user in login errors whether VAULT_ or BAO_ environment variables were used
 
 	mu      sync.Mutex
 	token   *token
@@ -72,8 +73,13 @@ func NewWithTransport(cfg config.Vault, logger hclog.Logger, wrap func(http.Roun
 	}
 	return &Session{
 		log: logger, method: chosen, client: client, authClient: authClient, closeIdle: closeIdle,
-		rejected: make(chan struct{}, 1), failure: errNoLogin, envNote: envNote,
+		rejected: make(chan struct{}, 1), failure: errNoLogin, envNote: envNote, pacer: NewPacer(0, nil),
 	}, nil
+}
+
+// WaitForQuota makes Login and Leave wait for up to maxWait if a rate limit quota refuses them. Run needs no such wait, because it retries.
+func (s *Session) WaitForQuota(maxWait time.Duration, onPause func()) {
+	s.pacer = NewPacer(maxWait, onPause)
 }
 
 // Client returns a client with the current token, or an error if there is no valid token.
@@ -112,10 +118,14 @@ func (s *Session) Login(ctx context.Context) error {
 	if failure := s.checkLockout(time.Now(), hash); failure != nil {
 		return s.fail(failure)
 	}
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
 	s.closeIdle()
-	response, err := s.method.Login(ctx, s.authClient)
+	var response *api.Secret
+	err := s.pacer.Do(ctx, func() (err error) {
+		ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+		defer cancel()
+		response, err = s.method.Login(ctx, s.authClient)
+		return err
+	})
 	now := time.Now()
 	switch {
 	case err != nil:
@@ -160,7 +170,7 @@ func (s *Session) Leave(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), revokeTimeout)
 	defer cancel()
-	if err := s.client.Auth().Token().RevokeSelfWithContext(ctx, ""); err != nil {
+	if err := s.pacer.Do(ctx, func() error { return s.client.Auth().Token().RevokeSelfWithContext(ctx, "") }); err != nil {
 		s.log.Debug("the token was not revoked", "error", s.toFailure(err))
 	}
 }

@@ -14,7 +14,8 @@ const maxResponseBytes = 32 << 20
 var ErrTooLarge = errors.New("the response is larger than 32 MiB: check that the address is that of Vault")
 
 // limitedTransport limits the size of response bodies. The limit has to be in the transport, because Vault's client library reads the whole
-// body of an error response before the caller sees it.
+// body of an error response before the caller sees it. The library also drops the headers of such a response, so the transport turns a
+// quota's refusal into a QuotaError.
 type limitedTransport struct {
 	next  http.RoundTripper
 	limit int64
@@ -27,6 +28,9 @@ func (t limitedTransport) RoundTrip(request *http.Request) (*http.Response, erro
 		return nil, err
 	}
 	response.Body = &boundedBody{ReadCloser: response.Body, left: t.limit}
+	if err := quotaError(request.Method, response); err != nil {
+		return nil, err
+	}
 	return response, nil
 }
 

@@ -6,8 +6,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // Resolve converts arguments of the form NAME or MOUNT/NAME to Names, without duplicates. If several mounts are configured, a bare NAME
@@ -24,6 +26,57 @@ func Resolve(ctx context.Context, e Engine, mounts, texts []string) ([]Name, err
 		}
 	}
 	return names, nil
+}
+
+// CorrectCase returns texts with each name that no integration has exactly replaced by the one name that differs only in letter case. It
+// leaves all other texts to Resolve, also if the caller may not read the report.
+func CorrectCase(ctx context.Context, e Engine, mounts, texts []string) []string {
+	readAll := sync.OnceValue(func() []estate.Status { return estate.Snapshot{Mounts: Read(ctx, e, mounts)}.All() })
+	texts = slices.Clone(texts)
+	for i, text := range texts {
+		name, err := split(mounts, text)
+		searched := mounts
+		if name.Mount != "" {
+			searched = []string{name.Mount}
+		}
+		if err != nil || slices.ContainsFunc(searched, func(mount string) bool {
+			_, err := e.Status(ctx, mount, name.Name)
+			return !engine.IsKind(err, engine.NotFound)
+		}) {
+			continue
+		}
+		if found := name.Find(readAll()); len(found) == 1 {
+			texts[i] = found[0].Mount + "/" + found[0].Name
+		}
+	}
+	return texts
+}
+
+// Find returns the integrations that have exactly this name, or else those whose names differ only in letter case. An empty n.Mount
+// stands for every mount.
+func (n Name) Find(statuses []estate.Status) []Name {
+	var exact, similar []Name
+	for _, s := range statuses {
+		switch {
+		case n.Mount != "" && n.Mount != s.Mount:
+		case s.Name == n.Name:
+			exact = append(exact, Name{s.Mount, s.Name})
+		case strings.EqualFold(s.Name, n.Name):
+			similar = append(similar, Name{s.Mount, s.Name})
+		}
+	}
+	if len(exact) > 0 {
+		return exact
+	}
+	return similar
+}
+
+// Ambiguous returns the error for a name that stands for all of the integrations found.
+func Ambiguous(name string, found []Name) error {
+	if found[0].Name != name {
+		return fmt.Errorf("no integration is named %s, and several differ only in letter case: use %s", name, alternatives(found))
+	}
+	return fmt.Errorf("%s exists in several mounts: use %s", name, alternatives(found))
 }
 
 func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name, error) {
@@ -50,7 +103,7 @@ func resolve(ctx context.Context, e Engine, mounts []string, text string) (Name,
 	case 1:
 		return found[0], nil
 	}
-	return Name{}, fmt.Errorf("%s exists in several mounts: use %s", name.Name, alternatives(found))
+	return Name{}, Ambiguous(name.Name, found)
 }
 
 // split separates a name from its optional mount. Errors omit malformed text, which may be a secret typed by mistake.

@@ -2,7 +2,6 @@ package once
 
 import (
 	"context"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -66,15 +65,15 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 	}
 }
 
-// classifyError returns the outcome NotRotated if the integration's status also records rotateErr, which shows that the rotation started
-// and failed. Otherwise it returns rotateErr.
+// classifyError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
+// it returns rotateErr.
 func classifyError(ctx context.Context, e Engine, name Name, report func(Update), rotateErr error) (Rotation, error) {
-	if !engine.IsKind(rotateErr, engine.Refused) {
+	fault := engine.FaultOf(rotateErr)
+	if fault.Kind != engine.Refused {
 		return Rotation{}, rotateErr
 	}
 	now, err := e.Status(ctx, name.Mount, name.Name)
-	_, words, _ := strings.Cut(now.RotationError, ": ")
-	if err != nil || words == "" || !strings.Contains(rotateErr.Error(), words) {
+	if err != nil || !fault.RecordedIn(now) {
 		return Rotation{}, rotateErr // rotateErr is more useful than an error from reading the status
 	}
 	report(Update{Phase: now.Phase, Warnings: []string{rotateErr.Error()}})

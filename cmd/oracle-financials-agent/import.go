@@ -145,11 +145,7 @@ func (s *settings) readCSV(ctx context.Context, path string, options importer.Op
 }
 
 func (c *connection) readKV(ctx context.Context, path string, options importer.Options) (importer.Source, error) {
-	client, err := c.engine.Client()
-	if err != nil {
-		return importer.Source{}, err
-	}
 	bar := c.progress(1)
 	defer bar.End()
-	return importer.ReadKV(ctx, client.Logical(), path, options, bar.Set)
+	return importer.ReadKV(ctx, c.engine, path, options, bar.Set)
 }

@@ -11,6 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/fleet"
+	"vault-plugin-secrets-oracle-financials/agent/login"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 	"vault-plugin-secrets-oracle-financials/agent/output"
 )
@@ -107,7 +108,7 @@ func (c *connection) rotate(ctx context.Context, args []string) error {
 
 // explainLostResponse wraps a network error with a warning that the rotation may have started anyway.
 func explainLostResponse(name once.Name, err error) error {
-	if engine.IsKind(err, engine.Unreachable) {
+	if engine.IsKind(err, engine.Unreachable) && !login.IsQuota(err) {
 		return fmt.Errorf("it is not known whether the rotation started (%w): run %s status %s/%s when Vault is available again", err, program, name.Mount, name.Name)
 	}
 	return err

@@ -8,6 +8,7 @@ import (
 	"os/signal"
 	"sync"
 	"syscall"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/prometheus/client_golang/prometheus"
@@ -106,6 +107,9 @@ func (s *settings) run(ctx context.Context) error {
 	return nil
 }
 
+// daemonQuotaWait is how long a request of the daemon waits for a rate limit quota. After that, the daemon reports the mount as down.
+const daemonQuotaWait = 5 * time.Second
+
 // connector returns the function that opens the daemon's Vault sessions. That function also stores each session for the proxies.
 func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agent.Connection, error) {
 	return func(c config.Config) (agent.Connection, error) {
@@ -115,7 +119,8 @@ func connector(log hclog.Logger, vault *sessionReader) func(config.Config) (agen
 		}
 		session.Remember(cmp.Or(c.StateDir, cacheDir()))
 		vault.session.Store(session)
-		return agent.Connection{Engine: engine.New(session), Run: session.Run, Expiry: session.Expiry}, nil
+		client := engine.New(session).WaitForQuota(daemonQuotaWait, nil)
+		return agent.Connection{Engine: client, Run: session.Run, Expiry: session.Expiry}, nil
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -141,6 +142,8 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		limit = s.timeout
 	}
 	bounded, cancel := context.WithTimeout(ctx, limit)
+	onPause := sync.OnceFunc(func() { s.warn("A rate limit quota of Vault slows this command down.") })
+	session.WaitForQuota(limit, onPause)
 	if err := session.Login(bounded); err != nil {
 		cancel()
 		return nil, nil, nil, err
@@ -149,7 +152,7 @@ func (s *settings) connect(ctx context.Context, limit time.Duration) (*connectio
 		cancel()
 		session.Leave(ctx)
 	}
-	return &connection{settings: s, config: loaded, engine: engine.New(session), format: format}, bounded, leave, nil
+	return &connection{settings: s, config: loaded, engine: engine.New(session).WaitForQuota(limit, onPause), format: format}, bounded, leave, nil
 }
 
 // cacheDir returns the directory in which commands record refused Vault logins, or "" if the user has no cache directory.
@@ -163,7 +166,7 @@ func cacheDir() string {
 
 // names resolves arguments of the form NAME or MOUNT/NAME.
 func (c *connection) names(ctx context.Context, texts []string) ([]once.Name, error) {
-	return once.Resolve(ctx, c.engine, c.config.Mounts, texts)
+	return once.Resolve(ctx, c.engine, c.config.Mounts, once.CorrectCase(ctx, c.engine, c.config.Mounts, texts))
 }
 
 func (s *settings) warn(format string, args ...any) {

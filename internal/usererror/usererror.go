@@ -9,8 +9,25 @@ import (
 
 // An Error is a mistake that the sender of a request can correct.
 type Error struct {
-	Code Code
-	Text string
+	Code      Code
+	Text      string
+	Throttled bool   // Oracle answered 429, so the same request may succeed later
+	Failure   string // for RotationFailed, the code with which last_rotation_error begins
+}
+
+// Details is the data of a response with the status 400.
+type Details struct {
+	Code      Code   `json:"code"`
+	Throttled bool   `json:"throttled"`
+	Failure   string `json:"failure"`
+}
+
+// ThrottledIf returns err. If throttled is set, it returns a copy of the Error that names Oracle's rate limit as the cause.
+func ThrottledIf(throttled bool, err error) error {
+	if user, ok := errors.AsType[*Error](err); ok && throttled {
+		return &Error{Code: user.Code, Text: user.Text, Throttled: true, Failure: user.Failure}
+	}
+	return err
 }
 
 // Error implements error.
@@ -18,7 +35,7 @@ func (e *Error) Error() string { return e.Text }
 
 // New returns an Error with a formatted text.
 func New(code Code, format string, values ...any) error {
-	return &Error{code, fmt.Sprintf(format, values...)}
+	return &Error{Code: code, Text: fmt.Sprintf(format, values...)}
 }
 
 // BadRequest returns an Error with the code Invalid.

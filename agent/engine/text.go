@@ -1,0 +1,34 @@
+package engine
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// This file has every match on the wording of a response. Each is needed because Vault, or an engine of an earlier version, gives no
+// code for the case. Package login does the same for the errors of Vault as a whole.
+
+// saysInvalidToken reports whether Vault's 403 is about the token itself, not about its policies.
+func saysInvalidToken(message string) bool { return strings.Contains(message, "invalid token") }
+
+// saysNoMount reports whether Vault's 404 is about the mount, not about an entry.
+func saysNoMount(message string) bool { return strings.Contains(message, "no handler for route") }
+
+var noResultWarning = regexp.MustCompile(`^(no login was sent|no check was made|the check had no result)`)
+
+// saysNoResult reports whether an engine without the field no_result warns that a check verified nothing.
+func saysNoResult(warnings []string) bool {
+	return slices.ContainsFunc(warnings, noResultWarning.MatchString)
+}
+
+var oracleThrottled = regexp.MustCompile(`\b(HTTP|answers|answered) 429\b`)
+
+// saysThrottled reports whether the message of an engine without error codes names Oracle's 429.
+func saysThrottled(message string) bool { return oracleThrottled.MatchString(message) }
+
+// quotesRotationError reports whether the message of an engine without error codes describes the same failure as last_rotation_error.
+func quotesRotationError(message, rotationError string) bool {
+	_, words, _ := strings.Cut(rotationError, ": ")
+	return words != "" && strings.Contains(message, words)
+}
