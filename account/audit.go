@@ -17,6 +17,8 @@ const (
 	AuditRotation   AuditKind = "rotation"
 	AuditKeyRenewal AuditKind = "key_renewal"
 	AuditRoles      AuditKind = "roles"
+	// AuditInvalidation is a reset to a password that nobody knows. It has one event before the reset, and one with the result.
+	AuditInvalidation AuditKind = "invalidation"
 )
 
 // AuditResult is the result of a rotation, a key renewal or a deletion.
@@ -30,7 +32,8 @@ const (
 	ResultUnresolved AuditResult = "unresolved" // it is unknown which password is valid
 	ResultCreated    AuditResult = "created"    // a new key was created for the signer, but is not in use yet
 	ResultActivated  AuditResult = "activated"  // the signer uses the new key
-	ResultRequested  AuditResult = "requested"  // the deletion was interrupted, so the entry may still exist
+	ResultRequested  AuditResult = "requested"  // an invalidation began, or a deletion was interrupted and the entry may still exist
+	ResultVerified   AuditResult = "verified"   // a login proved an invalidation
 	ResultDeleted    AuditResult = "deleted"    // the entry is gone
 )
 

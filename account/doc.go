@@ -31,6 +31,8 @@
 //	audit record     the mount's log of changes, rotations, key renewals and roles        AuditEvent
 //	move             an administrator's approval of a pod's new URL or CA                 store.Move
 //	retirement       the removal of the password of an integration whose tokens work      Integration.NoPassword
+//	invalidation     a reset to a password that nobody knows, proved by one login         ResetTarget
+//	former user      a user whose password an integration no longer holds                 FormerUser
 //
 // # Phases of a rotation
 //

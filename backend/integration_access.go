@@ -29,12 +29,6 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 		m.Entry.NoPassword, m.RemovesPassword, m.NewPassword = true, true, false
 		m.Entry.PasswordsEntry = store.PasswordsEntry{Username: m.Entry.Username, LoginRevision: old.LoginRevision + 1}
 		m.Entry.SelfManaged = false
-		if old.Standby != nil {
-			m.Entry.RetiredStandby = old.Standby.Username
-		}
-	}
-	if !m.Entry.NoPassword || otherAccount(m, old) {
-		m.Entry.RetiredStandby, m.Entry.Invalidated = "", false
 	}
 	if m.Entry.NoPassword {
 		m.Verification = false
@@ -45,5 +39,17 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 	}
 	m.TokenVerification = m.Entry.Signer != "" && (!found || m.Entry.Signer != old.Signer || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
 		!sameModules(m.Entry.Modules, old.Modules) || fmt.Sprint(m.Entry.Probes) != fmt.Sprint(old.Probes))
+	return nil
+}
+
+// mergeFormerUsers remembers the users that leave the integration, and applies forget_former_users.
+func mergeFormerUsers(m *rotation.IntegrationChange, old store.IntegrationEntry, f fields, now time.Time) error {
+	m.Entry = store.WithFormerUsers(old, m.Entry, now)
+	for _, username := range get(f, "forget_former_users", []string{}) {
+		if !m.Entry.Forget(username) {
+			return usererror.BadRequest("forget_former_users takes names from former_usernames, or the user name of an integration without a password: " +
+				"read the integration")
+		}
+	}
 	return nil
 }

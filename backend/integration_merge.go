@@ -97,7 +97,8 @@ func mergeIntegration(old store.IntegrationEntry, found bool, f fields, now time
 	if !m.Entry.NoPassword {
 		keepPasswords(&m, old, now)
 	}
-	return m, nil
+	err := mergeFormerUsers(&m, old, f, now)
+	return m, err
 }
 
 func required(f fields, found bool) error {

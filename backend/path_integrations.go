@@ -43,7 +43,15 @@ func integrationContent() map[string]*framework.FieldSchema {
 		"self_managed":        {Type: framework.TypeBool, Description: "Let the user set its own password over Fusion SCIM, without a directory (default false). Needs accept_broad_privilege."},
 		"standby_username":    text("User name of a second account for rotation without downtime. A rotation changes the password of this account, then exchanges the two accounts. Needs directory."),
 		"password_set_source": text("Read only: source of password_set_time: operator, engine or assumed."),
+		"former_usernames":    formerUsernamesField(),
 		"credential_version":  number("Read only: starts at 1 and grows by 1 with every new password."),
+	}
+}
+
+func formerUsernamesField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type:        framework.TypeCommaStringSlice,
+		Description: "Read only: users that have left the integration, such as a former standby. Their old passwords may still log in.",
 	}
 }
 
@@ -70,6 +78,11 @@ func integrationFields() map[string]*framework.FieldSchema {
 	}
 	all["rotate_proxy_password"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "Replace the password that connector/ shows for the proxy (default false). Proxies refuse the old one within 30 seconds. Not stored.",
+	}
+	all["forget_former_users"] = &framework.FieldSchema{
+		Type: framework.TypeCommaStringSlice,
+		Description: "Former users, or the user of an integration without a password, that replace, recover and retire shall leave alone. " +
+			"Send it once their old passwords have ended in another way. Not stored.",
 	}
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{
@@ -202,6 +215,7 @@ func readableIntegration(e store.IntegrationEntry) map[string]any {
 // addLabels adds the descriptive fields that appear in the responses of both integrations/ and status/.
 func addLabels(data map[string]any, e store.IntegrationEntry) {
 	addTexts(data, map[string]string{"owner": e.Owner, "description": e.Description, "directory": e.Directory})
+	addLists(data, map[string][]string{"former_usernames": e.FormerUsernames()})
 }
 
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {

@@ -67,7 +67,8 @@ func statusContent() map[string]*framework.FieldSchema {
 		"disabled":              {Type: framework.TypeBool, Description: "True while the integration is disabled, and otherwise absent."},
 		"auto_rotate":           {Type: framework.TypeBool, Description: "False while the policy's schedule does not rotate the password, and otherwise absent."},
 		"roles_change":          object("Last change of the user's roles in the past 35 days, as a fusion directory shows it: time, account, added and removed."),
-		"password_invalidated":  {Type: framework.TypeBool, Description: "True if retire/ has replaced the removed password in Oracle."},
+		"password_invalidated":  {Type: framework.TypeBool, Description: "True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known."},
+		"former_usernames":      formerUsernamesField(),
 		"no_result":             {Type: framework.TypeBool, Description: "Only in the answer to a requested check: true if it left a password or the token unverified. A warning says why."},
 		"access":                text("How applications log in: password, token or both."),
 		"token":                 object("Access by tokens, if there is a signer: state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
@@ -88,7 +89,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 		addLists(change, map[string][]string{"added": last.Added, "removed": last.Removed})
 		data["roles_change"] = change
 	}
-	if entry.Invalidated {
+	if b.cache.PasswordInvalidated(entry) {
 		data["password_invalidated"] = true
 	}
 	addTimes(data, map[string]time.Time{"state_since": shown.Since})

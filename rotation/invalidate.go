@@ -1,18 +1,32 @@
 package rotation
 
 import (
-	"cmp"
 	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
+	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// CheckInvalidate returns an error if Invalidate is not allowed for the integration.
+// InvalidateOptions configure Invalidate.
+type InvalidateOptions struct {
+	Before time.Time // an invalidation that was proved since this time is not repeated
+	Force  bool      // reset the integration's own user even if an operator has released it
+}
+
+// CheckInvalidate returns an error if the integration's own user cannot be reset.
 func (e *Engine) CheckInvalidate(name string) error {
-	switch s, _ := e.cache.Snapshot(name); {
+	entry, _ := e.cache.EntryOf(name)
+	entry.Standby = nil // a standby that another entry uses is skipped later
+	switch s := e.cache.SnapshotWith(name, entry); {
 	case s.Integration.Directory == "":
 		return usererror.BadRequest("invalidate needs a directory: add one to the integration, or omit invalidate and reset the password in Fusion")
 	case s.Integration.NotServed != nil:
@@ -23,62 +37,177 @@ func (e *Engine) CheckInvalidate(name string) error {
 	return nil
 }
 
-// Invalidate makes the retired passwords of a token-only integration unusable. It overwrites them in Oracle with random passwords, which it
-// does not store. No application uses those, so it is safe to call Invalidate again after a crash or a lost answer.
-func (e *Engine) Invalidate(ctx context.Context, name, actor string) error {
-	owner := account.Owner{Kind: account.OwnerIntegration, Name: name}
-	entry, _ := e.cache.EntryOf(name)
-	checkRetired := func(stored store.IntegrationEntry) error {
-		if !stored.NoPassword || stored.ID != entry.ID || stored.Account() != entry.Account() {
-			return store.ErrOvertaken
-		}
-		return nil
+// PlanInvalidation returns what Invalidate would do with each user if entry were stored. It changes nothing.
+func (e *Engine) PlanInvalidation(name string, entry store.IntegrationEntry, o InvalidateOptions) []account.Reset {
+	var resets []account.Reset
+	for _, target := range e.resetTargets(name, entry, o) {
+		resets = append(resets, target.Plan(o.Before))
 	}
-	users := []string{entry.Username}
-	// Include the former standby user, unless another integration or directory now uses that account.
-	if entry.RetiredStandby != "" && !e.cache.UsesAccount(account.IDOf(entry.RetiredStandby, entry.ServerURL)) {
-		users = append(users, entry.RetiredStandby)
-	}
-	for _, user := range users {
-		outcome, err := e.rotator.with(ctx, owner, account.SideCurrent, func(cred account.Credential) (Outcome, error) {
-			stored, _ := e.cache.EntryOf(name)
-			if err := checkRetired(stored); err != nil {
-				return Outcome{}, err
-			}
-			cred.Current.Username, cred.Integration.Username = user, user
-			return e.rotator.setUnknown(ctx, cred)
-		})
-		if err != nil {
-			return err
-		}
-		if outcome.Error != account.NoFailure && (outcome.Error != account.NoSuchUser || user == entry.Username) {
-			return usererror.ThrottledIf(outcome.Throttled, usererror.New(usererror.RotationFailed, "the password of %s is removed from Vault, but may still log in (%s): read directories/%s, then repeat the same command",
-				user, cmp.Or(outcome.Detail, string(outcome.Error)), entry.Directory))
-		}
-	}
-	_, err := e.writer.WriteIntegration(ctx, Write{Name: name, Actor: actor}, func(stored store.IntegrationEntry, _ bool) (IntegrationChange, error) {
-		stored.RetiredStandby, stored.Invalidated = "", true
-		return IntegrationChange{Entry: stored}, checkRetired(stored)
-	})
-	return err
+	return resets
 }
 
-// setUnknown sets a random password through the directory without storing the password, so that nobody knows it.
-func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential) (Outcome, error) {
-	seen, outcome, err := r.find(ctx, cred)
-	if err != nil || outcome.Error != account.NoFailure {
-		return outcome, err
+func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o InvalidateOptions) []account.ResetTarget {
+	entry.Forgotten = entry.Forgotten && !o.Force
+	return e.cache.ResetTargets(name, entry)
+}
+
+var errStillInvalidating = usererror.New(usererror.RotationOpen,
+	"the invalidation has not finished, so old passwords may still log in: repeat the command in a few minutes")
+
+// Invalidate ends the passwords that Vault does not hold: that of an integration with only tokens, and those of its former users. For each
+// user it sets a random password, proves it by one login, and discards it. No application needs these passwords, so it is safe to call
+// Invalidate again after a crash or a lost answer.
+func (e *Engine) Invalidate(ctx context.Context, name string, o InvalidateOptions) ([]account.Reset, error) {
+	done := make(chan []account.Reset, 1)
+	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
+		resets, err := e.invalidateAll(ctx, name, o)
+		done <- resets
+		return Outcome{}, err
+	})
+	select {
+	case resets := <-done:
+		return resets, err
+	default:
+		if err == nil {
+			err = errStillInvalidating
+		}
+		return nil, err
 	}
-	cred.PasswordRules = account.PasswordRules(seen.Status)
+}
+
+// invalidateAll resets the users at the same time, so that a request waits only once for Oracle to apply the new passwords.
+func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOptions) ([]account.Reset, error) {
+	entry, err := e.store.Integration(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	resets := e.PlanInvalidation(name, entry, o)
+	errs := make([]error, len(resets))
+	var running sync.WaitGroup
+	for i, planned := range resets {
+		if planned.Result == account.ResetPlanned {
+			own, _ := jobs.WithOwnIndex(ctx)
+			running.Go(func() { resets[i], errs[i] = e.invalidateUser(own, name, planned.Username, o) })
+		}
+	}
+	running.Wait()
+	if err := errors.Join(errs...); err != nil {
+		return nil, err
+	}
+	if stored, _ := e.cache.EntryOf(name); entry.NoPassword && !stored.Invalidated && account.AllInvalidated(resets) {
+		err = e.store.MarkInvalidated(ctx, name, entry)
+	}
+	return resets, err
+}
+
+// invalidateUser resets one user. It holds the account's lock, so no write can verify a password for that user in the meantime. A write that
+// has verified one already is safe too: another entry has claimed the account by then, and a write of this entry fails with a conflict.
+func (e *Engine) invalidateUser(ctx context.Context, name, username string, o InvalidateOptions) (account.Reset, error) {
+	seen, _ := e.cache.EntryOf(name)
+	unlock, err := e.verifier.locks.Lock(ctx, account.IDOf(username, seen.ServerURL))
+	if err != nil {
+		return account.Reset{}, err
+	}
+	defer unlock()
+	entry, err := e.store.Integration(ctx, name) // reload: the entry may have changed while waiting for the lock
+	if err != nil {
+		return account.Reset{}, err
+	}
+	targets := e.resetTargets(name, entry, o)
+	i := slices.IndexFunc(targets, func(t account.ResetTarget) bool { return t.Username == username && t.ReplacedOn == "" })
+	if i < 0 || entry.ServerURL != seen.ServerURL {
+		return account.Reset{}, store.ErrOvertaken
+	}
+	if reset := targets[i].Plan(o.Before); reset.Result != account.ResetPlanned {
+		return reset, nil
+	}
+	step := account.Invalidation{Time: clock.Now().UTC(), Result: account.ResultRequested}
+	if err := e.store.SaveInvalidation(ctx, name, entry, username, step, account.NoFailure); err != nil {
+		return account.Reset{}, err
+	}
+	reset, why, err := e.reset(ctx, name, targets[i])
+	if err != nil {
+		return account.Reset{}, err
+	}
+	saveCtx, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	step.Result = reset.AuditResult()
+	return reset, e.store.SaveInvalidation(saveCtx, name, entry, username, step, why)
+}
+
+// reset sets a random password through the directory and logs in with it. It returns the failure for the audit record too.
+func (e *Engine) reset(ctx context.Context, name string, target account.ResetTarget) (account.Reset, account.Failure, error) {
+	cred, err := e.store.LoadCredential(ctx, account.Owner{Kind: account.OwnerIntegration, Name: name})
+	if err != nil {
+		return account.Reset{}, account.NoFailure, err
+	}
+	cred.Current, cred.Standby, cred.Integration = account.Passwords{Username: target.Username}, nil, target.Integration
+	seen, outcome, err := e.rotator.find(ctx, cred)
+	if err != nil || outcome.Error != account.NoFailure {
+		return failedReset(target, outcome), outcome.Error, err
+	}
+	password, outcome := e.rotator.setUnknown(ctx, cred, seen.Status)
+	if outcome.Error != account.NoFailure && outcome.Error != account.AnswerLost {
+		return failedReset(target, outcome), outcome.Error, nil
+	}
+	ended := e.cache.PodEndedPasswords(name, clock.Now())
+	switch blocked := account.ProofBlocked(target.Ledger, seen.Status); {
+	case ended && outcome.Error == account.AnswerLost:
+		return target.Unverified("the directory's answer was lost (" + outcome.Detail + ")"), outcome.Error, nil
+	case ended:
+		return target.Untestable(), account.NoFailure, nil
+	case blocked != "":
+		return target.Unverified(blocked), account.LoginHeldBack, nil
+	case !jobs.Sleep(ctx, propagationDelay):
+		return target.Unverified("the engine stopped before the login"), account.NotProved, nil
+	}
+	verification, err := e.rotator.prove(ctx, cred, password)
+	if err != nil || verification.Accepted() {
+		return target.Proved(verification), account.NoFailure, err
+	}
+	return target.Proved(verification), account.NotProved, nil
+}
+
+func failedReset(target account.ResetTarget, outcome Outcome) account.Reset {
+	reset := target.Failed(outcome.Error, outcome.Detail)
+	reset.Throttled = outcome.Throttled
+	return reset
+}
+
+// setUnknown sets a random password through the directory. The outcome is AnswerLost if the password may have been set.
+func (r *Rotator) setUnknown(ctx context.Context, cred account.Credential, status oracle.UserStatus) (secret.Value, Outcome) {
+	cred.PasswordRules = account.PasswordRules(status)
 	password, err := r.source.Draw(ctx, cred, cred.Current.Username)
 	if err != nil {
-		return Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil //nolint:nilerr // the outcome reports it
+		return password, Outcome{Error: account.GeneratorFailed, Detail: err.Error()}
 	}
-	switch setting, err := r.directories.setPassword(ctx, r.setter, cred.Integration, seen.Status.ID, password); {
-	case err != nil:
-		return Outcome{Error: account.NotDone, Detail: err.Error()}, nil //nolint:nilerr // the outcome reports it
-	case setting.Result != oracle.SetAccepted:
-		return Outcome{Error: account.NotDone, Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}, nil
+	limited, cancel := context.WithTimeout(ctx, account.SetTime)
+	defer cancel()
+	setting, err := r.directories.setPassword(limited, r.setter, cred.Integration, status.ID, password)
+	if err != nil {
+		return password, Outcome{Error: account.NotDone, Detail: err.Error()}
 	}
-	return Outcome{}, nil
+	failures := map[oracle.SetResult]account.Failure{
+		oracle.SetPolicy: account.PolicyRefused, oracle.SetDenied: account.DirectoryRefused, oracle.SetNotDone: account.NotDone,
+		oracle.SetUnknown: account.AnswerLost,
+	}
+	return password, Outcome{Error: failures[setting.Result], Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
+}
+
+// prove logs in once with a password that is not stored, on the operator's login budget. The caller must hold the account's lock.
+func (r *Rotator) prove(ctx context.Context, cred account.Credential, password secret.Value) (account.Verification, error) {
+	limited, cancel := context.WithTimeout(ctx, jobs.LoginTimeout)
+	defer cancel()
+	user := cred.Account(cred.Current)
+	fingerprint, err := r.store.Fingerprint(limited, user, password)
+	if err != nil {
+		return account.Verification{}, err
+	}
+	return r.verifier.attempt(limited, user, account.ByPerson, Attempt{
+		IntegrationID: cred.ID, CredentialVersion: cred.Integration.CredentialVersion, Endpoint: cred.Endpoint, Fingerprint: fingerprint,
+		Policy: cred.Policy, PasswordSet: true, Directory: cred.Watcher(), Look: r.directories.Looker(cred.Integration),
+		Login: func(ctx context.Context) oracle.Findings {
+			return r.login(ctx, cred, oracle.Login{Username: cred.Current.Username, Password: password})
+		},
+	})
 }

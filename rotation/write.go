@@ -136,6 +136,9 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
 		m.assignRevisions(verifications)
 		before, _ := w.cache.Snapshot(name)
+		if m.RemovesPassword && before.PasswordLoginsEnded() {
+			m.Entry.LoginsEnded = now
+		}
 		after := w.after(name, before, m, verifications, now)
 		if seen.ID != "" && !store.Unchanged(seen, m.Entry) {
 			after.Record.Reported = after.Record.Reported.Counted(before, now)

@@ -45,6 +45,12 @@ func (u Usage) RecentReaders(now time.Time) []Reader {
 	return still
 }
 
+// Brief reports whether reads were recorded for less than account.UsageWindow.
+func (u Usage) Brief(now time.Time) bool {
+	since := cmp.Or(u.ReadsSince, u.Since)
+	return since == nil || account.WatchedBriefly(*since, now)
+}
+
 // Step is the next action in an integration's migration from a password to tokens.
 type Step string
 
@@ -68,7 +74,6 @@ func Steps() []Step {
 
 // NextStep returns the next step in the integration's migration to tokens.
 func (s Status) NextStep(now time.Time) Step {
-	since := cmp.Or(s.Usage.ReadsSince, s.Usage.Since)
 	switch {
 	case s.Access == "":
 		return StepUnknown
@@ -84,7 +89,7 @@ func (s Status) NextStep(now time.Time) Step {
 		return StepDone
 	case len(s.Usage.RecentReaders(now)) > 0:
 		return StepReaders
-	case s.Usage.LastRead == nil && (since == nil || now.Sub(*since) < account.UsageWindow):
+	case s.Usage.LastRead == nil && s.Usage.Brief(now):
 		return StepWait
 	}
 	return StepRemove

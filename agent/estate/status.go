@@ -61,6 +61,8 @@ type Status struct {
 
 	Invalidated bool `json:"password_invalidated"` // the password was removed from Vault and also made unusable in Oracle
 
+	FormerUsernames []string `json:"former_usernames"` // users that have left the integration
+
 	NoResult bool `json:"no_result"` // only in the answer to a check: it verified nothing, so the other fields are from before
 
 	// Raw is the status as the engine sent it. The agent's JSON output is built from Raw, to keep fields that a newer engine adds.

@@ -23,8 +23,8 @@ func CheckOnePod(selected []estate.Status) error {
 }
 
 // CheckSigners returns a task for each signer of the selected integrations. The task tests whether the identity domain trusts that
-// signer.
-func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
+// signer since the cutoff.
+func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 	var tasks []Task
 	for _, s := range selected {
 		path := "signers/" + signerOf(s)
@@ -36,12 +36,14 @@ func CheckSigners(e *engine.Engine, selected []estate.Status) []Task {
 				return Resultf(Planned, "would test whether the identity domain trusts its key")
 			}
 			var signer estate.Signer
-			warnings, err := e.Write(ctx, s.Mount, path+"/check", nil, &signer)
+			warnings, err := r.Engine.Write(ctx, s.Mount, path+"/check", nil, &signer)
 			switch {
 			case err != nil:
 				return Failure(err)
 			case signer.State != account.SignerOK:
 				return Resultf(Failed, "%s", signer.Message).withWarnings(warnings...)
+			case signer.LastSuccess == nil || !signer.LastSuccess.After(r.Cutoff):
+				return Resultf(Unfinished, "it is not known whether the identity domain trusts its key: run the command again").withWarnings(warnings...)
 			}
 			return Resultf(Unchanged, "the identity domain trusts its key").withWarnings(warnings...)
 		}})
@@ -68,11 +70,6 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 		return r.explainFailure(ctx, s, result)
 	case result.Outcome.Succeeded() && s.Token != nil:
 		result = result.and(r.verifyToken(ctx, s, dryRun))
-	}
-	if s.Invalidated && result.Outcome.Succeeded() {
-		// The pod refresh replaced the invalidated password with a working password. Clear the flag, so that Retire invalidates it again.
-		s.Invalidated = false
-		result = result.and(Retire(r.Engine, RetireOptions{Force: true, Invalidate: true})(ctx, s, dryRun))
 	}
 	if dryRun || !result.Outcome.Succeeded() {
 		return result

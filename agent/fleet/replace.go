@@ -34,9 +34,6 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 			result = result.withWarnings("a leaked password may still work: if this cannot wait, deactivate " +
 				strings.Join(settings.usernames(), " and ") + " in Fusion")
 		}
-		if !settings.HasPassword && !s.Invalidated {
-			result = result.withWarnings("Oracle may still accept a password that Vault does not hold: if one leaked, use retire --invalidate, or reset it in Fusion")
-		}
 		if s.Token != nil {
 			result = result.withWarnings("tokens cannot be revoked, and work until they expire (token_ttl, at most an hour); " +
 				"the signer's key was not replaced, because no reader receives it")

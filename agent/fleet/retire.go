@@ -2,14 +2,17 @@ package fleet
 
 import (
 	"context"
+	"slices"
+	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // RetireOptions configure Retire.
 type RetireOptions struct {
-	Force      bool // also retire a password that was read in the last 35 days
+	Force      bool // also retire a password that was read in the last 35 days, and repeat an invalidation
 	Invalidate bool // also overwrite the password in Oracle with a value that is not stored anywhere
 }
 
@@ -17,32 +20,54 @@ type RetireOptions struct {
 func Retire(e *engine.Engine, o RetireOptions) Action {
 	return func(ctx context.Context, s estate.Status, dryRun bool) Result {
 		var response struct {
-			Result      string `json:"result"`
-			Invalidated bool   `json:"invalidated"`
+			Result string  `json:"result"`
+			Users  []reset `json:"users"`
 		}
-		// With force, the engine would invalidate an already invalidated password again, so send force only for other passwords.
-		fields := engine.Fields{"force": o.Force && !s.Invalidated, "invalidate": o.Invalidate, "dry_run": dryRun}
+		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
 		if err != nil {
 			return Failure(err)
 		}
 		result := unknownResult(response.Result)
 		switch {
-		case response.Result == "would_retire" && o.Invalidate:
-			result = Resultf(Planned, "would remove the password from Vault, and invalidate it in Oracle")
-		case response.Result == "would_retire":
-			result = Resultf(Planned, "would remove the password from Vault, but not from Oracle")
-		case response.Result == "retired" && response.Invalidated:
-			result = Resultf(Done, "removed the password from Vault, and invalidated it in Oracle")
-		case response.Result == "retired":
-			result = Resultf(Done, "removed the password from Vault, but not from Oracle")
-		case response.Result == "already_retired":
-			result = Resultf(Unchanged, "has no password")
 		case response.Result == "recently_read":
-			result = Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")
+			return Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force").
+				withWarnings(warnings...)
+		case response.Result == "already_retired", s.Access == account.AccessToken:
+			result = Resultf(Unchanged, "has no password")
+		case response.Result == "would_retire":
+			result = Resultf(Planned, "would remove the password from Vault")
+		case response.Result == "retired":
+			result = Resultf(Done, "removed the password from Vault")
 		}
-		return result.withWarnings(warnings...)
+		switch {
+		case !o.Invalidate && result.Outcome != Unchanged:
+			result.Message += ", but not from Oracle"
+		case o.Invalidate && len(response.Users) == 0:
+			result = result.and(Resultf(Unfinished, "this version of the engine does not prove an invalidation: upgrade it and run the command again"))
+		}
+		// The engine repeats the messages about some users as warnings.
+		warnings = slices.DeleteFunc(warnings, func(warning string) bool {
+			return slices.ContainsFunc(response.Users, func(user reset) bool { return user.Message == warning })
+		})
+		return result.and(resetsResult(response.Users)).withWarnings(warnings...)
 	}
+}
+
+// RetireQuestion returns the question that confirms Retire, with a warning about the integrations whose reads were watched only briefly.
+func RetireQuestion(selected []estate.Status, now time.Time) string {
+	var all, brief []string
+	for _, s := range selected {
+		all = append(all, s.Name)
+		if s.Access != account.AccessToken && s.Usage.Brief(now) {
+			brief = append(brief, s.Name)
+		}
+	}
+	question := "Remove the passwords of " + Abbreviate(all) + " for good?"
+	if len(brief) == 0 {
+		return question
+	}
+	return "Warning for " + Abbreviate(brief) + ": " + account.WatchedBrieflyWarning + ". " + question
 }
 
 func unknownResult(code string) Result {

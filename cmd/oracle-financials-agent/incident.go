@@ -15,7 +15,9 @@ func replaceCommand(s *settings) *cobra.Command {
 		Use:   "replace [NAME...] --before TIME",
 		Short: "After a leak, replace every password of the selected integrations",
 		Long: `Replaces every secret that a reader of an integration can have: the password, both passwords of a
-pair, and the password of its proxy. Applications fail until they read the new ones.
+pair, and the password of its proxy. Applications fail until they read the new ones. It also
+invalidates the passwords of former standby accounts and of users with only tokens. If it cannot end
+a password that the integration has served, it names the user and does not exit with 0.
 
 Close the leak first. --before is a time after you closed it, or now. Secrets that were replaced
 after that time stay, so a second run with the same time does only the remaining work.
@@ -30,7 +32,7 @@ a directory's secret, or users in a proxy's web configuration: see docs/runbook/
 			if err != nil {
 				return nil, err
 			}
-			return c.runTasks(ctx, fleet.Tasks(t.selected, rotator.Replace(ctx, c.config.Mounts))), nil
+			return rotator.WithInvalidation(ctx, t.selected, rotator.Replace(ctx, c.config.Mounts), c.runTasks), nil
 		}),
 	}
 	selectionFlags(cmd, &selection)
@@ -45,10 +47,11 @@ func recoverCommand(s *settings) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "recover --pod URL --before TIME",
 		Short: "Restore access to a pod after an environment refresh",
-		Long: `Gives every account of one pod a new password through its directory, including held accounts and
-both accounts of a pair. Then no password that was copied from the source pod works for them. It
-also tests signers, tokens and modules. If a directory cannot log in, or a user or role is missing,
-it names the repair: see docs/runbook/refresh.md.
+		Long: `Gives every account of one pod a new password through its directory, including held accounts,
+both accounts of a pair, former standby accounts and users with only tokens. Then no password that
+was copied from the source pod works for them. It also tests signers, tokens and modules. If a
+directory cannot log in, or a user or role is missing, it names the repair: see
+docs/runbook/refresh.md.
 
 --before is a time after the end of the refresh, or now. Passwords that were rotated after that time
 stay, so a second run with the same time does only the remaining work.` + operatorHelp,
@@ -62,8 +65,8 @@ stay, so a second run with the same time does only the remaining work.` + operat
 			if err != nil {
 				return nil, err
 			}
-			signers := c.runTasks(ctx, fleet.CheckSigners(c.engine, t.selected))
-			return append(signers, c.runTasks(ctx, fleet.Tasks(t.selected, rotator.Recover))...), nil
+			signers := c.runTasks(ctx, rotator.CheckSigners(t.selected))
+			return append(signers, rotator.WithInvalidation(ctx, t.selected, rotator.Recover, c.runTasks)...), nil
 		}),
 	}
 	selectionFlags(cmd, &selection)

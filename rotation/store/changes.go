@@ -101,6 +101,7 @@ var internalFields = []string{
 	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
 	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
 	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
+	"former_users", "invalidation", "logins_ended",
 }
 
 // fieldValues returns an entry's non-empty audited fields. The values include secrets, so use them only for comparison.
@@ -116,6 +117,7 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 	case *IntegrationEntry:
 		rename("no_auto_rotate", "auto_rotate")
 		rename("connector_password", "proxy_password")
+		add(json.Marshal(map[string][]string{"former_usernames": e.FormerUsernames()}))
 		if e.Standby != nil {
 			add(json.Marshal(map[string]string{"standby_username": e.Standby.Username, "standby_password": e.Standby.Password}))
 		}

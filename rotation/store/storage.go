@@ -104,10 +104,16 @@ type IntegrationEntry struct {
 	Disabled          bool              `json:"disabled,omitempty"`
 	NoAutoRotate      bool              `json:"no_auto_rotate,omitempty"`
 	Modified          time.Time         `json:"modified"`
-	// RetiredStandby is the user that was the standby when the passwords were retired. Invalidated is true if the engine then overwrote the
-	// retired passwords in Oracle.
-	RetiredStandby string `json:"retired_standby,omitempty"`
-	Invalidated    bool   `json:"password_invalidated,omitempty"`
+	// Former lists the users that have left the integration; read it through FormerUsers. Only earlier releases set RetiredStandby.
+	Former         []account.FormerUser `json:"former_users,omitempty"`
+	RetiredStandby string               `json:"retired_standby,omitempty"`
+	// The next fields describe an integration without a password. Invalidation is the last reset of its user. Invalidated is set if
+	// nothing was then left to do for any user; earlier releases set it without a proof, and stored no Invalidation. Forgotten is set if
+	// an operator has released the user. LoginsEnded is when the password was removed, if Oracle had ended password logins by then.
+	Invalidation account.Invalidation `json:"invalidation,omitzero"`
+	Invalidated  bool                 `json:"password_invalidated,omitempty"`
+	Forgotten    bool                 `json:"password_forgotten,omitempty"`
+	LoginsEnded  time.Time            `json:"logins_ended,omitzero"`
 	// StrictAddress makes the engine refuse tokens unless ServerURL is the signer's pod or a host that the signer lists exactly. It is set
 	// when a write adds a signer or changes the user or URL. It is false in entries from earlier releases, so they keep working.
 	StrictAddress bool `json:"strict_address,omitempty"`
@@ -252,7 +258,7 @@ func (e IntegrationEntry) rotationState() account.RotationStatus {
 // Clone returns a copy that can be modified without affecting the cache.
 func (e IntegrationEntry) Clone() IntegrationEntry {
 	e.Modules, e.Probes = slices.Clone(e.Modules), maps.Clone(e.Probes)
-	e.Candidates = slices.Clone(e.Candidates)
+	e.Candidates, e.Former = slices.Clone(e.Candidates), slices.Clone(e.Former)
 	if e.Standby != nil {
 		standby := *e.Standby
 		standby.Candidates = slices.Clone(standby.Candidates)

@@ -1,0 +1,207 @@
+package account
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+// An Invalidation is the last attempt to give a user a password that nobody knows.
+type Invalidation struct {
+	Time   time.Time   `json:"time"` // when the attempt began
+	Result AuditResult `json:"result"`
+}
+
+// A FormerUser is an Oracle user whose password an integration no longer holds. A password that applications read may still log in.
+type FormerUser struct {
+	Username string    `json:"username"`
+	Since    time.Time `json:"since"`
+	// ReplacedOn is the URL of the user's pod if a write replaced the user or the pod. The user may then belong to somebody else, so the
+	// engine never resets it. ReplacedOn is empty for a former standby.
+	ReplacedOn   string       `json:"replaced_on,omitempty"`
+	Invalidation Invalidation `json:"invalidation,omitzero"`
+}
+
+// ResetResult says what an invalidation did with one user.
+type ResetResult string
+
+// The results for one user.
+const (
+	ResetInvalidated ResetResult = "invalidated"         // a login proved the new password
+	ResetAlready     ResetResult = "already_invalidated" // an earlier invalidation is recent enough
+	ResetPlanned     ResetResult = "would_invalidate"    // the user needs a reset
+	ResetUnverified  ResetResult = "unverified"          // a new password was sent, but no login proved it
+	ResetFailed      ResetResult = "failed"              // no password was set
+	ResetSkipped     ResetResult = "skipped"             // the engine may not reset the user, or does not need to
+)
+
+// A Reset is the result of an invalidation for one user.
+type Reset struct {
+	Username  string
+	Result    ResetResult
+	Complete  bool // nothing is left to do for this user
+	Message   string
+	Throttled bool // Oracle answered 429 before anything was changed
+}
+
+// AuditResult returns the result for the audit record of a reset that was attempted.
+func (r Reset) AuditResult() AuditResult {
+	if r.Result == ResetInvalidated {
+		return ResultVerified
+	}
+	if r.Result == ResetUnverified {
+		return ResultUnverified
+	}
+	return ResultFailed
+}
+
+// OpenResets returns the messages about the users whose old passwords may still log in.
+func OpenResets(resets []Reset) (messages []string) {
+	for _, r := range resets {
+		if !r.Complete {
+			messages = append(messages, r.Message)
+		}
+	}
+	return messages
+}
+
+// OnlyThrottled reports whether Oracle's rate limit stopped a reset, and repeating the invalidation would repeat no failed login.
+func OnlyThrottled(resets []Reset) bool {
+	return slices.ContainsFunc(resets, func(r Reset) bool { return r.Throttled }) &&
+		!slices.ContainsFunc(resets, func(r Reset) bool { return r.Result == ResetUnverified && !r.Complete })
+}
+
+// AllInvalidated reports whether a login has proved the reset of the first user, which is the integration's own, and nothing is left to do
+// or unverified for the others.
+func AllInvalidated(resets []Reset) bool {
+	open := func(r Reset) bool { return !r.Complete || r.Result == ResetUnverified || r.Result == ResetPlanned }
+	return len(resets) > 0 && resets[0].Result != ResetSkipped && !slices.ContainsFunc(resets, open)
+}
+
+// A ResetTarget holds the facts that decide whether to reset the password of one user.
+type ResetTarget struct {
+	FormerUser
+	Integration Integration // with Username set to this user
+	Current     bool        // the user is the integration's own, and has only tokens
+	NeverHeld   bool        // the integration never held a password of this user
+	Released    bool        // an operator has told the engine to leave the user alone
+	InUse       bool        // another integration or a directory logs in as this user
+	Ledger      Ledger
+}
+
+// Plan decides what to do with the user. It returns ResetPlanned unless the user must be skipped, or was invalidated since before.
+func (t ResetTarget) Plan(before time.Time) Reset {
+	skip := func(complete bool, format string, args ...any) Reset {
+		return t.result(ResetSkipped, complete, t.Username+" "+fmt.Sprintf(format, args...))
+	}
+	switch {
+	case t.Released:
+		return skip(true, "was released by an operator and was not reset, so Oracle may accept a password that Vault does not hold")
+	case !t.Current && t.Ledger.replacedAfter(t.Since) && (t.InUse || t.ReplacedOn != ""):
+		return skip(true, "was not reset, because it has got another password since it left this integration")
+	case t.InUse:
+		return skip(t.NeverHeld, "was not reset, because another integration or a directory uses it, so its old password may still log in: "+
+			"replace the password there and repeat the command, or %s", t.releaseAdvice())
+	case t.ReplacedOn != "":
+		return skip(false, "on %s was replaced by another user or pod and was not reset, so its old password may still log in: "+
+			"reset it in Fusion, then %s", oracle.Host(t.ReplacedOn), t.releaseAdvice())
+	case t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(before) && !t.Ledger.SetSinceLogin():
+		return t.result(ResetAlready, true, fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
+	case t.Integration.Directory == "" && t.NeverHeld:
+		return skip(true, "was not reset, because there is no directory: Oracle may accept a password that Vault never held")
+	case t.Integration.Directory == "":
+		return skip(false, "was not reset, because there is no directory, so its old password may still log in: reset it in Fusion, then %s",
+			t.releaseAdvice())
+	case t.Integration.NotServed != nil:
+		return skip(false, "was not reset, so its old password may still log in (directory: %v)", t.Integration.NotServed)
+	}
+	return t.result(ResetPlanned, true, "would invalidate the password of "+t.Username)
+}
+
+func (t ResetTarget) result(result ResetResult, complete bool, message string) Reset {
+	return Reset{Username: t.Username, Result: result, Complete: complete, Message: message}
+}
+
+func (t ResetTarget) releaseAdvice() string {
+	return fmt.Sprintf("patch integrations/%s with forget_former_users=%s", t.Integration.Name, t.Username)
+}
+
+// Failed returns the result for a user whose password was not set.
+func (t ResetTarget) Failed(why Failure, detail string) Reset {
+	if why == NoSuchUser && !t.Current {
+		return t.result(ResetSkipped, true, t.Username+" was not reset, because the directory has no such user")
+	}
+	if detail != "" {
+		detail = ", " + detail
+	}
+	return t.result(ResetFailed, false, fmt.Sprintf("the password of %s was not reset and may still log in (%s%s): "+
+		"read directories/%s, then repeat the command", t.Username, why, detail, t.Integration.Directory))
+}
+
+// Unverified returns the result for a user whose new password was sent, but is not proved for the given reason.
+func (t ResetTarget) Unverified(why string) Reset {
+	return t.result(ResetUnverified, false, fmt.Sprintf("the invalidation of %s is unverified, so the old password may still log in: %s; "+
+		"repeat the command after a repair, or reset the password in Fusion and %s", t.Username, why, t.releaseAdvice()))
+}
+
+// Untestable returns the result for a user whose new password was set after Oracle ended password logins.
+func (t ResetTarget) Untestable() Reset {
+	return t.result(ResetUnverified, true, fmt.Sprintf("the invalidation of %s is unverified: the directory accepted a new password, "+
+		"but no login was sent, because password logins seem to have ended", t.Username))
+}
+
+// Proved returns the result of the login with the new password.
+func (t ResetTarget) Proved(v Verification) Reset {
+	switch {
+	case v.Accepted():
+		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
+	case v.Refused():
+		return t.Unverified("the pod refused the new password, so it may not check logins in this directory, or may have ended password logins " +
+			"(then set password_end_date in config)")
+	case v.Decision.Denial != Allowed:
+		return t.Unverified("no login was sent: " + Denied(v.Decision))
+	}
+	return t.Unverified("the login with the new password had no result (" + CauseText(v.Findings) + ")")
+}
+
+// ProofBlocked returns the reason not to log in with a user's new password, or "". The status is the directory's report from before the
+// reset. One failed login is kept in reserve, because token checks stop after maxInARow failures.
+func ProofBlocked(l Ledger, status oracle.UserStatus) string {
+	switch {
+	case status.Active == oracle.No:
+		return "no login was sent, because the user is inactive"
+	case l.refusedSinceToken() >= maxInARow-1 && !l.sparesToken():
+		return "no login was sent, because more failed logins could lock the account"
+	}
+	return ""
+}
+
+// SetSinceLogin reports whether the directory's last report shows another password date than at the last accepted login.
+func (l Ledger) SetSinceLogin() bool {
+	return l.Observation != nil && l.dateChanged(l.Observation.Status)
+}
+
+// replacedAfter reports whether Oracle accepted another password for the user after the given time.
+func (l Ledger) replacedAfter(at time.Time) bool {
+	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Time.After(at) })
+}
+
+// PodEndedPasswords reports whether no password can be tested on the integration's pod. The argument found is set if the engine has
+// found for some user there that password logins have ended. Without that the end date counts, unless a password logged in recently.
+func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
+	if s.Integration.DirectoryKind == oracle.FusionDirectory { // such a directory sets passwords by a password login
+		return false
+	}
+	past := !s.PasswordsEnd.IsZero() && !now.Before(s.PasswordsEnd)
+	return found || past && s.PodLogin.Before(clock.Later(s.PasswordsEnd, now.Add(-UsageWindow)))
+}
+
+// WatchedBriefly reports whether reads of a password were recorded for less than UsageWindow, so that a monthly job may be unknown.
+func WatchedBriefly(since, now time.Time) bool { return since.IsZero() || now.Sub(since) < UsageWindow }
+
+// WatchedBrieflyWarning is the warning for retiring a password whose reads were recorded only briefly.
+const WatchedBrieflyWarning = "reads of the password were watched for less than 35 days, so a monthly job may still need it, " +
+	"and a program with its own copy never shows up: wait, unless you know that all programs use tokens"

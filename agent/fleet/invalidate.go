@@ -1,0 +1,80 @@
+package fleet
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// reset is the engine's result for one user of an invalidation.
+type reset struct {
+	Result   account.ResetResult `json:"result"`
+	Complete bool                `json:"complete"`
+	Message  string              `json:"message"`
+}
+
+// WithInvalidation runs action for each selected integration, and then ends the passwords that Vault does not hold. The second step comes
+// after all rotations, because one of them may replace the password of another integration's former user. It also follows a failed action.
+func (r Rotator) WithInvalidation(
+	ctx context.Context, selected []estate.Status, action Action, run func(context.Context, []Task) []Result,
+) []Result {
+	results := run(ctx, Tasks(selected, action))
+	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool {
+		return s.Access != account.AccessToken && len(s.FormerUsernames) == 0
+	})
+	if len(unheld) == 0 {
+		return results
+	}
+	for _, next := range run(ctx, Tasks(unheld, r.invalidate)) {
+		i := slices.IndexFunc(results, func(result Result) bool { return result.Mount == next.Mount && result.Name == next.Name })
+		results[i] = results[i].and(next)
+	}
+	return results
+}
+
+func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) Result {
+	var response struct {
+		Users     []reset `json:"users"`
+		Throttled bool    `json:"throttled"`
+	}
+	// The cutoff stands for its whole second.
+	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
+	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
+		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err))
+	}
+	result := resetsResult(response.Users).throttledIf(response.Throttled)
+	if result.Outcome == Failed {
+		if advice := r.directoryAdvice(ctx, s); advice != "" {
+			return result.withWarnings(advice)
+		}
+	}
+	return result
+}
+
+// resetsResult combines the results for the users of an integration. What succeeded without a proved reset becomes a warning.
+func resetsResult(resets []reset) Result {
+	result := Result{Outcome: Unchanged}
+	for _, user := range resets {
+		next := Result{Outcome: Failed, Message: user.Message}
+		switch {
+		case user.Result == account.ResetSkipped && user.Complete:
+			next = Result{Outcome: Unchanged}.withWarnings(user.Message)
+		case user.Result == account.ResetSkipped:
+			next.Outcome = Skipped
+		case !user.Complete:
+		case user.Result == account.ResetAlready:
+			next.Outcome = Unchanged
+		case user.Result == account.ResetPlanned:
+			next.Outcome = Planned
+		default:
+			next.Outcome = Done
+		}
+		result = result.and(next)
+	}
+	return result
+}

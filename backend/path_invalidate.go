@@ -1,0 +1,85 @@
+package backend
+
+import (
+	"context"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/framework"
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation"
+)
+
+// pathInvalidate is a path of its own, and not a field of retire/, so that no mistake in a request can remove a stored password.
+func pathInvalidate(r retirement) *framework.Path {
+	const synopsis = "End the passwords of an integration that Vault does not hold."
+	return &framework.Path{
+		Pattern:      "retire/" + namePattern + "/invalidate$",
+		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Fields: map[string]*framework.FieldSchema{
+			"name":    nameField("integration"),
+			"before":  {Type: framework.TypeTime, Description: "Skip users that were invalidated after this time (RFC 3339, default: none are skipped)."},
+			"dry_run": dryRunField(),
+		},
+		Operations: map[logical.Operation]framework.OperationHandler{
+			logical.UpdateOperation: &framework.PathOperation{
+				Callback: handle(r.invalidate), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
+				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "invalidate", OperationSuffix: "passwords"},
+				Responses: answers("OK", map[string]*framework.FieldSchema{
+					"complete":  {Type: framework.TypeBool, Required: true, Description: "False if an old password may still log in. A warning names each such user."},
+					"users":     resetsField(),
+					"throttled": {Type: framework.TypeBool, Required: true, Description: "True if Oracle answered 429, so the request should be repeated later."},
+				}),
+			},
+		},
+		HelpSynopsis: synopsis,
+		HelpDescription: `
+The directory sets a random password for each former standby, and for the integration's user if
+that has only tokens. The engine proves each password by one login, and discards it. Stored
+passwords stay as they are. The agent's commands replace and recover use this path.
+
+    vault write -f oracle-financials/retire/gl-prod/invalidate
+`,
+	}
+}
+
+func resetsField() *framework.FieldSchema {
+	return &framework.FieldSchema{
+		Type: framework.TypeSlice,
+		Description: "For each user of an invalidation: username, message, complete, and result, which is " +
+			"invalidated, already_invalidated, would_invalidate, unverified, failed or skipped.",
+	}
+}
+
+func (r retirement) invalidate(ctx context.Context, req request) (*logical.Response, error) {
+	entry, found := r.cache.EntryOf(req.name)
+	if !found {
+		return nil, usererror.UnknownIntegration(req.name)
+	}
+	options := rotation.InvalidateOptions{Before: get(req.fields, "before", time.Time{})}
+	if options.Before.IsZero() {
+		options.Before = time.Now()
+	}
+	resets := r.engine.PlanInvalidation(req.name, entry, options)
+	if !get(req.fields, "dry_run", false) {
+		var err error
+		if resets, err = r.engine.Invalidate(ctx, req.name, options); err != nil {
+			return nil, err
+		}
+	}
+	open := account.OpenResets(resets)
+	data := map[string]any{"complete": len(open) == 0, "users": resetsAnswer(resets), "throttled": account.OnlyThrottled(resets)}
+	return &logical.Response{Warnings: open, Data: data}, nil
+}
+
+func resetsAnswer(resets []account.Reset) []map[string]any {
+	users := []map[string]any{}
+	for _, reset := range resets {
+		users = append(users, map[string]any{
+			"username": reset.Username, "result": string(reset.Result), "complete": reset.Complete, "message": reset.Message,
+		})
+	}
+	return users
+}

@@ -1,0 +1,248 @@
+package fleet_test
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+const (
+	day             = 24 * time.Hour
+	plantedPassword = "Planted-Horse-9"
+)
+
+// withSignedPair runs story in fake time on the pair gl, which has a signer and an identity domain.
+func withSignedPair(t *testing.T, story func(*mounttest.Mount)) {
+	t.Helper()
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Signs(nil)
+		m.Ok(write, "directories/idm", m.Kinds()["identity_domain"])
+		m.Ok(patch, "integrations/gl", fields{
+			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
+		})
+		m.Passes(time.Minute)
+		story(m)
+	})
+}
+
+// wantResets asserts the result for each user in the response of an invalidation.
+func wantResets(m *mounttest.Mount, path string, sent fields, want map[string]string) fields {
+	m.T.Helper()
+	data := m.Ok(write, path, sent).Data
+	got := map[string]string{}
+	users, _ := data["users"].([]fields)
+	for _, user := range users {
+		got[user["username"].(string)] = fmt.Sprint(user["result"], " ", user["complete"])
+	}
+	if !maps.Equal(got, want) {
+		m.T.Errorf("%s %v: users = %v, want %v", path, sent, users, want)
+	}
+	return data
+}
+
+func wantLogsIn(m *mounttest.Mount, user, password string, want bool) {
+	m.T.Helper()
+	if reason, err := m.Sim.Pod().TryPassword(user, password); err != nil || (reason == oraclesim.ReasonAccepted) != want {
+		m.T.Errorf("login of %s = %s, %v; want accepted = %t", user, reason, err, want)
+	}
+}
+
+func wantInvalidated(m *mounttest.Mount, want bool) {
+	m.T.Helper()
+	if got := m.Read("status/gl")["password_invalidated"] == true; got != want {
+		m.T.Errorf("password_invalidated = %t, want %t", got, want)
+	}
+}
+
+func endPair(m *mounttest.Mount) {
+	m.T.Helper()
+	m.Ok(patch, "integrations/gl", fields{"standby_username": nil, "standby_password": nil})
+	m.Passes(time.Minute)
+}
+
+func both(result string) map[string]string {
+	return map[string]string{mounttest.User: result, mounttest.StandbyUser: result}
+}
+
+func TestIgnoredInvalidationIsUnverifiedAndLocksNobody(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
+		m.RefusedAs(usererror.RotationFailed, write, "retire/gl", fields{"invalidate": true})
+		wantLogsIn(m, mounttest.User, mounttest.Password, true)
+		wantInvalidated(m, false)
+		m.Passes(3 * day)
+		if failed := m.Sim.Pod().FailedInARow(mounttest.StandbyUser); failed != 1 {
+			t.Errorf("the former standby has %d failed logins, want 1", failed)
+		}
+		for range 8 {
+			wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
+			m.Passes(2 * time.Hour)
+		}
+		wantLogsIn(m, mounttest.User, mounttest.Password, true)
+		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, true)
+		m.Passes(2 * day)
+		m.Is("after the failed invalidations", fields{"severity": "ok"})
+	})
+}
+
+func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		wantResets(m, "retire/gl", fields{"invalidate": true}, both("invalidated true"))
+		wantInvalidated(m, true)
+		m.Passes(time.Minute)
+		cutoff := fields{"before": mounttest.Stamped(time.Now())}
+		wantResets(m, "retire/gl", fields{"invalidate": true}, both("already_invalidated true"))
+		m.Ok(patch, "signers/fin", fields{"disabled": true})
+		for path, sent := range map[string]fields{"retire/gl": {"invalidate": true, "force": true}, "retire/gl/invalidate": nil} {
+			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, plantedPassword))
+			m.Restart()
+			wantResets(m, path, sent, both("invalidated true"))
+			wantLogsIn(m, mounttest.StandbyUser, plantedPassword, false)
+		}
+		wantResets(m, "retire/gl/invalidate", cutoff, both("already_invalidated true"))
+		verified := slices.DeleteFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] != "invalidation" || e["result"] != "verified" })
+		if len(verified) != 6 {
+			t.Errorf("the audit record has %d verified invalidations, want 6", len(verified))
+		}
+	})
+}
+
+func TestLaterPasswordChangeEndsTheClaimOfInvalidation(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Ok(write, "retire/gl", fields{"invalidate": true})
+		m.Passes(3 * day)
+		wantInvalidated(m, true)
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, plantedPassword))
+		m.Passes(2 * day)
+		wantInvalidated(m, false)
+		m.Ok(write, "retire/gl", fields{"invalidate": true})
+		wantLogsIn(m, mounttest.User, plantedPassword, false)
+		wantInvalidated(m, true)
+	})
+}
+
+func TestInvalidationSendsNoLoginAfterPasswordLoginsEnded(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+		m.Passes(2 * day)
+		m.Is("before the retirement", fields{"reason": "password_logins_ended"})
+		m.Sim.Pod().ResetLogs()
+		data := wantResets(m, "retire/gl", fields{"invalidate": true}, both("unverified true"))
+		mounttest.Shows(t, "retire", data, fields{"result": "retired", "invalidated": false})
+		m.Restart()
+		wantResets(m, "retire/gl/invalidate", nil, both("unverified true"))
+		if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) > 0 || m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+			t.Errorf("want a new password and no login; logins = %v", logins)
+		}
+	})
+}
+
+func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Ok(write, "retire/gl", nil)
+		m.Ok(patch, "integrations/gl", fields{"password": mounttest.Password})
+		m.Ok(write, "integrations/gl", m.Read("integrations/gl"))
+		stored := m.Stored()
+		wantResets(m, "retire/gl/invalidate", fields{"dry_run": true}, map[string]string{mounttest.StandbyUser: "would_invalidate true"})
+		if !maps.Equal(stored, m.Stored()) {
+			t.Error("the dry run changed the storage")
+		}
+		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "invalidated true"})
+		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, false)
+		wantLogsIn(m, mounttest.User, m.Read("creds/gl")["password"].(string), true)
+	})
+}
+
+func TestFormerStandbyOfAnotherIntegrationIsNotReset(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		endPair(m)
+		gl := m.Read("integrations/gl")
+		m.Ok(write, "integrations/ap", fields{
+			"server_url": gl["server_url"], "ca_cert": gl["ca_cert"], "directory": "idm",
+			"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword,
+		})
+		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "skipped false"})
+		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, true)
+		m.Ok(write, "rotate/ap", nil)
+		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "skipped true"})
+		wantLogsIn(m, mounttest.StandbyUser, m.Read("creds/ap")["password"].(string), true)
+	})
+}
+
+func TestReplacedUserIsNamedUntilForgotten(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		endPair(m)
+		m.Ok(patch, "integrations/gl", fields{"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true})
+		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.User: "skipped false"})
+		wantLogsIn(m, mounttest.User, mounttest.Password, true)
+		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", fields{"forget_former_users": mounttest.StandbyUser})
+		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
+		mounttest.Shows(t, "afterwards", wantResets(m, "retire/gl/invalidate", nil, nil), fields{"complete": true})
+	})
+}
+
+func TestRetiredPasswordWithoutDirectoryIsNamedUntilForgotten(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Ok(write, "retire/gl", nil)
+		m.Ok(patch, "integrations/gl", fields{"directory": nil})
+		wantResets(m, "retire/gl/invalidate", nil, both("skipped false"))
+		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User + "," + mounttest.StandbyUser})
+		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.User: "skipped true"})
+		wantInvalidated(m, false)
+	})
+}
+
+func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		for _, want := range []int{1, 1, 0} { // after 0, 18 and 36 days
+			answer := m.Ok(write, "retire/gl", fields{"dry_run": true})
+			if answer.Data["result"] != "would_retire" || len(answer.Warnings) != want {
+				t.Errorf("result = %v, warnings = %q; want would_retire and %d warnings", answer.Data["result"], answer.Warnings, want)
+			}
+			m.Passes(18 * day)
+			m.Restart()
+		}
+	})
+}
+
+// TestInvalidationSurvivesACrashAtEveryStorageOperation asserts that no reset lacks an event, that no claim is false, and that a rerun works.
+func TestInvalidationSurvivesACrashAtEveryStorageOperation(t *testing.T) {
+	t.Parallel()
+	for n, reached := 1, true; reached; n++ {
+		reached = false
+		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+			m.Signs(nil)
+			m.Ok(write, "directories/idm", m.Kinds()["identity_domain"])
+			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "idm"})
+			storage := m.Storage
+			disk := &mounttest.Disk{Storage: storage}
+			m.Storage = disk
+			m.Restart()
+			m.Passes(time.Minute)
+			disk.Arm(mounttest.DiesUnsaved, n)
+			_, _ = m.Do(write, "retire/gl", fields{"invalidate": true}) // a dead process gives no answer
+			reached = disk.Disarm()
+			m.Storage = storage
+			m.Restart()
+			m.Passes(10 * time.Minute)
+			changed := !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password)
+			recorded := slices.ContainsFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] == "invalidation" })
+			if claimed := m.Read("status/gl")["password_invalidated"] == true; changed && !recorded || claimed && !changed {
+				t.Errorf("crash at write %d: changed = %t, recorded = %t, claimed = %t", n, changed, recorded, claimed)
+			}
+			m.Ok(write, "retire/gl", fields{"invalidate": true})
+			wantLogsIn(m, mounttest.User, mounttest.Password, false)
+			wantInvalidated(m, true)
+		})
+		if !reached && n < 6 {
+			t.Errorf("only %d writes were tried", n)
+		}
+	}
+}

@@ -1,0 +1,174 @@
+package store
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// FormerUsers returns the users that have left the integration. Earlier releases remembered only the standby of a retired pair.
+func (e IntegrationEntry) FormerUsers() []account.FormerUser {
+	users := slices.Clone(e.Former)
+	if e.RetiredStandby != "" {
+		users = append(users, account.FormerUser{Username: e.RetiredStandby, Since: e.Modified})
+	}
+	return users
+}
+
+// FormerUsernames returns the sorted names of the former users.
+func (e IntegrationEntry) FormerUsernames() (names []string) {
+	for _, user := range e.FormerUsers() {
+		names = append(names, user.Username)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (e IntegrationEntry) accountOf(user account.FormerUser) account.ID {
+	return account.IDOf(user.Username, cmp.Or(user.ReplacedOn, e.ServerURL))
+}
+
+// retired reports whether the integration held a password of its user, which was removed. Removing it increments LoginRevision.
+func (e IntegrationEntry) retired() bool { return e.NoPassword && e.LoginRevision > 0 }
+
+// WithFormerUsers returns next, the result of an operator's write, with the users that have left the integration by this or earlier writes.
+func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry {
+	users := old.FormerUsers()
+	if old.ID != "" && (!old.NoPassword || old.retired() && !old.Invalidated && !old.Forgotten) {
+		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
+	}
+	if old.Standby != nil {
+		standby := account.FormerUser{Username: old.Standby.Username, Since: now}
+		if next.Standby != nil {
+			standby.ReplacedOn = old.ServerURL
+		}
+		users = append(users, standby)
+	}
+	next.Former, next.RetiredStandby = nil, ""
+	for _, user := range users {
+		if next.accountOf(user) != old.accountOf(user) { // the user stays behind on the old pod
+			user.ReplacedOn = old.ServerURL
+		}
+		if !slices.Contains(next.Accounts(), next.accountOf(user)) {
+			next.Former = append(next.Former, user)
+		}
+	}
+	if !next.NoPassword || next.Account() != old.Account() {
+		next.Invalidated, next.Invalidation, next.Forgotten = false, account.Invalidation{}, false
+		next.LoginsEnded = time.Time{}
+	}
+	return next
+}
+
+// Forget releases a former user, or the integration's own user if that has no password. It reports whether there is such a user.
+func (e *IntegrationEntry) Forget(username string) bool {
+	named := func(user account.FormerUser) bool {
+		return account.IDOf(user.Username, "") == account.IDOf(username, "")
+	}
+	found := slices.ContainsFunc(e.Former, named)
+	e.Former = slices.DeleteFunc(slices.Clone(e.Former), named)
+	if !found && e.NoPassword && named(account.FormerUser{Username: e.Username}) {
+		e.Forgotten, found = true, true
+	}
+	return found
+}
+
+// ResetTargets returns the users of an integration whose passwords Vault does not hold: its own user if that has only tokens, and its
+// former users.
+func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []account.ResetTarget) {
+	if entry.NoPassword {
+		targets = append(targets, account.ResetTarget{
+			FormerUser: account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
+			Current:    true, NeverHeld: !entry.retired(), Released: entry.Forgotten, InUse: c.shared(entry.Account()),
+		})
+	}
+	for _, user := range entry.FormerUsers() {
+		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.UsesAccount(entry.accountOf(user))})
+	}
+	for i, target := range targets {
+		asUser := entry
+		asUser.Username, asUser.Standby = target.Username, nil
+		targets[i].Integration, targets[i].Ledger = c.SnapshotWith(name, asUser).Integration, c.LedgerOf(entry.accountOf(target.FormerUser))
+	}
+	return targets
+}
+
+// PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown a later change.
+func (c *Cache) PasswordInvalidated(entry IntegrationEntry) bool {
+	return entry.Invalidated && (entry.Invalidation.Time.IsZero() || !c.LedgerOf(entry.Account()).SetSinceLogin())
+}
+
+// PodEndedPasswords reports whether the pod of an integration seems to accept no password logins any more.
+func (c *Cache) PodEndedPasswords(name string, now time.Time) bool {
+	entry, _ := c.EntryOf(name)
+	snapshot, _ := c.Snapshot(name)
+	retiredAfterEnd := c.NamesWith(func(e IntegrationEntry) bool {
+		return e.ServerURL == entry.ServerURL && e.LoginsEnded.After(snapshot.PodLogin)
+	})
+	return snapshot.PodEndedPasswords(len(retiredAfterEnd)+len(c.endedAt(entry.ServerURL)) > 0, now)
+}
+
+// SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry seen is the one on which the
+// invalidation was planned. If the entry has changed since, the first step (ResultRequested) fails with ErrOvertaken.
+func (s *Store) SaveInvalidation(
+	ctx context.Context, name string, seen IntegrationEntry, username string, step account.Invalidation, why account.Failure,
+) error {
+	event := account.AuditEvent{Kind: account.AuditInvalidation, Account: username, Result: step.Result, Reason: why}
+	return s.editIntegration(ctx, name, seen, func(entry *IntegrationEntry) error {
+		former := slices.IndexFunc(entry.Former, func(user account.FormerUser) bool { return user.Username == username && user.ReplacedOn == "" })
+		switch {
+		case entry.ServerURL == seen.ServerURL && entry.NoPassword && entry.Username == username:
+			entry.Invalidation, entry.Forgotten = step, false
+		case entry.ServerURL == seen.ServerURL && former >= 0:
+			entry.Former[former].Invalidation = step
+		case step.Result == account.ResultRequested:
+			return ErrOvertaken
+		}
+		entry.Invalidated = false
+		return nil
+	}, event)
+}
+
+// MarkInvalidated records that all old passwords of an integration are proved to be invalid, unless the entry has changed since.
+func (s *Store) MarkInvalidated(ctx context.Context, name string, seen IntegrationEntry) error {
+	return s.editIntegration(ctx, name, seen, func(entry *IntegrationEntry) error {
+		if entry.Invalidation.Result != account.ResultVerified || !slices.Equal(entry.FormerUsernames(), seen.FormerUsernames()) {
+			return ErrOvertaken
+		}
+		entry.Invalidated = true
+		return nil
+	})
+}
+
+// editIntegration applies edit to the stored integration, if that is still the entry with the ID of seen.
+func (s *Store) editIntegration(
+	ctx context.Context, name string, seen IntegrationEntry, edit func(*IntegrationEntry) error, events ...account.AuditEvent,
+) error {
+	ref := IntegrationRef(name)
+	return s.Update(ctx, func(tx *Tx) error {
+		stored, err := s.Integration(ctx, name)
+		if err != nil {
+			return err
+		}
+		if stored.ID != seen.ID {
+			return ErrOvertaken
+		}
+		entry := stored.Clone()
+		entry.Former, entry.RetiredStandby = entry.FormerUsers(), ""
+		entry.Revision++
+		if err := edit(&entry); err != nil {
+			return err
+		}
+		if len(events) == 0 {
+			events = changeEvents(&stored, &entry, true)
+		}
+		if err := tx.writeAudited(ctx, ref, &stored, &entry, events...); err != nil {
+			return err
+		}
+		tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
+		return nil
+	}, ref)
+}
