@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -23,7 +24,15 @@ var (
 type sheet struct {
 	scanner
 	header  []string
-	columns map[string][]int
+	format  format
+	columns map[string][]int // by field
+	above   [][]string       // the rows before the header
+
+	fields []string         // the field that is read from each column, or ""
+	roles  []role           // of each column
+	extras map[string][]int // the columns "port" and "secrettype" of CyberArk
+
+	doubt doubt
 }
 
 // ReadCSV reads users from a spreadsheet that was saved as text. A mistake in one row is reported in that row's Err.
@@ -42,6 +51,7 @@ func ReadCSV(r io.Reader, o Options) (Source, error) {
 	if err := s.checkHeader(o); err != nil {
 		return Source{}, err
 	}
+	s.prepare()
 	source, err := s.readRows(o)
 	if guessed {
 		source.Notes = append(source.Notes, `the file is not Unicode and was read as Windows-1252: if that is wrong, save it as "CSV UTF-8"`)
@@ -56,21 +66,45 @@ func (o Options) findHeader(text string) sheet {
 	if m := separatorLine.FindStringSubmatch(text); m != nil {
 		separators = slices.Insert(separators, 0, m[1])
 	}
+	inCell := quotedLines(text, separators)
 	var best sheet
 	for _, separator := range separators {
 		s := sheet{scanner: scanner{text: text, separator: separator}}
 		for s.text != "" && s.row <= maxTitleRows && !s.hasLogin() {
 			line, _, _ := strings.Cut(s.text, "\n")
-			s.header, _ = s.next()
-			s.columns = o.match(s.header)
+			if s.header != nil {
+				s.above = append(s.above, s.header)
+			}
+			start := len(text) - len(s.text)
+			if s.header, _ = s.next(); inCell(start) {
+				continue
+			}
+			s.format = findFormat(s.header)
+			s.columns = s.format.match(s.header, o)
 			if s.hasLogin() && !best.hasLogin() || s.hasLogin() == best.hasLogin() && len(s.columns) > len(best.columns) {
 				line = strings.TrimRight(line, separator+" ")
 				best = s
-				best.width, best.padded = len(s.header), strings.Count(line, separator) == strings.Count(line, separator+" ")
+				best.padded = strings.Count(line, separator) == strings.Count(line, separator+" ")
 			}
 		}
 	}
 	return best
+}
+
+// quotedLines returns a function that reports whether the line at an offset continues a quoted cell, with any of the separators. Such a
+// line is no header, even if it looks like one with another separator.
+func quotedLines(text string, separators []string) func(offset int) bool {
+	var rows [][2]int
+	for _, separator := range separators {
+		for s := (scanner{text: text, separator: separator}); s.text != "" && s.row <= maxTitleRows; {
+			start := len(text) - len(s.text)
+			s.next()
+			rows = append(rows, [2]int{start, len(text) - len(s.text)})
+		}
+	}
+	return func(offset int) bool {
+		return slices.ContainsFunc(rows, func(row [2]int) bool { return row[0] < offset && offset < row[1] })
+	}
 }
 
 func (s *sheet) has(field string) bool { return len(s.columns[field]) > 0 }
@@ -84,19 +118,42 @@ func (s *sheet) checkHeader(o Options) error {
 	given := func(field string) bool { return s.has(field) || o.Set[field] != "" }
 	for _, f := range o.fields() {
 		switch columns := s.columns[f.name]; {
-		case len(columns) > 1:
+		case len(columns) > 1 && (f.name != fieldURL || !s.format.isExport()):
 			return fmt.Errorf("row %d: %s and %s could both be %s: rename one, or choose with --map %[4]s=COLUMN",
 				s.row, columnName(columns[0]), columnName(columns[1]), f.name)
-		case len(columns) == 1:
+		case len(columns) > 0:
 		case o.Map[f.name] != "":
 			return fmt.Errorf("the header in row %d lacks the column that --map names for %s: check its spelling", s.row, f.name)
 		case f.name == fieldURL && !given(fieldURL):
-			return fmt.Errorf("the header in row %d has no server_url: add --set server_url=ADDRESS or --map server_url=COLUMN", s.row)
+			return fmt.Errorf("the header in row %d has no server_url: add --map server_url=COLUMN, "+
+				"or --set server_url=ADDRESS if every row is a user of that pod", s.row)
+		case f.name == fieldPassword && s.format.name == cyberArk && !given(fieldSigner):
+			return fmt.Errorf("the header in row %d has no password, like CyberArk's reports: add --map password=COLUMN, "+
+				"or --set signer=NAME to import users with tokens only", s.row)
 		case f.name == fieldUsername, f.name == fieldPassword && !given(fieldSigner):
 			return fmt.Errorf("the header in row %d has no %s: add --map %[2]s=COLUMN", s.row, f.name)
 		}
 	}
 	return nil
+}
+
+// prepare derives from the header how to read the rows.
+func (s *sheet) prepare() {
+	s.escaped = s.format.name == keePass && s.hasKeePassEscapes()
+	fields := fieldsByIndex(s.columns)
+	for i, label := range s.header {
+		s.fields, s.roles = append(s.fields, fields[i]), append(s.roles, roleOf(label, fields[i]))
+	}
+	if s.format.isExport() {
+		for _, i := range indexesOf(s.header, "url "+s.format.addresses) {
+			if fields[i] == "" || fields[i] == fieldURL {
+				s.roles[i] = roleExportAddress
+			}
+		}
+	}
+	if s.format.name == cyberArk {
+		s.extras = map[string][]int{"port": indexesOf(s.header, "port"), "secrettype": indexesOf(s.header, "secrettype")}
+	}
 }
 
 func (s *sheet) readRows(o Options) (Source, error) {
@@ -112,8 +169,15 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		}
 		source.noteIgnored(names)
 	}
+	for i, cells := range s.above {
+		if s.resemblesRow(cells) {
+			err := skipf("looks like a login, but is above the header in row %d: move the header to the top", s.row)
+			source.Users = append(source.Users, s.refuse(o, fmt.Sprintf("row %d", i+1), cells, err))
+		}
+	}
 	width := s.usualWidth()
 	for count := 0; s.text != ""; {
+		before := s.text
 		cells, broken := s.next()
 		if !slices.ContainsFunc(cells, hasText) {
 			continue
@@ -122,22 +186,28 @@ func (s *sheet) readRows(o Options) (Source, error) {
 			return Source{}, errTooMany
 		}
 		where := fmt.Sprintf("row %d", s.row)
-		if broken < 0 && s.isDecoration(cells) {
+		err := cmp.Or(s.doubt.check(s.row), s.checkShape(cells, broken, width))
+		if broken >= 0 {
+			s.noteBroken(before[:len(before)-len(s.text)], broken)
+		}
+		decoration := broken < 0 && s.isDecoration(cells)
+		switch note := slices.IndexFunc(cells, func(text string) bool { return decoration && mentionsLogin(text) }); {
+		case note >= 0:
+			err := skipf("has no user, but the text in %s seems to hold a login: to import it, give it a row of its own", columnName(note))
+			source.Users = append(source.Users, User{Where: where, Err: err})
+		case decoration:
 			source.Notes = append(source.Notes, where+" has no user and was skipped")
-			continue
+		case err != nil:
+			source.Users = append(source.Users, s.refuse(o, where, cells, err))
+		default:
+			source.Users = append(source.Users, s.readUser(o, where, cells))
 		}
-		user := User{Where: where}
-		if user.Err = s.checkShape(cells, broken, width); user.Err == nil {
-			values := map[string]cell{}
-			for name, columns := range s.columns {
-				values[name] = cell{text: s.value(cells, name), where: columnName(columns[0])}
-			}
-			user = o.newUser(where, "", values)
-		}
-		source.Users = append(source.Users, user)
 	}
 	if len(source.Users) == 0 {
 		return Source{}, errors.New("the file has a header but no users: check that the right sheet was saved")
+	}
+	if s.format.isExport() {
+		o.skipOtherSites(source.Users)
 	}
 	markDuplicates(source.Users)
 	return source, nil
@@ -147,19 +217,25 @@ func (s *sheet) readRows(o Options) (Source, error) {
 // wider than the header, usualWidth returns the width of the shortest row.
 func (s *sheet) usualWidth() int {
 	width := maxColumns
-	for ahead := s.scanner; ahead.text != "" && width > s.width; {
-		if cells, _ := ahead.next(); len(cells) >= s.width && slices.ContainsFunc(cells, hasText) {
+	for ahead := s.scanner; ahead.text != "" && width > len(s.header); {
+		if cells, _ := ahead.next(); len(cells) >= len(s.header) && slices.ContainsFunc(cells, hasText) {
 			width = min(width, len(cells))
 		}
 	}
 	return width
 }
 
-func (s *sheet) value(cells []string, field string) string {
-	if !s.has(field) || s.columns[field][0] >= len(cells) {
-		return ""
+// value returns the text of a field in a row. If an export has several columns for the field, each becomes a line.
+func (s *sheet) value(cells []string, field string) string { return s.join(cells, s.columns[field]) }
+
+func (s *sheet) join(cells []string, columns []int) string {
+	var lines []string
+	for _, i := range columns {
+		if i < len(cells) && cells[i] != "" && !s.format.isPlaceholder(cells[i]) {
+			lines = append(lines, cells[i])
+		}
 	}
-	return cells[s.columns[field][0]]
+	return strings.Join(lines, "\n")
 }
 
 // isDecoration reports whether a row is a repeated header, a subtitle, a total or a comment.
@@ -171,7 +247,7 @@ func (s *sheet) isDecoration(cells []string) bool {
 		if strings.HasPrefix(cells[0], "#") || fold(cells[0]) == "" {
 			return true
 		}
-		if strings.ContainsAny(cells[0], ",;\t") { // probably a data row that uses a different separator
+		if strings.ContainsAny(cells[0], ",;|\t") { // probably a data row that uses a different separator
 			return false
 		}
 	}
@@ -184,13 +260,13 @@ func (s *sheet) checkShape(cells []string, broken, width int) error {
 	if broken >= 0 {
 		return fmt.Errorf("%s: the quotes do not match: enclose the value in quotes, and double each quote inside it", columnName(broken))
 	}
-	named := s.width
+	named := len(s.header)
 	for !hasText(s.header[named-1]) {
 		named--
 	}
 	// Text beyond the last named column suggests that an unquoted separator has shifted the cells, so reject the row. But if the row is
 	// exactly as wide as the header, the text is just a remark in an unnamed column.
-	if len(cells) > width || len(cells) != s.width && slices.ContainsFunc(cells[min(named, len(cells)):], hasText) {
+	if len(cells) > width || len(cells) != len(s.header) && slices.ContainsFunc(cells[min(named, len(cells)):], hasText) {
 		return fmt.Errorf("%s: the row has more cells than the header: enclose values that contain the separator in quotes", columnName(named))
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
 // Limits of one import.
@@ -32,6 +33,8 @@ const (
 	fieldStandbyUsername = "standby_username"
 	fieldStandbyPassword = "standby_password"
 	fieldSigner          = "signer"
+	fieldOwner           = "owner"
+	fieldDescription     = "description"
 )
 
 // A field is a value that an import can set.
@@ -43,13 +46,13 @@ type field struct {
 
 func (o Options) fields() []field {
 	return []field{
-		{fieldName, "integration integrationname", parseTitle},
+		{fieldName, "integration integrationname", checkTitle},
 		{fieldURL, "url server pod podurl host baseurl oraclefinancialsserverurl", parseURL},
 		{fieldUsername, "user login oracleuser oraclefinancialsusername", parseUsername},
 		{fieldPassword, "pass passwd pwd pw oraclefinancialspassword", checkPassword},
 		{"password_set_time", "passwordset passwordsetdate passwordchanged passwordlastchanged", o.parseDate},
-		{"owner", "", parseLine},
-		{"description", "", parseLine},
+		{fieldOwner, "", parseLine},
+		{fieldDescription, "", parseLine},
 		{"modules", "module", parseModules},
 		{"policy", "", parseName},
 		{"directory", "", parseName},
@@ -68,7 +71,7 @@ func isSecret(field string) bool { return field == fieldPassword || field == fie
 // fold returns the letters and digits of a label in lower case, so that "Server URL" equals "server_url".
 func fold(label string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsLetter(r) || unicode.IsDigit(r) {
+		if isLetterOrDigit(r) {
 			return unicode.ToLower(r)
 		}
 		return -1
@@ -128,7 +131,7 @@ func (o Options) validate() error {
 	if !slices.Contains([]string{"", "dmy", "mdy", "ymd"}, o.DateOrder) {
 		return errors.New("--date-order must be dmy, mdy or ymd")
 	}
-	if !engine.ValidName(o.expandName("a", "a", "a")) {
+	if a := secret.New("a"); !engine.ValidName(nameParts{a, a, a}.expand(o.Name)) {
 		return errors.New(`--name must consist of {name}, {username}, {pod}, letters, digits, "_", "-" and "."`)
 	}
 	return nil
@@ -144,4 +147,17 @@ func unmatched(labels []string, matches map[string][]int) []int {
 		}
 	}
 	return rest
+}
+
+// fieldsByIndex returns the field that is read from each matched label.
+func fieldsByIndex(matches map[string][]int) map[int]string {
+	fields := map[int]string{}
+	for _, field := range slices.Sorted(maps.Keys(matches)) {
+		for _, i := range matches[field] {
+			if fields[i] != fieldURL {
+				fields[i] = field
+			}
+		}
+	}
+	return fields
 }

@@ -24,6 +24,8 @@ type Vault interface {
 	ListSecrets(ctx context.Context, path string) (*api.Secret, error)
 }
 
+var errOddPath = errors.New(`the path has an empty part, "." or "..", and cannot be read: store any login below it at a plain path`)
+
 // A kvReader collects the users of one KV mount. Its methods take paths relative to the mount.
 type kvReader struct {
 	vault     Vault
@@ -121,6 +123,11 @@ func (r *kvReader) list(ctx context.Context, folder string) ([]string, error) {
 	var secrets []string
 	for _, key := range keys {
 		name, _ := key.(string)
+		// Vault's client and server both clean a path, so a request for such a key would reach another secret or folder.
+		if slices.Contains([]string{"", ".", ".."}, strings.TrimSuffix(name, "/")) {
+			r.source.Users = append(r.source.Users, User{Where: r.mount + strings.TrimPrefix(folder+"/", "/") + name, Err: errOddPath})
+			continue
+		}
 		found := []string{path.Join(folder, name)}
 		if strings.HasSuffix(name, "/") {
 			if found, err = r.list(ctx, found[0]); err != nil {
@@ -166,7 +173,7 @@ func kvError(action string, err error) error {
 	case login.MayBeUnaudited(err):
 		return fmt.Errorf("%s: Vault answered 500: %s", action, login.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
-		return fmt.Errorf("%s: Vault denied it: check the path, and that your login may list and read it", action)
+		return fmt.Errorf("%s: Vault denied it: check the path, and give your login the policy deploy/policies/import.hcl with that path", action)
 	}
 	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
 }
@@ -174,11 +181,27 @@ func kvError(action string, err error) error {
 func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	where, keys := r.mount+name, slices.Sorted(maps.Keys(data))
 	matches := r.options.match(keys)
+	rec, fields := record{where: where, path: defaultName, fields: map[string]cell{}}, fieldsByIndex(matches)
+	var unread []leaf
+	for i, key := range keys {
+		for _, l := range leaves(key, key, data[key], 0) {
+			if roleOf(key, fields[i]) != roleNone {
+				rec.others = append(rec.others, cell{l.text, "key " + l.path, roleOf(l.label, fields[i])})
+			}
+			if fields[i] == "" {
+				unread = append(unread, l)
+			}
+		}
+	}
+	login, hasUser := findLoginKeys(unread), matches[fieldUsername] != nil || matches[fieldPassword] != nil
 	switch {
 	case data == nil:
 		r.source.Notes = append(r.source.Notes, where+" is deleted and was skipped")
 		return
-	case matches[fieldUsername] == nil && matches[fieldPassword] == nil:
+	case !hasUser && login.found(r.options.Set[fieldSigner] != "" || matches[fieldSigner] != nil):
+		r.source.Users = append(r.source.Users, User{Where: where, Err: skipf("%s", login.describe(data))})
+		return
+	case !hasUser:
 		r.source.Notes = append(r.source.Notes, where+" has no user and was skipped")
 		return
 	}
@@ -186,20 +209,22 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 		r.ignored["key "+keys[i]] = true
 	}
 	var err error
-	cells := map[string]cell{}
 	for _, field := range slices.Sorted(maps.Keys(matches)) {
 		key := keys[matches[field][0]]
 		text, ok := kvText(field, data[key])
-		if !ok {
+		if !ok && (field != fieldName || r.options.usesTitle()) {
 			err = fmt.Errorf("key %s: %s must be text: store it as a string", key, field)
 		}
 		if len(matches[field]) > 1 {
 			err = fmt.Errorf("keys %s and %s could both be %s: choose with --map %[3]s=KEY", key, keys[matches[field][1]], field)
 		}
-		cells[field] = cell{text, "key " + key}
+		rec.fields[field] = cell{text: text, where: "key " + key}
 	}
-	user := r.options.newUser(where, defaultName, cells)
+	user := r.options.newUser(rec)
 	user.Err = cmp.Or(err, user.Err)
+	if len(login.usernames) > 0 && len(login.passwords) > 0 {
+		user.Warnings = append(user.Warnings, "the secret also "+login.describe(data))
+	}
 	r.source.Users = append(r.source.Users, user)
 }
 

@@ -27,6 +27,7 @@ type target struct {
 	engine   Engine
 	mount    string
 	names    map[string]bool
+	newNames *nameList
 	accounts map[account.ID]string // the integration of each account
 	entries  map[string]entry      // by path
 	lists    map[string][]string   // the names in a folder, or nil if it cannot be listed
@@ -49,6 +50,7 @@ type entry struct {
 // Import creates an integration for each user that the mount lacks. The run function must return its results in task order.
 func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, run func(context.Context, []fleet.Task) []fleet.Result) fleet.Report {
 	t := newTarget(e, mount)
+	t.newNames = newNameList(mount, source.Users)
 	tasks := make([]fleet.Task, len(source.Users))
 	for i, u := range source.Users {
 		result := t.plan(ctx, u)
@@ -71,6 +73,9 @@ func Import(ctx context.Context, e Engine, mount estate.Mount, source Source, ru
 			result.Name = cmp.Or(u.label(), u.Where)
 		default:
 			result.Name = cmp.Or(u.failedLabel(), u.Where)
+		}
+		if result.Outcome.Succeeded() {
+			result.Warnings = slices.Concat(u.Warnings, result.Warnings)
 		}
 		if result.Name != u.Where {
 			result.Message = u.Where + ": " + result.Message
@@ -104,13 +109,16 @@ func newTarget(e Engine, mount estate.Mount) *target {
 func (t *target) plan(ctx context.Context, u User) fleet.Result {
 	switch {
 	case u.Err != nil:
-		return fleet.Failure(u.Err)
+		return u.refusal()
 	case t.accounts[u.id()] != "":
 		return fleet.Resultf(fleet.Unchanged, "is already stored, and stays as it is")
 	case t.names[u.name()]:
-		return fleet.Failure(u.errorf(fieldName, "belongs to an integration with another user or pod: if the pod moved, correct server_url, or else use --name"))
+		return fleet.Failure(t.newNames.taken(u))
 	}
 	if err := t.checkPermitted(ctx, u); err != nil {
+		return fleet.Failure(err)
+	}
+	if err := t.newNames.claim(u); err != nil {
 		return fleet.Failure(err)
 	}
 	return fleet.Resultf(fleet.Planned, "would be verified at %s and stored", oracle.Host(u.serverURL()))

@@ -62,7 +62,7 @@ type scanner struct {
 	text      string // the remaining input
 	separator string
 	padded    bool // a space follows each separator
-	width     int  // number of columns in the header, or zero before it is known
+	escaped   bool // a backslash precedes each quote and backslash in a cell
 	row       int  // number of the row last read, starting at 1
 }
 
@@ -81,6 +81,9 @@ func (s *scanner) next() (cells []string, broken int) {
 			if broken < 0 && strings.HasPrefix(cell, `"`) {
 				broken = len(cells)
 			}
+			if s.escaped {
+				cell = unescape.Replace(cell)
+			}
 		}
 		if len(cells) <= maxColumns {
 			cells = append(cells, cell)
@@ -93,30 +96,60 @@ func (s *scanner) next() (cells []string, broken int) {
 	return cells, broken
 }
 
+var unescape = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `""`, `"`)
+
 // quoted reads the next cell if it is enclosed in quotes.
 func (s *scanner) quoted() (cell string, ok bool) {
 	body, ok := strings.CutPrefix(strings.TrimLeft(s.text, " "), `"`)
 	if !ok {
 		return "", false
 	}
-	rest := body
-	for doubled := true; doubled; rest, doubled = strings.CutPrefix(rest, `"`) {
-		if _, rest, ok = strings.Cut(rest, `"`); !ok {
-			return "", false
+	end := 0
+	for ; end < len(body); end++ {
+		if s.escaped && body[end] == '\\' || strings.HasPrefix(body[end:], `""`) {
+			end++
+		} else if body[end] == '"' {
+			break
 		}
 	}
-	cell, rest = body[:len(body)-len(rest)-1], strings.TrimLeft(rest, " ")
+	if end >= len(body) {
+		return "", false
+	}
+	cell, rest := body[:end], strings.TrimLeft(body[end+1:], " ")
 	if rest != "" && rest[0] != '\n' && !strings.HasPrefix(rest, s.separator) {
 		return "", false
 	}
-	// Reject a cell that seems to span whole rows. Two stray quotes could otherwise put other rows' passwords into a description.
-	separators := strings.Count(cell, s.separator)
-	if !s.padded { // a comma followed by a space is probably prose, not a separator
-		separators -= strings.Count(cell, s.separator+" ")
-	}
-	if s.width > 1 && strings.Contains(cell, "\n") && separators >= s.width-1 {
-		return "", false
-	}
 	s.text = rest
+	if s.escaped {
+		return unescape.Replace(cell), true
+	}
 	return strings.ReplaceAll(cell, `""`, `"`), true
+}
+
+// countBroken returns the number of remaining rows with unbalanced quotes.
+func (s scanner) countBroken() (count int) {
+	for s.text != "" {
+		if _, broken := s.next(); broken >= 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// lastOddRow returns the number of the last row that has an odd number of quotes, or 0 if no remaining row has.
+func (s scanner) lastOddRow() (row int) {
+	for s.text != "" {
+		before := s.text
+		if s.next(); s.countQuotes(before[:len(before)-len(s.text)])%2 == 1 {
+			row = s.row
+		}
+	}
+	return row
+}
+
+func (s scanner) countQuotes(text string) int {
+	if s.escaped {
+		text = keePassEscape.ReplaceAllString(text, "")
+	}
+	return strings.Count(text, `"`)
 }

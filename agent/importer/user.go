@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"regexp"
 	"slices"
@@ -10,10 +11,9 @@ import (
 	"time"
 	"unicode"
 
-	"golang.org/x/text/unicode/norm"
-
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -25,6 +25,8 @@ type Options struct {
 	Name      string            // template for names, or empty for {name}
 	DateOrder string            // dmy, mdy or ymd, or empty to refuse ambiguous dates
 	Now       time.Time
+
+	AllowedHosts []string // the mount's allowed_hosts, if known; they decide between several addresses in one cell
 }
 
 // A Source is the content of a file or a KV folder.
@@ -39,17 +41,52 @@ func (s *Source) noteIgnored(names []string) {
 
 // A User is an Oracle user to import, read from one CSV row or one KV secret.
 type User struct {
-	Where string // "row 7", or the secret's path
-	Err   error  // why the user cannot be imported
+	Where    string // "row 7", or the secret's path
+	Err      error  // why the user cannot be imported
+	Warnings []string
 
-	values  map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
-	places  map[string]string       // the column or key that each field was read from
-	namedBy string                  // the field that supplied the integration's name; empty if a KV path supplied it
-	aligned bool                    // the cells seem to be in the right columns, because the password cell looks like a password
+	values   map[string]secret.Value // by field; all are secret, because a password may be in the wrong column
+	places   map[string]string       // the column or key that each field was read from
+	aligned  bool                    // the cells seem to be in the right columns, because the password cell looks like a password
+	mentions []mention
+
+	hasAddress bool // the record itself has an address
+	unknownPod bool // that address is neither the host of --set nor recognizable as a pod
+	otherSite  bool // the login was skipped because it belongs, or may belong, to another site
+	disallowed bool // the mount does not allow the server_url
+
+	parts   nameParts
+	namedBy string       // the field that supplied the integration's name; empty if a KV path supplied it
+	oldName secret.Value // the name without transliteration, as older agents stored it
+	nameErr error        // why the user cannot be created under its name; it does not matter if the user is already stored
+}
+
+// A record is one CSV row or one KV secret.
+type record struct {
+	where  string
+	path   string          // the secret's path below the imported folder, which is the default name
+	fields map[string]cell // by field
+	others []cell          // the cells besides server_url that may hold an address
 }
 
 // A cell is a value with the name of its column or key.
-type cell struct{ text, where string }
+type cell struct {
+	text, where string
+	role        role
+}
+
+// A skipError explains why something that looks like a login was left out, although it has no mistake.
+type skipError struct{ error }
+
+func skipf(format string, args ...any) error { return skipError{fmt.Errorf(format, args...)} }
+
+// refusal returns the result of a user whose Err is set.
+func (u User) refusal() fleet.Result {
+	if errors.As(u.Err, new(skipError)) {
+		return fleet.Resultf(fleet.Skipped, "%v", u.Err)
+	}
+	return fleet.Failure(u.Err)
+}
 
 func trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return r == ' ' || !unicode.IsPrint(r) })
@@ -74,9 +111,70 @@ func (u User) errorf(field, format string, args ...any) error {
 	return fmt.Errorf("%s %w", field, fmt.Errorf(format, args...))
 }
 
-// newUser parses the cells of one user. It uses defaultName if the cells do not include a name.
-func (o Options) newUser(where, defaultName string, cells map[string]cell) User {
-	u := User{Where: where, values: map[string]secret.Value{}, places: map[string]string{}}
+// newUser parses the cells of one user.
+func (o Options) newUser(r record) User {
+	u := User{Where: r.where, values: map[string]secret.Value{}, places: map[string]string{}}
+	if !o.usesTitle() {
+		delete(r.fields, fieldName)
+	}
+	pod := o.setAddress(&u, r)
+	o.parseFields(&u, r.fields)
+	u.Err = cmp.Or(u.Err, u.checkFields())
+	if u.serverURL() != "" {
+		pod = oracle.Host(u.serverURL())
+		u.disallowed = o.AllowedHosts != nil && !oracle.HostAllowed(o.AllowedHosts, u.serverURL())
+		var err error
+		if u.hasAddress, err = r.checkSite(u.serverURL()); err != nil {
+			u.otherSite, u.Err = true, err
+		}
+	}
+	for _, pair := range [][2]string{{fieldUsername, fieldPassword}, {fieldStandbyUsername, fieldStandbyPassword}} {
+		if username, password := r.fields[pair[0]].text, r.fields[pair[1]].text; hasText(username) && hasText(password) {
+			u.mentions = append(u.mentions, newMention(pair[0], username, pod, secret.New(password)))
+		}
+	}
+
+	title := joinTitle(transliterate(u.name()))
+	o.setName(&u, r.path)
+	origin, password := u.get(u.namedBy), trim(r.fields[fieldPassword].text)
+	if u.namedBy == fieldName {
+		origin = title
+	}
+	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(origin, password)
+	// Reject a name that may be a password. The name goes into the request path, which Vault logs even if the Oracle login fails.
+	if u.Err == nil && password != "" && !u.aligned && resemblesPassword(origin) {
+		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
+	}
+	if u.Err == nil && !engine.ValidName(u.name()) {
+		u.Err = u.errorf(fieldName, "is missing and cannot be made from the user name: add it")
+	}
+	return u
+}
+
+// setAddress reduces the record's server_url to one address. It returns the host and port of that address, even if it is no valid
+// server_url, or "" if the record has none.
+func (o Options) setAddress(u *User, r record) string {
+	c := r.fields[fieldURL]
+	if u.hasAddress = hasText(c.text); !u.hasAddress {
+		return ""
+	}
+	address, ambiguous := o.chooseAddress(c)
+	if ambiguous {
+		u.Warnings = append(u.Warnings, c.where+" has several addresses, and the first allowed one is used: "+
+			"choose another with --set server_url=ADDRESS")
+	}
+	c.text = address
+	r.fields[fieldURL] = c
+	found := sites(address, max(c.role, roleAddress))
+	if len(found) == 0 {
+		return ""
+	}
+	u.unknownPod = o.isOtherSite(found[0])
+	return strings.TrimSuffix(found[0].hostPort(), ":443")
+}
+
+// parseFields sets the user's values from cells and from --set, and sets Err for the first invalid one.
+func (o Options) parseFields(u *User, cells map[string]cell) {
 	for _, f := range o.fields() {
 		c, found := cells[f.name]
 		if !isSecret(f.name) {
@@ -96,44 +194,10 @@ func (o Options) newUser(where, defaultName string, cells map[string]cell) User 
 			u.values[f.name] = secret.New(value)
 		}
 	}
-	u.Err = cmp.Or(u.Err, u.checkFields())
-	name, username := cmp.Or(u.name(), slug(defaultName)), strings.ToLower(slug(u.get(fieldUsername)))
-	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
-	if name == "" || strings.Contains(o.Name, "{username}") {
-		u.namedBy = fieldUsername
-	} else if u.name() != "" {
-		u.namedBy = fieldName
-	}
-	password := trim(cells[fieldPassword].text)
-	u.aligned = len(password) >= minPassword && !resemblesUsername(password) && !strings.Contains(u.get(u.namedBy), password)
-	// Reject a name that may be a password. The name goes into the request path, which Vault logs even if the Oracle login fails.
-	if u.Err == nil && password != "" && !u.aligned && resemblesPassword(u.get(u.namedBy)) {
-		u.Err = u.errorf(u.namedBy, "looks more like a password than the password does: swap them, or fill a column \"name\" in lower case")
-	}
-	u.values[fieldName] = secret.New(o.expandName(cmp.Or(name, username), username, slug(pod)))
-	if u.Err == nil && !engine.ValidName(u.name()) {
-		u.Err = u.errorf(fieldName, "is missing and cannot be made from the user name: add it")
-	}
-	return u
 }
 
-func (o Options) expandName(name, username, pod string) string {
-	return strings.NewReplacer("{name}", name, "{username}", username, "{pod}", pod).Replace(cmp.Or(o.Name, "{name}"))
-}
-
-var (
-	notInName = regexp.MustCompile(`[^\w.-]+`)
-	accents   = regexp.MustCompile(`\p{Mn}`)
-	// usernameShape matches typical user names: without digits (payables), in capitals (GL01), or with separators (svc.ap01@example.com).
-	usernameShape = regexp.MustCompile(`^(\pL[\pL-]*|\p{Lu}[\p{Lu}\d-]*|\pL[\pL\d-]*([_.@][\pL\d-]+)+)$`)
-)
-
-// slug removes accents from text, and replaces characters that are invalid in an integration's name with hyphens.
-func slug(text string) string {
-	return strings.Trim(notInName.ReplaceAllString(withoutAccents(text), "-"), "-.")
-}
-
-func withoutAccents(text string) string { return accents.ReplaceAllString(norm.NFD.String(text), "") }
+// usernameShape matches typical user names: without digits (payables), in capitals (GL01), or with separators (svc.ap01@example.com).
+var usernameShape = regexp.MustCompile(`^(\pL[\pL-]*|\p{Lu}[\p{Lu}\d-]*|\pL[\pL\d-]*([_.@][\pL\d-]+)+)$`)
 
 // minPassword is the length that Oracle's weakest password policy requires.
 const minPassword = 8
@@ -165,7 +229,7 @@ func (u User) checkFields() error {
 		}
 	}
 	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
-		for _, field := range []string{fieldName, fieldUsername, "owner", "description"} {
+		for _, field := range []string{fieldName, fieldUsername, fieldOwner, fieldDescription} {
 			if len(password) >= minPassword && strings.Contains(u.get(field), password) {
 				return u.errorf(field, "contains the password, which status would then show: remove it there")
 			}
@@ -179,34 +243,6 @@ func (u User) accounts(yield func(string, account.ID) bool) {
 	for _, field := range []string{fieldUsername, fieldStandbyUsername} {
 		if u.get(field) != "" && !yield(field, account.IDOf(u.get(field), u.serverURL())) {
 			return
-		}
-	}
-}
-
-// markDuplicates sets Err on each user that repeats an earlier account or name. If two rows give different passwords for one
-// account, both rows fail, because trying the wrong password would count towards a lockout.
-func markDuplicates(users []User) {
-	byAccount, byName := map[account.ID]*User{}, map[string]*User{}
-	for i := range users {
-		u := &users[i]
-		if u.Err != nil {
-			continue
-		}
-		for field, id := range u.accounts {
-			first := byAccount[id]
-			if first == nil {
-				byAccount[id] = u
-				continue
-			}
-			u.Err = u.errorf(field, "is a duplicate of %s on the same pod: keep one of them", first.Where)
-			if first.get(fieldPassword) != u.get(fieldPassword) {
-				first.Err = first.errorf(fieldUsername, "has a duplicate with another password in %s: keep the right one", u.Where)
-			}
-		}
-		if first := byName[u.name()]; first == nil {
-			byName[u.name()] = u
-		} else if u.Err == nil {
-			u.Err = u.errorf(fieldName, "is a duplicate of %s: rename one, or add --name '{pod}-{name}'", first.Where)
 		}
 	}
 }

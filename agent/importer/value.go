@@ -7,7 +7,6 @@ import (
 	"math"
 	"net/url"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -29,18 +28,6 @@ func parseName(text string) (string, error) {
 	return text, nil
 }
 
-// parseTitle converts a name as people write it, such as "GL Zürich", to GL-Zurich.
-func parseTitle(text string) (string, error) {
-	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return fold(word) == "" })
-	// A single word with punctuation is probably a misplaced password. Leave it unchanged, so that parseName rejects it.
-	if len(words) > 1 {
-		for i, word := range words {
-			words[i] = slug(word)
-		}
-	}
-	return parseName(strings.Join(words, "-"))
-}
-
 // parseURL returns a pod's base URL, given its host name or the URL of any of its pages.
 func parseURL(text string) (string, error) {
 	if !strings.Contains(text, "://") {
@@ -60,8 +47,10 @@ func parseUsername(text string) (string, error) {
 	if strings.Contains(text, ":") || strings.ContainsFunc(text, isInvisible) {
 		return "", errors.New("must not contain a colon or an invisible character")
 	}
-	return norm.NFC.String(text), nil
+	return normalize(text), nil
 }
+
+func normalize(username string) string { return norm.NFC.String(trim(username)) }
 
 // checkPassword returns text unchanged, or an error if it has invisible characters or surrounding spaces. The engine rejects such passwords
 // too, but checking here lets a dry run report them.
@@ -69,6 +58,8 @@ func checkPassword(text string) (string, error) {
 	switch {
 	case strings.ContainsFunc(text, isInvisible):
 		return "", errors.New("contains a line break or another invisible character: remove it")
+	case keePassReference.MatchString(text):
+		return "", errors.New("is a reference to another KeePass entry: replace it with the password")
 	case strings.TrimSpace(text) != text:
 		return "", errors.New("begins or ends with a space, and a password is never trimmed: remove the space")
 	}

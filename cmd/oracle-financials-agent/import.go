@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,13 @@ Columns and keys are matched to these fields in any letter case:
   optional  name, password_set_time, owner, description, modules, policy, directory, signer,
             standby_username, standby_password, timeout, retry_attempts, proxy_url, ca_cert
 
+The exports of KeePass, KeePassXC, Bitwarden, 1Password, LastPass, Chrome and CyberArk need no
+--map. No password is sent to a pod from a row or secret that has another site's address.
+
 Without a name, the integration is named after the secret's path, or else after the user.
+
+The command needs an operator's token (deploy/policies/operator.hcl). --kv also needs
+deploy/policies/import.hcl.
 
 `
 
@@ -56,9 +63,9 @@ func importCommand(s *settings) *cobra.Command {
 			if options.Set, err = importDefaults(set); err != nil {
 				return err
 			}
-			var source importer.Source
+			var data []byte
 			if kv == "" {
-				if source, err = s.readCSV(cmd.Context(), args[0], options); err != nil {
+				if data, err = s.readFile(cmd.Context(), args[0]); err != nil {
 					return err
 				}
 			}
@@ -67,7 +74,14 @@ func importCommand(s *settings) *cobra.Command {
 					return fleet.Report{}, errors.New("import writes to one mount: choose it with --mount")
 				}
 				snapshot, err := c.readMounts(ctx)
-				if err == nil && kv != "" {
+				if err != nil {
+					return fleet.Report{}, err
+				}
+				options.AllowedHosts = importer.AllowedHosts(ctx, c.engine, snapshot.Mounts[0].Path)
+				var source importer.Source
+				if kv == "" {
+					source, err = importer.ReadCSV(bytes.NewReader(data), options)
+				} else {
 					source, err = c.readKV(ctx, kv, options)
 				}
 				if err != nil {
@@ -124,12 +138,12 @@ func openError(what string, err error) error {
 	return fmt.Errorf("open %s: %w: check its path", what, err)
 }
 
-// readCSV reads the file at path, or standard input for "-".
-func (s *settings) readCSV(ctx context.Context, path string, options importer.Options) (_ importer.Source, err error) {
+// readFile reads the file at path, or standard input for "-". It stops one byte after the limit of an import.
+func (s *settings) readFile(ctx context.Context, path string) (_ []byte, err error) {
 	file := s.proc.in
 	if path != "-" {
 		if file, err = os.Open(path); err != nil { //nolint:gosec // G304: the user names the file
-			return importer.Source{}, openError("the CSV file", err)
+			return nil, openError("the CSV file", err)
 		}
 		defer func() { _ = file.Close() }()
 	}
@@ -141,7 +155,11 @@ func (s *settings) readCSV(ctx context.Context, path string, options importer.Op
 		_, err := io.Copy(w, file)
 		w.CloseWithError(err)
 	}()
-	return importer.ReadCSV(r, options)
+	data, err := io.ReadAll(io.LimitReader(r, importer.MaxBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("read the file: %w", err)
+	}
+	return data, nil
 }
 
 func (c *connection) readKV(ctx context.Context, path string, options importer.Options) (importer.Source, error) {

@@ -76,15 +76,81 @@ func TestKV(t *testing.T) {
 			} {
 				s.put(version, "oracle/"+path, data)
 			}
+			s.allowImport(`
+path "secret/oracle/private" { capabilities = ["deny"] }
+path "secret/data/oracle/private" { capabilities = ["deny"] }`)
 			_, err := s.Client.Logical().Delete(s.kv + map[string]string{"2": "/data"}[version] + "/oracle/gone")
 			e2etest.MustDo(t, err)
 			const failed = ", /oracle/long failed, /oracle/object failed, /oracle/private failed"
 			args := "--map username=account --kv " + s.kv
-			s.imports(pod, args+" --dry-run", 1, "oracle-a-b-number planned, oracle-gl planned"+failed)
+			s.imports(pod, args+"/oracle --dry-run", 1, "a-b-number planned, gl planned"+failed)
 			s.imports(pod, args+"/oracle/gl", 0, "gl done")
 			s.imports(pod, args+"/oracle/", 1, "a-b-number done, gl unchanged"+failed)
-			s.run("operator", "oracle-financials-agent import "+args+"/nothing", 3)
+			s.run("operator", "oracle-financials-agent import "+args+"/oracle/nothing", 3)
 		})
+	}
+}
+
+func TestKVNeedsOnlyShippedPolicies(t *testing.T) {
+	t.Parallel()
+	for _, version := range []string{"1", "2"} {
+		t.Run(version, func(t *testing.T) {
+			s, password := newShell(t, version), e2etest.NewPassword()
+			pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password}, oraclesim.User{Name: "AP", Password: password})
+			s.put(version, "oracle/prod/gl", e2etest.Fields{"username": "GL", "password": password})
+			s.put(version, "oracle/prod/ap", e2etest.Fields{"ORACLE_USERNAME": "AP", "ORACLE_PASSWORD": password})
+			s.put(version, "oracle/prod/db", e2etest.Fields{"username": "AP", "password": password + "db", "db_host": "db.example.com"})
+			s.put(version, "other/x", e2etest.Fields{"username": "X", "password": password})
+
+			s.imports(pod, "--kv "+s.kv+"/oracle", 1, "/oracle/prod/ap skipped, /oracle/prod/db skipped, prod-gl done")
+			s.imports(pod, "--kv "+s.kv+"/oracle/prod/ap --map username=ORACLE_USERNAME --map password=ORACLE_PASSWORD", 0, "ap done")
+			if n := e2etest.Refusals(pod, "AP"); n > 0 {
+				t.Errorf("the database's password was sent to the pod %d times", n)
+			}
+
+			denied := s.run("operator", "oracle-financials-agent import --kv "+s.kv+"/other", 2)
+			s.tokens["operator"] = s.Token("operator", false) // resets the policy to operator.hcl alone
+			for _, out := range []string{denied, s.run("operator", "oracle-financials-agent import --kv "+s.kv+"/oracle", 3)} {
+				if !strings.Contains(out, "deploy/policies/import.hcl") {
+					t.Errorf("the denial does not name the policy:\n%s", out)
+				}
+			}
+		})
+	}
+}
+
+func TestOddKVPathFailsAlone(t *testing.T) {
+	t.Parallel()
+	s, password := newShell(t, "1"), e2etest.NewPassword()
+	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password})
+	s.put("1", "oracle/gl", e2etest.Fields{"username": "GL", "password": password})
+	// Vault's client would clean this path.
+	request, err := http.NewRequest(http.MethodPut, s.Client.Address()+"/v1/"+s.kv+"/oracle/old%2F%2Fx", strings.NewReader(`{"a":"b"}`))
+	e2etest.MustDo(t, err)
+	request.Header.Set("X-Vault-Token", s.Client.Token())
+	response, err := s.Client.CloneConfig().HttpClient.Do(request)
+	e2etest.MustDo(t, err)
+	defer response.Body.Close()
+	if response.StatusCode != http.StatusNoContent {
+		t.Skipf("this Vault answers %d to a path with two slashes", response.StatusCode)
+	}
+	s.imports(pod, "--kv "+s.kv+"/oracle", 1, "/oracle/old// failed, gl done")
+}
+
+func TestExportWithOtherSites(t *testing.T) {
+	t.Parallel()
+	s, password := newShell(t, "1"), e2etest.NewPassword()
+	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password}, oraclesim.User{Name: "AP", Password: password})
+	s.writeFile("export.csv", fmt.Sprintf(`folder,favorite,type,name,notes,fields,reprompt,login_uri,login_username,login_password,login_totp
+,,login,erp,,,0,https://bank.invalid/login,GL,%[2]sbank,
+,,login,router,,,0,,AP,%[2]srouter,
+,,login,erp,,,0,"https://sso.invalid,%[1]s/fscmUI",GL,%[2]s,
+,,login,erp,,,0,%[1]s,AP,%[2]s,
+`, pod.URL(), password))
+	s.imports(pod, "export.csv", 1, "erp failed, router skipped, erp done, erp failed")
+	s.imports(pod, "export.csv --name '{username}'", 1, "gl failed, ap skipped, erp unchanged, ap done")
+	if n := e2etest.Refusals(pod, "GL") + e2etest.Refusals(pod, "AP"); n > 0 {
+		t.Errorf("Oracle refused %d logins", n)
 	}
 }
 

@@ -2,7 +2,6 @@ package fleet_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -33,15 +32,19 @@ func newShell(t *testing.T, kvVersion string) *shell {
 	for _, role := range []string{"administrator", "operator", "auditor"} {
 		s.tokens[role] = s.Token(role, false)
 	}
-	e2etest.MustDo(t, sys.PutPolicy(s.Path+"-operator", s.Shipped("operator")+fmt.Sprintf(`
-path "%[1]s/*" { capabilities = ["read", "list"] }
-path "%[1]s/oracle/private" { capabilities = ["deny"] }
-path "%[1]s/data/oracle/private" { capabilities = ["deny"] }`, s.kv)))
+	s.allowImport("")
 	vault, err := vaultdev.Binary(t.Context())
 	e2etest.MustDo(t, err)
 	e2etest.MustDo(t, os.Symlink(vault, filepath.Join(s.dir, "vault")))
 	e2etest.MustDo(t, os.Symlink(e2etest.AgentProgram(t), filepath.Join(s.dir, "oracle-financials-agent")))
 	return s
+}
+
+// allowImport gives the operator the shipped policy for the KV folder "oracle", and any further rules.
+func (s *shell) allowImport(rules string) {
+	s.T.Helper()
+	policy := s.Shipped("operator") + strings.ReplaceAll(s.Shipped("import")+rules, `"secret/`, `"`+s.kv+"/")
+	e2etest.MustDo(s.T, s.Client.Sys().PutPolicy(s.Path+"-operator", policy))
 }
 
 // run returns the output of a command, which must end with the exit code and show no password.

@@ -1,0 +1,68 @@
+package importer
+
+import (
+	"cmp"
+	"slices"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// A mention is a user name with its password, as a row gives them. The row may have any number of mistakes.
+type mention struct {
+	field     string         // the field of the user name
+	username  secret.Value   // in the form used for comparison
+	pod       secret.Value   // the host and port, or "" if the row does not show them
+	passwords []secret.Value // one password, or every cell if the row's cells may be shifted
+}
+
+func newMention(field, username, pod string, passwords ...secret.Value) mention {
+	return mention{field, secret.New(string(account.IDOf(normalize(username), ""))), secret.New(pod), passwords}
+}
+
+// contradicts reports whether m gives the account of other, which has one password, a different password.
+func (m mention) contradicts(other mention) bool {
+	password := other.passwords[0].Reveal()
+	samePod := m.pod.Reveal() == "" || m.pod.Reveal() == other.pod.Reveal()
+	return samePod && !slices.ContainsFunc(m.passwords, func(p secret.Value) bool { return p.Reveal() == password })
+}
+
+// markDuplicates sets Err on each user that repeats an earlier account. If rows give different passwords for one account, all of them
+// fail, because trying the wrong password would count towards a lockout.
+func markDuplicates(users []User) {
+	type mentionAt struct {
+		mention
+		where string
+	}
+	byUsername := map[string][]mentionAt{}
+	for _, u := range users {
+		for _, m := range u.mentions {
+			if !u.otherSite {
+				byUsername[m.username.Reveal()] = append(byUsername[m.username.Reveal()], mentionAt{m, u.Where})
+			}
+		}
+	}
+	first := map[account.ID]string{}
+	for i := range users {
+		u := &users[i]
+		for _, m := range u.mentions {
+			if u.Err != nil {
+				break
+			}
+			others := byUsername[m.username.Reveal()]
+			if at := slices.IndexFunc(others, func(other mentionAt) bool { return other.contradicts(m) }); at >= 0 {
+				u.Err = u.errorf(m.field, "has a duplicate with another password in %s: keep the right one", others[at].where)
+			}
+		}
+		if u.Err != nil {
+			continue
+		}
+		for field, id := range u.accounts {
+			if first[id] != "" {
+				u.Err = cmp.Or(u.Err, u.errorf(field, "is a duplicate of %s on the same pod: keep one of them", first[id]))
+			} else {
+				first[id] = u.Where
+			}
+		}
+	}
+}

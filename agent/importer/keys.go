@@ -1,0 +1,122 @@
+package importer
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// A leaf is a value of a KV secret that is no object or list.
+type leaf struct {
+	path  string // such as data.username
+	label string // the last key of the path
+	text  string
+}
+
+// maxDepth limits the search for logins and addresses in nested values.
+const maxDepth = 8
+
+// leaves returns the values in a key of a secret, including those in objects, lists and strings that hold JSON.
+func leaves(path, label string, value any, depth int) (found []leaf) {
+	if depth > maxDepth {
+		return nil
+	}
+	switch value := value.(type) {
+	case map[string]any:
+		for _, key := range slices.Sorted(maps.Keys(value)) {
+			shown := key
+			if !plainKey.MatchString(key) || resemblesPassword(key) {
+				shown = "*" // a key inside a value is part of the secret, and could be a password
+			}
+			found = append(found, leaves(path+"."+shown, key, value[key], depth+1)...)
+		}
+		return found
+	case []any:
+		for _, item := range value {
+			found = append(found, leaves(path, label, item, depth+1)...)
+		}
+		return found
+	case string:
+		var inner any
+		if text := trim(value); strings.IndexAny(text, "{[") == 0 && json.Unmarshal([]byte(text), &inner) == nil {
+			return leaves(path, label, inner, depth+1)
+		}
+	case nil, bool:
+		return nil
+	}
+	if text := fmt.Sprint(value); hasText(text) {
+		return []leaf{{path, label, text}}
+	}
+	return nil
+}
+
+var (
+	plainKey    = regexp.MustCompile(`^[\pL _.-]{1,40}\d?$`)
+	usernameKey = regexp.MustCompile(`(user|username|userid|benutzer|benutzername)\b|\b(login|account|usr|uid|email|principal)\b`)
+	passwordKey = regexp.MustCompile(`(password|passwd|passwort|kennwort|pwd)s?\b|\b(pass|pw|psw)\b`)
+	secretKey   = regexp.MustCompile(`\b(secret|credential|cred|passphrase|passcode)s?\b`)
+	// aboutPassword matches keys that describe a password, such as password_policy.
+	aboutPassword = regexp.MustCompile(`\b(policy|length|age|date|time|days|changed|set|expiry|expires|expiration|hint|url|file|path)\b`)
+)
+
+// loginKeys are the paths of the keys that seem to hold a login.
+type loginKeys struct{ usernames, passwords, secrets, addresses, texts []string }
+
+func findLoginKeys(values []leaf) (k loginKeys) {
+	for _, v := range values {
+		switch label := words(v.label); {
+		case mentionsLogin(v.text):
+			k.texts = append(k.texts, v.path)
+		case passwordKey.MatchString(label) && !aboutPassword.MatchString(label):
+			k.passwords = append(k.passwords, v.path)
+		case roleOf(v.label, "") >= roleLikely && len(sites(v.text, roleLikely)) > 0:
+			k.addresses = append(k.addresses, v.path)
+		case secretKey.MatchString(label):
+			k.secrets = append(k.secrets, v.path)
+		case usernameKey.MatchString(label):
+			k.usernames = append(k.usernames, v.path)
+		case resemblesPassword(v.text) && !strings.Contains(v.text, " "):
+			k.secrets = append(k.secrets, v.path)
+		}
+	}
+	return k
+}
+
+// found reports whether the keys amount to a login. With a signer, a user name is enough.
+func (k loginKeys) found(hasSigner bool) bool {
+	return len(k.passwords)+len(k.texts) > 0 || len(k.usernames) > 0 && (hasSigner || len(k.secrets) > 0)
+}
+
+// describe names the keys, and says how to import them from the secret with the given data.
+func (k loginKeys) describe(data map[string]any) string {
+	if len(k.passwords) == 0 {
+		k.passwords = k.secrets
+	}
+	paths := slices.Compact(slices.Concat(k.usernames, k.passwords, k.texts))
+	problem := "seems to hold a login in " + strings.Join(paths[:min(len(paths), 10)], ", ")
+	if len(k.texts) > 0 || slices.ContainsFunc(paths, func(path string) bool { return data[path] == nil }) {
+		return problem + ": to import it, store username and password as keys of their own"
+	}
+	advice := "--map username=" + soleKey(k.usernames)
+	if len(k.passwords) > 0 {
+		advice += " --map password=" + soleKey(k.passwords)
+	}
+	if len(k.addresses) > 0 && data[k.addresses[0]] != nil {
+		advice += " --map server_url=" + soleKey(k.addresses)
+	}
+	return problem + ": to import it, run the import on this path with " + advice
+}
+
+// soleKey returns the only key as an argument for a shell, or KEY if there is a choice.
+func soleKey(keys []string) string {
+	switch {
+	case len(keys) != 1 || !plainKey.MatchString(keys[0]):
+		return "KEY"
+	case strings.Contains(keys[0], " "):
+		return "'" + keys[0] + "'"
+	}
+	return keys[0]
+}

@@ -1,0 +1,187 @@
+package importer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+	"vault-plugin-secrets-oracle-financials/oracle"
+)
+
+var (
+	notInName = regexp.MustCompile(`[^\w.-]+`)
+	accents   = regexp.MustCompile(`\p{Mn}`)
+
+	// latinLetters spells the Latin letters that Unicode does not split into an ASCII letter and an accent.
+	latinLetters = strings.NewReplacer(
+		"ß", "ss", "ẞ", "SS", "æ", "ae", "Æ", "AE", "œ", "oe", "Œ", "OE", "ø", "o", "Ø", "O", "ł", "l", "Ł", "L", "đ", "d", "Đ", "D",
+		"ð", "d", "Ð", "D", "þ", "th", "Þ", "Th", "ħ", "h", "Ħ", "H", "ŧ", "t", "Ŧ", "T", "ŋ", "ng", "Ŋ", "Ng", "ə", "e", "Ə", "E", "ı", "i",
+	)
+
+	errTitle = errors.New(`must consist of letters from A to Z, digits, spaces, "_", "-" and ".": change it, or add --name '{username}'`)
+)
+
+// slug removes accents from text, and replaces characters that are invalid in an integration's name with hyphens.
+func slug(text string) string {
+	return strings.Trim(notInName.ReplaceAllString(withoutAccents(text), "-"), "-.")
+}
+
+func withoutAccents(text string) string { return accents.ReplaceAllString(norm.NFD.String(text), "") }
+
+func isLetterOrDigit(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
+
+// transliterate spells Latin letters in ASCII, including ligatures and full-width letters. It leaves other scripts as they are.
+func transliterate(text string) string {
+	var spelled strings.Builder
+	for _, r := range text {
+		if r >= utf8.RuneSelf && isLetterOrDigit(r) {
+			spelled.WriteString(norm.NFKD.String(string(r)))
+		} else {
+			spelled.WriteRune(r)
+		}
+	}
+	return latinLetters.Replace(withoutAccents(spelled.String()))
+}
+
+// losesLetters reports whether text has a letter that cannot be spelled in a name.
+func losesLetters(text string) bool {
+	return strings.ContainsFunc(transliterate(text), func(r rune) bool {
+		return r >= utf8.RuneSelf && isLetterOrDigit(r) || r == utf8.RuneError
+	})
+}
+
+// joinTitle converts a name as people write it, such as "GL Zürich", to GL-Zurich.
+func joinTitle(text string) string {
+	words := slices.DeleteFunc(strings.Fields(withoutAccents(text)), func(word string) bool { return fold(word) == "" })
+	// A single word with punctuation is probably a misplaced password. Leave it unchanged, so that checkTitle rejects it.
+	if len(words) > 1 {
+		for i, word := range words {
+			words[i] = slug(word)
+		}
+	}
+	return strings.Join(words, "-")
+}
+
+// checkTitle returns text unchanged, or an error if joinTitle cannot make a name of it.
+func checkTitle(text string) (string, error) {
+	if !engine.ValidName(joinTitle(transliterate(text))) {
+		return "", errTitle
+	}
+	return text, nil
+}
+
+// nameParts are the values of the placeholders of --name.
+type nameParts struct{ name, username, pod secret.Value }
+
+func (p nameParts) expand(template string) string {
+	return strings.NewReplacer("{name}", p.name.Reveal(), "{username}", p.username.Reveal(), "{pod}", p.pod.Reveal()).
+		Replace(cmp.Or(template, "{name}"))
+}
+
+func (o Options) usesTitle() bool { return o.Name == "" || strings.Contains(o.Name, "{name}") }
+
+// setName replaces the title in the user's name field with the name of the integration. Without a title it uses the KV path, and then
+// the user name.
+func (o Options) setName(u *User, path string) {
+	title, username := u.name(), u.get(fieldUsername)
+	pod, _, _ := strings.Cut(oracle.Host(u.serverURL()), ".")
+	parts := func(spell func(string) string) nameParts {
+		user := strings.ToLower(slug(spell(username)))
+		return nameParts{secret.New(cmp.Or(joinTitle(spell(title)), slug(spell(path)), user)), secret.New(user), secret.New(slug(pod))}
+	}
+	u.parts = parts(transliterate)
+	u.values[fieldName] = secret.New(u.parts.expand(o.Name))
+	u.oldName = secret.New(parts(withoutAccents).expand(o.Name))
+
+	if title == "" && slug(transliterate(path)) == "" || strings.Contains(o.Name, "{username}") {
+		u.namedBy = fieldUsername
+	} else if title != "" {
+		u.namedBy = fieldName
+	}
+	const lost = "has letters that a name cannot hold: "
+	switch {
+	case u.namedBy == fieldUsername && losesLetters(username):
+		u.nameErr = u.errorf(fieldUsername, lost+`give the user a "name" in Latin letters, and leave {username} out of --name`)
+	case losesLetters(title):
+		u.nameErr = u.errorf(fieldName, lost+"write it in Latin letters, or add --name '{username}'")
+	case title == "" && o.usesTitle() && slug(transliterate(path)) != "" && losesLetters(path):
+		u.nameErr = errors.New("the path " + lost + `add a key "name" in Latin letters, or add --name '{username}'`)
+	}
+}
+
+// A nameList gives each name to the first new user that claims it. Users that are refused or already stored claim none.
+type nameList struct {
+	users   []User
+	claimed map[string]string // the position of the user, by name in lower case
+	others  map[string]bool   // the stored integrations whose user is not in the source
+	advice  func() string     // how to make the names unique
+}
+
+func newNameList(mount estate.Mount, users []User) *nameList {
+	l := &nameList{users: users, claimed: map[string]string{}, others: map[string]bool{}}
+	l.advice = sync.OnceValue(l.adviseTemplate)
+	inSource := map[account.ID]bool{}
+	for _, u := range users {
+		for _, id := range u.accounts {
+			inSource[id] = true
+		}
+	}
+	for _, status := range mount.Statuses {
+		l.others[status.Name] = !inSource[account.IDOf(status.Username, status.ServerURL)]
+	}
+	return l
+}
+
+// claim reserves the name of a user that would be created, or returns why the user cannot have it.
+func (l *nameList) claim(u User) error {
+	key := strings.ToLower(u.name())
+	switch {
+	case u.disallowed:
+		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to add it")
+	case u.nameErr != nil:
+		return u.nameErr
+	case l.others[u.oldName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
+		return l.taken(u)
+	case l.claimed[key] != "":
+		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimed[key], l.advice())
+	}
+	l.claimed[key] = u.Where
+	return nil
+}
+
+// taken returns the error for a user whose name belongs to a stored integration.
+func (l *nameList) taken(u User) error {
+	return u.errorf(fieldName, "belongs to an integration with another user or pod: if the pod moved, correct server_url, or else %s", l.advice())
+}
+
+// adviseTemplate returns advice with the first template that gives every user another name.
+func (l *nameList) adviseTemplate() string {
+	for _, template := range []string{"{username}", "{pod}-{username}", "{name}-{username}"} {
+		seen := map[string]bool{}
+		clashes := slices.ContainsFunc(l.users, func(u User) bool {
+			if u.Err != nil || u.disallowed {
+				return false
+			}
+			name := strings.ToLower(u.parts.expand(template))
+			taken := seen[name] || l.others[name] || losesLetters(u.get(fieldUsername))
+			seen[name] = true
+			return taken
+		})
+		if !clashes {
+			return fmt.Sprintf("rename it, or add --name '%s'", template)
+		}
+	}
+	return `give it another name in a column or key "name"`
+}

@@ -1,0 +1,181 @@
+package importer
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"vault-plugin-secrets-oracle-financials/internal/secret"
+)
+
+// readUser returns the user of a row whose cells line up with the header.
+func (s *sheet) readUser(o Options, where string, cells []string) User {
+	r := s.newRecord(where, cells)
+	var warnings []string
+	var err error
+	// Two stray quotes make one valid cell of several rows. Its text must not be stored, because it holds passwords.
+	for i, text := range cells[:min(len(cells), len(s.header))] {
+		if !s.holdsRow(text, i) {
+			continue
+		}
+		problem := columnName(i) + " has a line that looks like another login"
+		switch s.fields[i] {
+		case "":
+			warnings = append(warnings, problem+", which was not imported: if it should be a row, check the quotes")
+		case fieldOwner, fieldDescription:
+			delete(r.fields, s.fields[i])
+			warnings = append(warnings, problem+", so the whole cell was left out: if it should be a row, check the quotes")
+		default:
+			err = fmt.Errorf("%s: the cell has a line that looks like another login: check the quotes", columnName(i))
+		}
+	}
+	u := o.newUser(r)
+	u.Warnings = append(u.Warnings, warnings...)
+	switch {
+	case err != nil:
+		return User{Where: where, Err: err, mentions: u.mentions, otherSite: u.otherSite}
+	case s.format.name == lastPass && slices.Contains(cells, secureNote):
+		return User{Where: where, Err: skipf("is a secure note, so its password was not sent: to import it, give it the pod's address")}
+	case strings.EqualFold(s.join(cells, s.extras["secrettype"]), "key"):
+		return User{Where: where, Err: skipf("has a key instead of a password, and cannot be a user of a pod")}
+	}
+	return u
+}
+
+func (s *sheet) newRecord(where string, cells []string) record {
+	r := record{where: where, fields: map[string]cell{}}
+	for field, columns := range s.columns {
+		r.fields[field] = cell{s.value(cells, field), columnName(columns[0]), s.roles[columns[0]]}
+	}
+	for i, text := range cells {
+		c := cell{text: text, role: roleUnknown}
+		if i < len(s.header) {
+			c.role = s.roles[i]
+		}
+		if c.role != roleNone && text != "" && !s.format.isPlaceholder(text) && !slices.Contains(s.columns[fieldURL], i) {
+			c.where = columnName(i)
+			r.others = append(r.others, c)
+		}
+	}
+	if c, port := r.fields[fieldURL], trim(s.join(cells, s.extras["port"])); port != "" && bareHost.MatchString(c.text) {
+		c.text += ":" + port
+		r.fields[fieldURL] = c
+	}
+	// A title in a password manager is free text, such as AP/AR.
+	if c := r.fields[fieldName]; s.format.isExport() && !resemblesWeakPassword(c.text) && !losesLetters(c.text) {
+		if _, err := checkTitle(c.text); err != nil {
+			c.text = slug(transliterate(c.text))
+			r.fields[fieldName] = c
+		}
+	}
+	return r
+}
+
+// refuse returns a failed user for a row that cannot be read with certainty. The row still counts as a duplicate of the users it names.
+func (s *sheet) refuse(o Options, where string, cells []string, err error) User {
+	read := o.newUser(s.newRecord(where, cells))
+	u := User{Where: where, Err: err, mentions: read.mentions, otherSite: read.otherSite}
+	if len(cells) <= len(s.header) {
+		return u
+	}
+	// The cells may be shifted, so a later one may be the user name, and any may be the password or the address.
+	var passwords []secret.Value
+	pod := ""
+	for _, text := range cells {
+		passwords = append(passwords, secret.New(text))
+		if found := sites(text, roleUnknown); len(found) > 0 && pod == "" && s.has(fieldURL) {
+			pod = strings.TrimSuffix(found[0].hostPort(), ":443")
+		}
+	}
+	u.mentions, u.otherSite = nil, false
+	for _, text := range cells[s.columns[fieldUsername][0]:][:min(len(cells)-len(s.header), maxShift)+1] {
+		u.mentions = append(u.mentions, newMention(fieldUsername, text, pod, passwords...))
+	}
+	return u
+}
+
+// maxShift limits the search for the user name in a row that has too many cells.
+const maxShift = 20
+
+var (
+	bareHost = regexp.MustCompile(`^[\w.-]+$`)
+	ldapPart = regexp.MustCompile(`^(?i:cn|ou|dc|o|uid)=`)
+)
+
+// resemblesRow reports whether cells have a user name and a password in the columns of the sheet.
+func (s *sheet) resemblesRow(cells []string) bool {
+	username, password, address := trim(s.value(cells, fieldUsername)), trim(s.value(cells, fieldPassword)), s.value(cells, fieldURL)
+	if username == "" || password == "" || strings.Contains(username+password, " ") || strings.Contains(username+password, "://") {
+		return false
+	}
+	if hasText(address) {
+		return len(sites(address, roleAddress)) > 0 && len(sites(password, roleUnknown)) == 0
+	}
+	return len(password) >= minPassword && strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter) &&
+		!resemblesUsername(password) && !ldapPart.MatchString(password) && !mailAddress.MatchString(password)
+}
+
+var mailAddress = regexp.MustCompile(`^[\w.+-]+@([\w-]+\.)+\pL{2,}$`)
+
+// holdsRow reports whether the cell in the given column has several lines, one of which looks like a row of the sheet.
+func (s *sheet) holdsRow(text string, column int) bool {
+	if !strings.Contains(text, "\n") || !strings.Contains(text, s.separator) {
+		return false
+	}
+	cells := make([]string, column) // the first line continues the row
+	for line := range strings.SplitSeq(text, "\n") {
+		if s.resemblesRow(append(cells, strings.SplitN(line, s.separator, len(s.header)+1)...)) {
+			return true
+		}
+		cells = nil
+	}
+	return false
+}
+
+// A doubt is a range of rows that may be lines of a cell with unbalanced quotes.
+type doubt struct {
+	row, column int // the position of that cell
+	last        int // the last row of the range
+	lastOdd     int // the last row of the file with an odd number of quotes; set at the first such cell
+}
+
+func (d doubt) check(row int) error {
+	if row > d.last {
+		return nil
+	}
+	return fmt.Errorf("may be a line of the cell in row %d, %s, whose quotes do not match: correct that cell", d.row, columnName(d.column))
+}
+
+// noteBroken records which rows may belong to the cell with unbalanced quotes in the row that was just read, whose text is given.
+// Such a cell may end at any later stray quote. If it is still open and no such quote follows, it may end anywhere.
+func (s *sheet) noteBroken(text string, column int) {
+	oneLine := []string{fieldName, fieldURL, fieldUsername, fieldPassword, fieldStandbyUsername, fieldStandbyPassword}
+	if s.row <= s.doubt.last || column < len(s.fields) && slices.Contains(oneLine, s.fields[column]) {
+		return
+	}
+	open := s.countQuotes(text)%2 == 1
+	if !open && strings.HasSuffix(strings.TrimRight(text, s.separator+" \n"), `"`) {
+		return
+	}
+	if s.doubt.row == 0 {
+		s.doubt.lastOdd = s.lastOddRow()
+	}
+	s.doubt.row, s.doubt.column, s.doubt.last = s.row, column, s.doubt.lastOdd
+	if open && s.doubt.last <= s.row {
+		s.doubt.last = math.MaxInt
+	}
+}
+
+var (
+	usernameInText = regexp.MustCompile(`(?i)(user|login|account)[ _-]?(name|id)?["']?[ \t]*[:=][ \t]*\S`)
+	passwordInText = regexp.MustCompile(`(?i)(pass(word|wd|wort)?|pwd)["']?[ \t]*[:=][ \t]*\S`)
+	loginInURL     = regexp.MustCompile(`://[^\s/:@]+:[^\s/@]+@`)
+)
+
+// mentionsLogin reports whether free text, such as a secure note or a configuration file, gives a user name and a password.
+func mentionsLogin(text string) bool {
+	return usernameInText.MatchString(text) && passwordInText.MatchString(text) || loginInURL.MatchString(text)
+}
