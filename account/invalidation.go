@@ -21,8 +21,10 @@ type FormerUser struct {
 	Since    time.Time `json:"since"`
 	// ReplacedOn is the URL of the user's pod if a write replaced the user or the pod. The user may then belong to somebody else, so the
 	// engine never resets it. ReplacedOn is empty for a former standby.
-	ReplacedOn   string       `json:"replaced_on,omitempty"`
-	Invalidation Invalidation `json:"invalidation,omitzero"`
+	ReplacedOn string `json:"replaced_on,omitempty"`
+	// NeverLoggedIn is set for a standby whose stored password never worked. Anybody may have been named, so it is not reset either.
+	NeverLoggedIn bool         `json:"never_logged_in,omitempty"`
+	Invalidation  Invalidation `json:"invalidation,omitzero"`
 }
 
 // ResetResult says what an invalidation did with one user.
@@ -108,6 +110,9 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	case t.ReplacedOn != "":
 		return skip(false, "on %s was replaced by another user or pod and was not reset, so its old password may still log in: "+
 			"reset it in Fusion, then %s", oracle.Host(t.ReplacedOn), t.releaseAdvice())
+	case t.NeverLoggedIn:
+		return skip(false, "was not reset, because its stored password never logged in: if the user is yours, reset it in Fusion; then %s",
+			t.releaseAdvice())
 	case t.Invalidation.Result == ResultVerified && !t.Invalidation.Time.Before(before) && !t.Ledger.SetSinceLogin():
 		return t.result(ResetAlready, true, fmt.Sprintf("the password of %s was invalidated at %s", t.Username, clock.Stamp(t.Invalidation.Time)))
 	case t.Integration.Directory == "" && t.NeverHeld:

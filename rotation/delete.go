@@ -51,7 +51,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 		if err := tx.Delete(ctx, store.IntegrationRef(name)); err != nil || !found {
 			return err
 		}
-		for _, user := range entry.Accounts() {
+		for _, user := range append(entry.Accounts(), entry.FormerAccounts()...) {
 			w.forgetAccount(ctx, user, name)
 		}
 		return nil

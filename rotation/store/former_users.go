@@ -27,6 +27,14 @@ func (e IntegrationEntry) FormerUsernames() (names []string) {
 	return slices.Compact(names)
 }
 
+// FormerAccounts returns the accounts of the former users.
+func (e IntegrationEntry) FormerAccounts() (accounts []account.ID) {
+	for _, user := range e.FormerUsers() {
+		accounts = append(accounts, e.accountOf(user))
+	}
+	return accounts
+}
+
 func (e IntegrationEntry) accountOf(user account.FormerUser) account.ID {
 	return account.IDOf(user.Username, cmp.Or(user.ReplacedOn, e.ServerURL))
 }
@@ -41,7 +49,7 @@ func WithFormerUsers(old, next IntegrationEntry, now time.Time) IntegrationEntry
 		users = append(users, account.FormerUser{Username: old.Username, Since: now, ReplacedOn: old.ServerURL})
 	}
 	if old.Standby != nil {
-		standby := account.FormerUser{Username: old.Standby.Username, Since: now}
+		standby := account.FormerUser{Username: old.Standby.Username, Since: now, NeverLoggedIn: !old.Standby.KnownUser}
 		if next.Standby != nil {
 			standby.ReplacedOn = old.ServerURL
 		}

@@ -188,6 +188,18 @@ func TestReplacedUserIsNamedUntilForgotten(t *testing.T) {
 	})
 }
 
+func TestStandbyThatNeverLoggedInIsNotReset(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		const victim = "API_VICTIM"
+		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: victim, Password: plantedPassword}))
+		endPair(m)
+		m.Ok(patch, "integrations/gl", fields{"standby_username": victim, "standby_password": "Guessed-Horse-1", "verify_connection": false})
+		endPair(m)
+		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "invalidated true", victim: "skipped false"})
+		wantLogsIn(m, victim, plantedPassword, true)
+	})
+}
+
 func TestRetiredPasswordWithoutDirectoryIsNamedUntilForgotten(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Ok(write, "retire/gl", nil)
