@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/hashicorp/vault/sdk/framework"
 
@@ -81,7 +80,7 @@ func checkUsernames(patterns []string) error {
 		return fmt.Errorf("must have at most %d patterns", maxPatterns)
 	}
 	for _, pattern := range patterns {
-		if len(pattern) > maxUsername || strings.ContainsFunc(pattern, unicode.IsControl) || strings.TrimSpace(pattern) != pattern {
+		if !isLine(pattern, maxUsername) || strings.TrimSpace(pattern) != pattern {
 			return fmt.Errorf("must be user names in which * matches any characters, each with at most %d characters", maxUsername)
 		}
 		if breaksSCIMFilter(pattern) {

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
-	"unicode/utf8"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
@@ -140,7 +138,7 @@ func mergeAddress(f fields, m *rotation.IntegrationChange) error {
 
 // validUsername reports whether name is valid for Basic authentication, is not too long and has no surrounding space.
 func validUsername(name string) bool {
-	return len(name) <= maxUsername && !strings.ContainsFunc(name, unicode.IsControl) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
+	return isLine(name, maxUsername) && strings.TrimSpace(name) == name && !strings.Contains(name, ":")
 }
 
 func mergeUser(f fields, m *rotation.IntegrationChange) error {
@@ -193,7 +191,7 @@ func mergeLabels(f fields, m *rotation.IntegrationChange) error {
 func mergeLine(f fields, name string, target *string, limit int) error {
 	set(f, name, target, "")
 	*target = strings.Join(strings.Fields(*target), " ")
-	if utf8.RuneCountInString(*target) > limit || strings.ContainsFunc(*target, unicode.IsControl) {
+	if !isLine(*target, limit) {
 		return usererror.BadRequest("%s must have at most %d characters, and no control characters", name, limit)
 	}
 	return nil
@@ -239,7 +237,7 @@ func mergePause(m *rotation.IntegrationChange, f fields, now time.Time) error {
 		return nil
 	}
 	m.Entry.PauseReason = strings.TrimSpace(m.Entry.PauseReason)
-	if m.Entry.PauseReason == "" || len(m.Entry.PauseReason) > maxPauseReason || strings.ContainsFunc(m.Entry.PauseReason, unicode.IsControl) {
+	if m.Entry.PauseReason == "" || !isLine(m.Entry.PauseReason, maxPauseReason) {
 		return usererror.BadRequest("a pause needs pause_reason: one line of at most %d characters that explains it", maxPauseReason)
 	}
 	return nil

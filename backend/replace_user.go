@@ -41,3 +41,14 @@ func checkLoginsKept(old, next store.Entry, f fields, confirmation string) error
 	return usererror.New(usererror.ReplacesUser, "nothing was stored, because this would delete the password of the user %s on %s: write the other user under another name, or send %s to replace the user",
 		login.Username, oracle.Host(old.Endpoint().URL), confirmation)
 }
+
+// addressWarnings returns a warning if a write gives an existing integration or directory another address. The write may have been meant
+// for a user of the same name on another pod.
+func addressWarnings(old, next store.Entry) []string {
+	from, to := old.Endpoint(), next.Endpoint()
+	if from.URL == "" || from.URL == to.URL {
+		return nil
+	}
+	return []string{fmt.Sprintf("%s %s is replaced by %s, and this name keeps no login for the old address: "+
+		"if both addresses are in use, store each under its own name", to.Field, from.URL, to.URL)}
+}

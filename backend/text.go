@@ -51,6 +51,11 @@ func fromUTF16(text string) string {
 	return text
 }
 
+// isLine reports whether text has at most limit characters, and no control character.
+func isLine(text string, limit int) bool {
+	return utf8.RuneCountInString(text) <= limit && !strings.ContainsFunc(text, unicode.IsControl)
+}
+
 // checkSecret validates a password or client secret. It catches invisible characters before they cause a failed login, which would
 // count towards a lockout. The error names the character and its position, but no other part of the secret.
 func checkSecret(field, text string) error {

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// maxUsername limits a user name, in bytes. Oracle's longest user names are email addresses, which are much shorter.
+	// maxUsername limits a user name, in characters. Oracle's longest user names are email addresses, which are much shorter.
 	maxUsername = 320
 	anotherUser = "the directory returned another user than the requested one"
 )
@@ -26,8 +26,8 @@ func filterProblem(username string) string {
 	switch {
 	case username == "":
 		return "a user without a name cannot be looked up"
-	case len(username) > maxUsername || !utf8.ValidString(username):
-		return "a user name is UTF-8 of at most 320 bytes"
+	case utf8.RuneCountInString(username) > maxUsername || !utf8.ValidString(username):
+		return "a user name is UTF-8 of at most 320 characters"
 	case strings.ContainsAny(username, `"\`) || strings.ContainsFunc(username, unicode.IsControl):
 		return `a user name with ", \ or a control character cannot be looked up, because it could match another user`
 	}

@@ -126,7 +126,7 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 // commit stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
 func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name
-	// Also lock the entries that the integration refers to, so that they cannot be deleted. The signer's lock also stops another
+	// Also lock the entries that the integration refers to, so that their allowlists cannot change. The signer's lock also stops another
 	// integration from claiming the same user with that signer.
 	return w.store.Update(ctx, func(tx *store.Tx) error {
 		if err := w.checkUnchanged(ctx, name, seen, m.Entry); err != nil {

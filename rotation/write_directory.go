@@ -167,7 +167,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
 		}
 		return nil
-	}, append(m.Entry.References(), store.DirectoryRef(name))...)
+	}, store.DirectoryRef(name))
 }
 
 // permitDirectory lets the next check try an untested secret once, even if the directory's logins are on hold.

@@ -57,16 +57,26 @@ func CheckEntry(c *Cache, entry Entry) error {
 		return usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of %s: add it to config first", endpoint.Field)
 	}
 	for _, ref := range entry.References() {
-		if !exists(c, ref) {
-			return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.Noun(), ref.plural())
+		if err := checkExists(c, ref); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+func checkExists(c *Cache, ref Reference) error {
+	if !exists(c, ref) {
+		return usererror.New(usererror.MissingReference, "the %s does not exist: list %s/ to see the names", ref.Noun(), ref.plural())
 	}
 	return nil
 }
 
 // CheckUnused returns an error if other entries refer to ref. It returns nil for a damaged entry, which is unusable and may be deleted.
 func CheckUnused(c *Cache, ref Reference) error {
-	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 && exists(c, ref) {
+	if !exists(c, ref) {
+		return nil
+	}
+	if users := Labels(c.Find(refersTo(ref))); len(users) > 0 {
 		return usererror.New(usererror.InUse, "%s %q is used by %s: choose another %[1]s for them, or none, first", ref.Noun(), ref.Name, usererror.SomeOf(users))
 	}
 	return nil

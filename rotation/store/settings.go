@@ -72,12 +72,7 @@ func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
-	return s.Update(ctx, func(tx *Tx) error {
-		if err := CheckUnused(s.cache, PolicyRef(name)); err != nil {
-			return err
-		}
-		return tx.Delete(ctx, PolicyRef(name))
-	}, PolicyRef(name))
+	return s.Update(ctx, func(tx *Tx) error { return tx.Delete(ctx, PolicyRef(name)) }, PolicyRef(name))
 }
 
 // PolicyNames lists the policies in order, the default one included.

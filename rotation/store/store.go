@@ -28,6 +28,7 @@ type Store struct {
 	creds        *credsCache
 	fingerprints fingerprinter
 	locks        keylock.Locks[Reference]
+	referenced   keylock.Locks[Reference] // held while an entry is deleted or gains a reference; taken after locks
 	onChange     func(Reference)
 	writeFailed  chan struct{} // signals that a write to storage failed
 

@@ -27,7 +27,8 @@ type Tx struct {
 // write failed, Update reloads that entry, because storage may have applied the write anyway. Finally it releases the locks and
 // reports the changed entries to the scheduler.
 //
-// To avoid deadlocks, list refs in this order: integration, policy, directory, signer.
+// To avoid deadlocks, list refs in this order: integration, policy, directory, signer. An entry need not be listed merely to keep it
+// from being deleted: Tx stores no new reference to a missing entry, and deletes no entry that another refers to.
 func (s *Store) Update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
 	tx := &Tx{store: s}
 	err := tx.run(ctx, change, refs)
@@ -78,12 +79,32 @@ func (tx *Tx) put(ctx context.Context, ref Reference, value versioned, edit cach
 	if StorageFailed(err) {
 		return err
 	}
+	for _, target := range addedReferences(old, value) {
+		unlock, err := tx.store.referenced.Lock(ctx, target)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+		if err := checkExists(tx.store.cache, target); err != nil {
+			return err
+		}
+	}
 	existed := found || ref.Kind == kindSettings || ref == PolicyRef(DefaultPolicyName)
 	if err := tx.writeAudited(ctx, ref, old, value, changeEvents(old, value, existed)...); err != nil {
 		return err
 	}
 	tx.publish(edit)
 	return nil
+}
+
+// addedReferences returns the entries that next refers to and old does not.
+func addedReferences(old, next versioned) []Reference {
+	before, wasEntry := old.(Entry)
+	after, isEntry := next.(Entry)
+	if !wasEntry || !isEntry {
+		return nil
+	}
+	return slices.DeleteFunc(after.References(), func(ref Reference) bool { return slices.Contains(before.References(), ref) })
 }
 
 func (tx *Tx) publish(edit cacheEdit) { tx.changed = append(tx.changed, tx.store.cache.apply(edit)...) }
@@ -115,9 +136,17 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 	}, ref)
 }
 
-// Delete removes an entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left
+// Delete removes an unused entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left
 // behind by a crash carries the old entry's ID, so a new entry of the same name ignores it.
 func (tx *Tx) Delete(ctx context.Context, ref Reference) error {
+	unlock, err := tx.store.referenced.Lock(ctx, ref)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	if err := CheckUnused(tx.store.cache, ref); err != nil {
+		return err
+	}
 	keys, name := []string{ref.key()}, ref.Name
 	var edit cacheEdit
 	switch ref.Kind {

@@ -75,9 +75,6 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 			return err
 		}
 		left = m.removeCertificates(ctx, signer)
-		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil { // an integration may have started to use the signer
-			return err
-		}
 		return tx.Delete(ctx, store.SignerRef(name))
 	}, store.SignerRef(name))
 	return left, err

@@ -1,0 +1,93 @@
+package rules_test
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+)
+
+func TestWriteNamesTheReplacedAddress(t *testing.T) {
+	t.Parallel()
+	for _, operation := range []logical.Operation{write, patch} {
+		m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+		for path, entry := range map[string]fields{"integrations/gl": m.Fields(), "directories/pod": m.Fusion(nil), "directories/idm": m.Domain(nil)} {
+			field := "url"
+			if entry[field] == nil {
+				field = "server_url"
+			}
+			first := fmt.Sprint(entry[field])
+			m.Ok(write, path, entry)
+			if warnings := m.Ok(operation, path, entry).Warnings; strings.Contains(fmt.Sprint(warnings), first) {
+				t.Errorf("%s %s at the same address warns: %q", operation, path, warnings)
+			}
+			entry[field], entry["verify_connection"] = alias(first), false
+			warns(t, m.Ok(operation, path, entry), first)
+		}
+	}
+}
+
+func TestLengthsCountCharacters(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m.Write()
+	m.Ok(write, "directories/idm", m.Fusion(nil))
+	integration := fields{"paused_until": mounttest.Stamped(time.Now().Add(time.Hour)), "password": mounttest.Password}
+	for _, c := range []struct {
+		path, field string
+		limit       int
+		others      fields
+	}{
+		{"integrations/gl", "pause_reason", 200, integration},
+		{"integrations/gl", "username", 256, integration},
+		{"directories/idm", "allowed_usernames", 256, nil},
+		{"directories/idm", "username", 256, fields{"password": mounttest.Password}},
+	} {
+		request := mounttest.Laid(fields{c.field: strings.Repeat("停", c.limit), "verify_connection": false, "replace_user": true}, c.others)
+		m.Ok(patch, c.path, request)
+		request[c.field] = strings.Repeat("停", c.limit+1)
+		m.RefusedAs(usererror.Invalid, patch, c.path, request, c.field)
+	}
+}
+
+func TestDeleteDuringAWriteLeavesNoMissingReference(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ path, key, field, name, target string }{
+		{"signers/fin", "signer/fin", "directory", "idm", "directories/idm"},
+		{"directories/idm", "directory/idm", "policy", "p", "policies/p"},
+		{"integrations/gl", "integration/gl", "directory", "idm", "directories/idm"},
+	} {
+		m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+		storage := &mounttest.Wavering{Storage: m.Storage}
+		m.Storage = storage
+		m.Restart()
+		m.Write()
+		m.Ok(write, "policies/p", nil)
+		m.Ok(write, "directories/idm", m.Domain(nil))
+		m.Ok(write, "signers/fin", m.Signer(nil))
+
+		deleted := make(chan int, 1)
+		storage.Decide(func(key string, put func() error) error {
+			if key == c.key {
+				storage.Decide(nil)
+				go func() {
+					status, _ := m.Answered(remove, c.target, nil)
+					deleted <- status
+				}()
+				time.Sleep(200 * time.Millisecond) // enough for a deletion that does not wait for the write
+			}
+			return put()
+		})
+		m.Ok(patch, c.path, fields{c.field: c.name})
+		if status := <-deleted; status != http.StatusBadRequest {
+			t.Errorf("deleting %s while %s began to use it: status %d, want 400", c.target, c.path, status)
+		}
+	}
+}
