@@ -51,6 +51,11 @@ func (l Ledger) ReplacedOn(fingerprint Fingerprint) (at time.Time, replaced bool
 	return time.Time{}, false
 }
 
+// WorkedEarlier reports whether Oracle accepted this password, and has accepted another one since.
+func (l Ledger) WorkedEarlier(fingerprint Fingerprint) bool {
+	return slices.ContainsFunc(l.Replaced, func(r Replacement) bool { return r.Fingerprint == fingerprint })
+}
+
 func withoutReplaced(all []Replacement, fingerprint Fingerprint) []Replacement {
 	return slices.DeleteFunc(slices.Clone(all), func(r Replacement) bool { return r.Fingerprint == fingerprint })
 }

@@ -20,8 +20,7 @@ func mergeAccess(m *rotation.IntegrationChange, old store.IntegrationEntry, foun
 	case removes && m.Entry.Standby != nil:
 		return usererror.BadRequest("the password of a pair cannot be removed: end the pair first by setting standby_username and standby_password to null")
 	case removes && old.Rotation.Phase() != account.PhaseIdle:
-		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish",
-			old.Rotation.Phase())
+		return errRotationOpen(old.Rotation.Phase())
 	case m.Entry.NoPassword && m.Entry.Standby != nil:
 		return usererror.New(usererror.PasswordNeeded, "a pair needs a password: send password too")
 	}

@@ -47,14 +47,18 @@ func checkPhase(m *rotation.IntegrationChange, old store.IntegrationEntry) error
 	}
 	if m.NewPassword || m.NewStandby || otherAccount(m, old) || m.Entry.CACert != old.CACert ||
 		m.Entry.Directory != old.Directory || m.Entry.SelfManaged != old.SelfManaged || (m.Entry.Standby == nil) != (old.Standby == nil) {
-		return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): read the status, and name the valid password with reconcile if it does not finish",
-			old.Rotation.Phase())
+		return errRotationOpen(old.Rotation.Phase())
 	}
 	if m.Verification {
 		m.Verification = false
 		m.Warnings = append(m.Warnings, "stored without a login, because a rotation is running: the next check queries the modules")
 	}
 	return nil
+}
+
+func errRotationOpen(phase account.Phase) error {
+	return usererror.New(usererror.RotationOpen, "nothing was stored, because a rotation is not finished (rotation_phase %s): "+
+		"read the status, and name the valid password with reconcile if it does not finish", phase)
 }
 
 // mergeStandby applies standby_username and standby_password. An entry must have both or neither.

@@ -15,13 +15,15 @@ import (
 )
 
 // writeOf returns the engine's options for a write request. HasCAS is set if the request has the cas (check-and-set) field, and allows the
-// write to restore a password that a rotation has replaced. HasCAS stays false for an import (cas=0 with auto_rotate=false), because an
-// import may be repeated for months from the same outdated file.
+// write to restore a password that a rotation has replaced. HasCAS stays false for an import (cas=0 with auto_rotate=false, or
+// if_refused), because an import may be repeated for months from the same outdated file.
 func writeOf(req request) rotation.Write {
 	cas, versioned := req.fields["cas"]
-	isImport := cas == 0 && !get(req.fields, "auto_rotate", true)
+	ifRefused := get(req.fields, "if_refused", false)
+	isImport := ifRefused || cas == 0 && !get(req.fields, "auto_rotate", true)
 	return rotation.Write{
 		Name: req.name, Actor: req.actor, Verify: get(req.fields, "verify_connection", true), HasCAS: versioned && !isImport, Import: isImport,
+		DryRun: get(req.fields, "dry_run", false), IfRefused: ifRefused, Retry: get(req.fields, "retry_refused", false),
 	}
 }
 
@@ -34,7 +36,7 @@ func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.R
 		if err := checkCAS(req.fields, old); err != nil {
 			return rotation.IntegrationChange{}, err
 		}
-		m, err := mergeIntegration(old, found, req.fields, now)
+		m, err := b.mergeRequest(req, old, found, now)
 		if err != nil {
 			return rotation.IntegrationChange{}, err
 		}
@@ -62,8 +64,11 @@ func checkCAS(f fields, old store.IntegrationEntry) error {
 }
 
 func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now time.Time) *logical.Response {
+	dryRun := get(req.fields, "dry_run", false)
 	snapshot, found := b.cache.Snapshot(req.name)
-	if !found {
+	if dryRun {
+		snapshot = m.Planned
+	} else if !found {
 		return nil
 	}
 	_, verdict := account.StateAt(snapshot, now)
@@ -71,6 +76,9 @@ func (b *backend) writeResponse(req request, m rotation.IntegrationChange, now t
 		"credential_version": snapshot.Integration.CredentialVersion,
 		"state":              string(verdict.State), "severity": string(verdict.Severity),
 	}}
+	if dryRun {
+		answer.Data = map[string]any{"dry_run": true}
+	}
 	addTimes(answer.Data, map[string]time.Time{"next_rotation_time": m.NextRotation})
 	if !m.NextRotation.IsZero() && !m.NextRotation.After(time.Now()) {
 		m.Warnings = append(m.Warnings, "the policy rotates this password now"+ownCopyAdvice)

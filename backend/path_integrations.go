@@ -84,6 +84,15 @@ func integrationFields() map[string]*framework.FieldSchema {
 		Description: "Former users, or the user of an integration without a password, that replace, recover and retire shall leave alone. " +
 			"Send it once their old passwords have ended in another way. Not stored.",
 	}
+	all["dry_run"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "Check all that needs no request to Oracle, including the lockout guard, and store nothing (default false). A password counts as new, even if it is the stored one. Not stored.",
+	}
+	all["if_refused"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "Take password or standby_password only if Oracle refuses the stored one, and never try one that the account had earlier or that Oracle refused (default false). Not stored.",
+	}
+	all["retry_refused"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "Try a password although Oracle refused it before (default false). The login counts against operator_login_budget. Not stored.",
+	}
 	all["replace_user"] = replaceUserField()
 	all["force"] = &framework.FieldSchema{
 		Type: framework.TypeBool, Description: "For a delete: delete the integration even if a rotation is not finished (default false).",
@@ -104,6 +113,7 @@ func pathIntegrations(b *backend) *framework.Path {
 		"severity":             {Type: framework.TypeString, Description: "Severity of that state."},
 		"password_expiry_time": {Type: framework.TypeTime, Description: "Time at which the password expires, calculated from its age."},
 		"next_rotation_time":   {Type: framework.TypeTime, Description: "Time of the next automatic rotation. Absent if there is none."},
+		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose answer has no version, state or severity."},
 	}
 	write := func(verb, summary string) *framework.PathOperation {
 		return &framework.PathOperation{

@@ -1,6 +1,7 @@
 package backend
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,8 +23,9 @@ func pathRotate(b *backend) *framework.Path {
 		Pattern:      nounRotate + "/" + namePattern + "$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields: map[string]*framework.FieldSchema{
-			"name": nameField("integration"),
-			"cas":  {Type: framework.TypeInt, Description: "Rotate only if this equals the current credential_version."},
+			"name":    nameField("integration"),
+			"cas":     {Type: framework.TypeInt, Description: "Rotate only if this equals the current credential_version."},
+			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: &framework.PathOperation{
@@ -69,6 +71,13 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 			req.name, req.name)
 	}
 	owner := account.Owner{Kind: account.OwnerIntegration, Name: req.name}
+	if get(req.fields, "dry_run", false) {
+		outcome, err := b.engine.PlanRotation(ctx, owner)
+		if err := cmp.Or(err, notRotated(snapshot.Integration, outcome)); err != nil {
+			return nil, err
+		}
+		return b.statusOf(req)
+	}
 	before := snapshot.Integration.CredentialVersion
 	ended := before // the version whose password this rotation replaces
 	if snapshot.Standby != nil {

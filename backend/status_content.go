@@ -48,6 +48,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"held":                  {Type: framework.TypeBool, Description: "True while the lockout guard holds the engine's logins."},
 		"held_since":            instant("Start of the hold."),
 		"held_until":            instant("End of the hold. Absent while the engine waits for a person."),
+		"password_refused":      {Type: framework.TypeBool, Description: "True if Oracle refused the last login with the stored password, whatever the state. Absent otherwise."},
 		"refused_logins":        number("Failed logins in a row since the last successful one."),
 		"directory_view":        object("Last report of the directory: observed_time, active, locked, expired, must_change, password_set_time, login_attempts and more. Unknown values are absent."),
 		"attempts_left":         number("Failed logins that remain before the account locks. Only if a directory counts them."),
@@ -143,6 +144,9 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 		"checklist": checklistAnswer(account.ChecklistOf(snapshot)),
 		"held":      hold.Held, "refused_logins": hold.Refused,
 		"rules": rulesAnswer(snapshot.Rules()),
+	}
+	if passwordRefused(&snapshot) {
+		data["password_refused"] = true
 	}
 	addDirectory(data, snapshot)
 	expiry := verdict.Expiry

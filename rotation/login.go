@@ -51,6 +51,8 @@ type Attempt struct {
 	Permit            sweep.Permit                              // optional; held while requests are sent
 	Directory         string                                    // the ID of the directory that Look queries, or empty
 	Look              Look                                      // nil without a directory
+	// DryRun means that only the guard's decision is wanted. Nothing is sent or stored.
+	DryRun bool
 	// PasswordSet means that the engine may just have changed the password, so the directory's earlier answers are outdated.
 	PasswordSet bool
 	// Stored is when the caller last wrote to storage, or zero. A recent write proves that this Vault node is still active.
@@ -103,6 +105,9 @@ func notNow() account.Verification {
 
 // attempt looks up the user in the directory, and logs in if the lockout guard allows it. If needed, it then repeats the lookup.
 func (v *Verifier) attempt(ctx context.Context, user account.ID, by account.Initiator, a Attempt) (account.Verification, error) {
+	if a.DryRun {
+		return v.decide(ctx, user, by, a)
+	}
 	stored, err := v.open(ctx, user)
 	if err != nil {
 		return account.Verification{}, err

@@ -37,15 +37,20 @@ func (r *Rotator) Rotate(ctx context.Context, owner account.Owner, o RotateOptio
 		if cred.Progress.InPhase() != account.PhaseIdle {
 			return r.resume(ctx, cred, o)
 		}
-		ledger, err := r.ledger(ctx, cred)
-		if err != nil {
-			return Outcome{}, err
-		}
-		if why := cred.MayBegin(ledger, o.By, clock.Now()); why != account.NoFailure {
-			return Outcome{Error: why}, nil
+		if outcome, err := r.mayBegin(ctx, cred, o.By); err != nil || outcome.Error != account.NoFailure {
+			return outcome, err
 		}
 		return r.prepare(ctx, cred, o, 0)
 	})
+}
+
+// mayBegin returns an outcome with an error if no rotation may begin now. The caller must hold the account's lock.
+func (r *Rotator) mayBegin(ctx context.Context, cred account.Credential, by account.Initiator) (Outcome, error) {
+	ledger, err := r.ledger(ctx, cred)
+	if err != nil {
+		return Outcome{}, err
+	}
+	return Outcome{Error: cred.MayBegin(ledger, by, clock.Now())}, nil
 }
 
 func (r *Rotator) ledger(ctx context.Context, cred account.Credential) (account.Ledger, error) {

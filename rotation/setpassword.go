@@ -27,14 +27,20 @@ func (r *Rotator) find(ctx context.Context, cred account.Credential) (Seen, Outc
 	of.Username = cred.Rotating().Username
 	look, err := r.directories.lookUp(ctx, of)
 	switch {
-	case errors.Is(err, errDirectoryHeld) && of.DirectoryState == account.DirectoryRejected:
-		return Seen{}, Outcome{Error: account.DirectoryRefused}, nil
 	case err != nil:
-		return Seen{}, Outcome{Error: directoryError(err), Detail: err.Error(), Fault: err}, nil
+		return Seen{}, lookUpFailed(of, err), nil
 	case look.Login == oracle.LoginRefused, look.Answer.Outcome.MayLackPrivilege():
 		return Seen{}, Outcome{Error: account.DirectoryRefused, Detail: account.AnswerText(look.Answer)}, nil
 	}
 	return found(look)
+}
+
+// lookUpFailed returns the outcome of a rotation whose look-up could not be sent.
+func lookUpFailed(of account.Integration, err error) Outcome {
+	if errors.Is(err, errDirectoryHeld) && of.DirectoryState == account.DirectoryRejected {
+		return Outcome{Error: account.DirectoryRefused}
+	}
+	return Outcome{Error: directoryError(err), Detail: err.Error(), Fault: err}
 }
 
 func found(look timedLookUp) (Seen, Outcome, error) {

@@ -25,6 +25,9 @@ type Write struct {
 	Verify      bool // log in before storing anything
 	Import      bool // the write imports an existing user; an import never tries a password that Oracle is known to have refused
 	HasCAS      bool // the request has cas (check-and-set), which counts as confirmation to restore a password that was rotated out
+	DryRun      bool // check all that needs no request to Oracle, and store nothing
+	IfRefused   bool // the write replaces a password that Oracle refuses, and never tries a password that the account had earlier
+	Retry       bool // try the password even if Oracle refused it before, within the operator's login budget
 }
 
 // IntegrationChange holds an integration as a write would store it, and says which logins must succeed first.
@@ -42,6 +45,8 @@ type IntegrationChange struct {
 	AgeAssumed          bool // the request did not state when the password was set
 	Warnings            []string
 	NextRotation        time.Time // when the next rotation is due; that rotation may start before the write returns
+
+	Planned account.Snapshot // for a dry run: the integration as it would be after the write
 }
 
 // WriteIntegration applies change to an integration, verifies the result, and stores it. A failed verification is recorded in the
@@ -60,16 +65,20 @@ func (w *Writer) WriteIntegration(
 	if err != nil {
 		return IntegrationChange{}, err
 	}
-	if err := cmp.Or(w.tokens.PinPod(ctx, old.Signer), w.tokens.PinPod(ctx, m.Entry.Signer)); err != nil {
-		return IntegrationChange{}, err
+	if !req.DryRun {
+		if err := cmp.Or(w.tokens.PinPod(ctx, old.Signer), w.tokens.PinPod(ctx, m.Entry.Signer)); err != nil {
+			return IntegrationChange{}, err
+		}
 	}
 	m.Entry.StrictAddress = m.Entry.Signer != "" && old.StrictAddress ||
 		slices.ContainsFunc(m.Entry.Logins(), func(l store.Login) bool { return store.AddsSignedUser(old, m.Entry, l.Username) })
 	if err := cmp.Or(store.CheckIntegration(w.cache, req.Name, old, m.Entry), m.Unconfirmed); err != nil {
 		return IntegrationChange{}, err
 	}
-	defer func() { w.cache.Release(req.Name, old, m.Entry) }()
-	if err := w.claimAll(m.Entry, req.Name); err != nil {
+	if !req.DryRun {
+		defer func() { w.cache.Release(req.Name, old, m.Entry) }()
+	}
+	if err := w.claimAll(req, m.Entry); err != nil {
 		return IntegrationChange{}, err
 	}
 	if m.Entry.ID == "" {
@@ -81,6 +90,10 @@ func (w *Writer) WriteIntegration(
 	}
 	if err != nil {
 		return IntegrationChange{}, err
+	}
+	if req.DryRun {
+		w.planCommit(req.Name, &m, verifications)
+		return m, nil
 	}
 	if err := w.commit(ctx, req, old, &m, verifications); err != nil {
 		return IntegrationChange{}, err
@@ -129,7 +142,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 	// Also lock the entries that the integration refers to, so that their allowlists cannot change. The signer's lock also stops another
 	// integration from claiming the same user with that signer.
 	return w.store.Update(ctx, func(tx *store.Tx) error {
-		if err := w.checkUnchanged(ctx, name, seen, m.Entry); err != nil {
+		if err := w.checkUnchanged(ctx, req, seen, m.Entry); err != nil {
 			return err
 		}
 		now := time.Now().UTC()
@@ -166,18 +179,18 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 }
 
 // checkUnchanged returns an error if the integration was written concurrently or is no longer valid. The caller must hold its lock.
-func (w *Writer) checkUnchanged(ctx context.Context, name string, seen, next store.IntegrationEntry) error {
-	stored, _, err := store.Optional(w.store.Integration(ctx, name))
+func (w *Writer) checkUnchanged(ctx context.Context, req Write, seen, next store.IntegrationEntry) error {
+	stored, _, err := store.Optional(w.store.Integration(ctx, req.Name))
 	if err != nil {
 		return err
 	}
 	if stored.ID != seen.ID || stored.Revision != seen.Revision {
 		return usererror.New(usererror.Conflict, "nothing was stored, because somebody else wrote this integration at the same time: read it, then write again")
 	}
-	if err := store.CheckIntegration(w.cache, name, seen, next); err != nil {
+	if err := store.CheckIntegration(w.cache, req.Name, seen, next); err != nil {
 		return err
 	}
-	return w.claimAll(next, name)
+	return w.claimAll(req, next)
 }
 
 // permitTry lets a scheduled check try a newly written, unchecked password once, even if logins are on hold. That login counts against the
@@ -199,10 +212,14 @@ func (w *Writer) permitTry(ctx context.Context, passwords store.PasswordsEntry, 
 	}
 }
 
-// claimAll reserves an integration's accounts during a write, so that no other integration can take them.
-func (w *Writer) claimAll(entry store.IntegrationEntry, name string) error {
+// claimAll reserves an integration's accounts during a write, so that no other integration can take them. A dry run reserves none.
+func (w *Writer) claimAll(req Write, entry store.IntegrationEntry) error {
+	claim := w.cache.Claim
+	if req.DryRun {
+		claim = w.cache.MayClaim
+	}
 	for _, user := range entry.Accounts() {
-		if owner, claimed := w.cache.Claim(user, name); !claimed {
+		if owner, claimed := claim(user, req.Name); !claimed {
 			return errAccountTaken(owner)
 		}
 	}
@@ -294,9 +311,9 @@ func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.Inte
 		return nil
 	}
 	if m.NewPassword {
-		decision, err := w.replaced(ctx, old.PasswordsEntry, old.ServerURL, m.Entry.PasswordsEntry, m.Entry.ServerURL)
+		decision, err := w.replaced(ctx, req, old.PasswordsEntry, old.ServerURL, m.Entry.PasswordsEntry, m.Entry.ServerURL)
 		if err != nil || decision.Denial != account.Allowed {
-			return cmp.Or(err, errReplaced(decision, "password", req.Name, old))
+			return cmp.Or(err, errReplaced(req, decision, "password", req.Name, old))
 		}
 	}
 	if m.NewStandby {
@@ -304,19 +321,22 @@ func (w *Writer) checkNotReplaced(ctx context.Context, req Write, old store.Inte
 		if old.Standby != nil {
 			before = *old.Standby
 		}
-		decision, err := w.replaced(ctx, before, old.ServerURL, *m.Entry.Standby, m.Entry.ServerURL)
+		decision, err := w.replaced(ctx, req, before, old.ServerURL, *m.Entry.Standby, m.Entry.ServerURL)
 		if err != nil || decision.Denial != account.Allowed {
-			return cmp.Or(err, errReplaced(decision, "standby_password", req.Name+" account=standby", old))
+			return cmp.Or(err, errReplaced(req, decision, "standby_password", req.Name+" account=standby", old))
 		}
 	}
 	return nil
 }
 
 // replaced returns DenyReplaced if the password in next is an old password that a rotation has replaced. It checks old.Previous as
-// well as the ledger, because older versions of the plugin did not record replaced passwords in the ledger.
-func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL string, next store.PasswordsEntry, nextURL string) (account.Decision, error) {
+// well as the ledger, because older versions of the plugin did not record replaced passwords in the ledger. With
+// req.IfRefused, any earlier password of the account counts as replaced.
+func (w *Writer) replaced(
+	ctx context.Context, req Write, old store.PasswordsEntry, oldURL string, next store.PasswordsEntry, nextURL string,
+) (account.Decision, error) {
 	user := account.IDOf(next.Username, nextURL)
-	fingerprint, err := w.store.Fingerprint(ctx, user, secret.New(next.Password))
+	fingerprint, err := w.fingerprint(ctx, req, user, next.Password)
 	if err != nil {
 		return account.Decision{}, err
 	}
@@ -328,6 +348,9 @@ func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL 
 	if !replaced && old.Own && old.LoggedIn && next.Password == old.Previous && account.IDOf(old.Username, oldURL) == user {
 		at, replaced = old.PasswordSetTime, true
 	}
+	if !replaced && req.IfRefused && (next.Password == old.Previous || ledger.WorkedEarlier(fingerprint)) {
+		replaced = true
+	}
 	if !replaced {
 		return account.Decision{}, nil
 	}
@@ -335,7 +358,11 @@ func (w *Writer) replaced(ctx context.Context, old store.PasswordsEntry, oldURL 
 }
 
 // errReplaced returns the error for writing a password that a rotation has replaced. The message says how to store the password anyway.
-func errReplaced(d account.Decision, field, name string, old store.IntegrationEntry) error {
+func errReplaced(req Write, d account.Decision, field, name string, old store.IntegrationEntry) error {
+	if req.IfRefused {
+		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent, because this is an earlier password of the account: "+
+			"correct it; if somebody set it again in Oracle, write it to reconcile/%s action=adopt password=@FILE", name)
+	}
 	if old.ID == "" {
 		return usererror.New(usererror.PasswordReplaced, "nothing was stored and no login was sent: %s: write the current one; if somebody set the old one again in Oracle, write it with cas=0 and without auto_rotate", account.Denied(d))
 	}

@@ -109,7 +109,7 @@ func (w *Writer) checkSecretNotReplaced(ctx context.Context, req Write, old stor
 	}
 	before := old.Passwords()
 	before.PasswordSetTime = old.Rotation.LastRotation
-	decision, err := w.replaced(ctx, before, old.URL, m.Entry.Passwords(), m.Entry.URL)
+	decision, err := w.replaced(ctx, req, before, old.URL, m.Entry.Passwords(), m.Entry.URL)
 	if err != nil || decision.Denial == account.Allowed {
 		return err
 	}

@@ -16,15 +16,19 @@ import (
 func (w *Writer) verifyTokens(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (verified *tokenVerification, err error) {
 	stored, _ := w.cache.Snapshot(req.Name)
 	// Removing a password cannot be undone, so verify the token again even if it worked before.
-	if m.TokenVerification || m.RemovesPassword && req.Verify && stored.OpenedModule() {
+	tested := m.TokenVerification || m.RemovesPassword && req.Verify && stored.OpenedModule()
+	if tested {
 		if verified, err = w.verifyToken(ctx, req, m); err != nil {
 			return nil, err
 		}
 	}
 	if req.Verify && m.Entry.Standby != nil && store.AddsSignedUser(old, m.Entry, m.Entry.Standby.Username) {
-		if _, err := w.verifyToken(ctx, req, &IntegrationChange{Entry: m.Entry.Swapped()}); err != nil {
+		if _, err := w.verifyToken(ctx, req, &IntegrationChange{Entry: m.Entry.Swapped(), Verification: m.StandbyVerification}); err != nil {
 			return nil, standbyError(err)
 		}
+	}
+	if req.DryRun && req.Verify && tested { // the test that was skipped could prove the tokens
+		return nil, nil
 	}
 	if m.RemovesPassword && !tokensProven(w.cache, req.Name, m, verified) {
 		return nil, usererror.New(usererror.PasswordNeeded, "nothing was stored, because the password is kept until a token of %s has opened a module: add a signer to the integration, and write check/%s", m.Entry.Username, req.Name)
@@ -37,6 +41,9 @@ func (w *Writer) verifyToken(ctx context.Context, req Write, m *IntegrationChang
 	if !req.Verify {
 		m.Warnings = append(m.Warnings, "stored without a token: access by tokens is unchecked until a check verifies it")
 		return nil, nil
+	}
+	if req.DryRun {
+		return nil, w.planToken(ctx, req, m)
 	}
 	ctx, cancel := w.jobs.LoginContext(ctx)
 	defer cancel()

@@ -15,6 +15,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
+// ErrRefusedBefore is returned for an imported password that Oracle has refused.
+var ErrRefusedBefore = usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
+	"correct it, or, if it is right and the cause is repaired, try it once more with import --retry-refused (in a request, retry_refused=true)")
+
 func (w *Writer) verifyCurrent(ctx context.Context, req Write, old store.IntegrationEntry, m *IntegrationChange) (*account.Verification, error) {
 	integration := w.cache.SnapshotWith(req.Name, w.withFormerDirectory(old, m.Entry)).Integration
 	subject := account.Subject{}
@@ -50,13 +54,12 @@ func (w *Writer) verifyAccount(
 	ctx context.Context, req Write, m *IntegrationChange, integration account.Integration, subject account.Subject, passwords store.PasswordsEntry,
 ) (*account.Verification, error) {
 	var policy account.Policy
-	fingerprint, err := w.store.Fingerprint(ctx, integration.Account(), secret.New(passwords.Password))
+	fingerprint, err := w.fingerprint(ctx, req, integration.Account(), passwords.Password)
 	if err != nil {
 		return nil, err
 	}
-	if req.Import && w.cache.LedgerOf(integration.Account()).RejectedSince(fingerprint, time.Time{}) {
-		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent, because Oracle refused this password before: "+
-			"correct it, or, if the account was unlocked since, write integrations/%s without cas", req.Name)
+	if req.Import && !req.Retry && w.cache.LedgerOf(integration.Account()).RejectedSince(fingerprint, time.Time{}) {
+		return nil, ErrRefusedBefore
 	}
 	verification, err := w.verifier.Verify(ctx, integration.Account(), account.ByPerson, func(context.Context) (Attempt, error) {
 		stored, _ := w.cache.EntryOf(req.Name)
@@ -65,11 +68,11 @@ func (w *Writer) verifyAccount(
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
 		return Attempt{
 			Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
-			Endpoint: endpoint, Fingerprint: fingerprint, NotIfRejected: true, NotIfReplaced: !req.HasCAS, Policy: policy,
+			Endpoint: endpoint, Fingerprint: fingerprint, NotIfRejected: !req.Retry, NotIfReplaced: !req.HasCAS, Policy: policy,
 			Login: func(ctx context.Context) oracle.Findings {
 				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},
-			Directory: integration.DirectoryID, Look: w.directories.Looker(integration),
+			Directory: integration.DirectoryID, Look: w.directories.Looker(integration), DryRun: req.DryRun,
 		}, store.CheckIntegration(w.cache, req.Name, stored, m.Entry)
 	})
 	if err != nil {
@@ -77,6 +80,10 @@ func (w *Writer) verifyAccount(
 	}
 	if verification.Decision.Denial != account.Allowed {
 		return nil, usererror.New(usererror.LoginHeld, "nothing was stored and no login was sent: %s", account.Denied(verification.Decision)) // the denial may also mean that a concurrent rotation replaced the password
+	}
+	if req.DryRun {
+		verification.Ledger, verification.Findings.Login = verification.Ledger.Accepted(), oracle.LoginAccepted
+		return &verification, nil
 	}
 	if err := refusal(verification, policy, m.Entry.ServerURL); err != nil {
 		return &verification, err

@@ -32,3 +32,10 @@ func quotesRotationError(message, rotationError string) bool {
 	_, words, _ := strings.Cut(rotationError, ": ")
 	return words != "" && strings.Contains(message, words)
 }
+
+// LacksField reports whether err is the refusal of an engine that is too old for a field. Every release refuses a write with an unknown
+// field before it acts, and lists the fields that it accepts.
+func LacksField(err error, field string) bool {
+	fault := FaultOf(err)
+	return fault.Kind == Refused && strings.HasPrefix(fault.Text, "unknown field;") && !strings.Contains(fault.Text, field)
+}

@@ -86,6 +86,15 @@ func Failure(err error) Result {
 	return Resultf(Failed, "%v", err).throttledIf(engine.FaultOf(err).Throttled)
 }
 
+// Combine returns the result of a task from the results of its steps. The first failure decides the outcome.
+func Combine(steps []Result) Result {
+	result := Result{Outcome: Unchanged}
+	for _, step := range steps {
+		result = result.and(step)
+	}
+	return result
+}
+
 // Report is the output of a bulk command.
 type Report struct {
 	Command string   `json:"command"`

@@ -82,9 +82,9 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	missing := wanted - rotationsSince(s, history, r.Cutoff)
 	switch {
 	case dryRun && missing == 1:
-		return Resultf(Planned, "would rotate once")
+		return planRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate once"))
 	case dryRun && missing > 1:
-		return Resultf(Planned, "would rotate twice, to replace both passwords of the pair")
+		return planRotation(ctx, r.Engine, s, Resultf(Planned, "would rotate twice, to replace both passwords of the pair"))
 	}
 	for range missing {
 		// The cas (check-and-set) field prevents an extra rotation if another run or the scheduler has rotated in the meantime.

@@ -35,7 +35,8 @@ func ParseAssignments(args []string) (names []string, fields engine.Fields, err 
 		}
 		switch {
 		case field == "password" || field == "standby_password":
-			return nil, nil, errors.New("set does not change passwords: use import, rotate or retire")
+			return nil, nil, fmt.Errorf("set does not change passwords: store one with vault patch MOUNT/integrations/NAME %s=@FILE, "+
+				"or use rotate or retire", field)
 		case field == "server_url" || field == "ca_cert":
 			return nil, nil, errors.New("set does not change the address or CA of a pod: use move")
 		case !slices.Contains(SettableFields(), field):
@@ -67,34 +68,28 @@ func Set(e *engine.Engine, fields engine.Fields) Action {
 		if len(changed) == 0 {
 			return Resultf(Unchanged, "has these values already")
 		}
+		patch, result := Send(e.Patch), Resultf(Done, "set %s", strings.Join(changed, ", "))
 		if dryRun {
-			return planSet(ctx, e, s, fields, changed)
+			patch, result = DryRun(patch), planSet(s, fields, changed)
 		}
 		var written struct {
 			NextRotation string `json:"next_rotation_time"`
 		}
-		warnings, err := e.Patch(ctx, s.Mount, "integrations/"+s.Name, fields, &written)
+		warnings, err := patch(ctx, s.Mount, "integrations/"+s.Name, fields, &written)
 		if err != nil {
 			return Failure(err)
 		}
-		if fields["auto_rotate"] == true && stored["password_set"] == true && written.NextRotation == "" {
+		if fields["auto_rotate"] == true && stored["password_set"] == true && written.NextRotation == "" && !slices.Contains(warnings, notChecked) {
 			warnings = append(warnings, "no rotation is scheduled yet: check that it has a directory, "+
 				"and a policy with rotate_before_expiry, rotation_period or rotation_schedule")
 		}
-		return Resultf(Done, "set %s", strings.Join(changed, ", ")).withWarnings(warnings...)
+		return result.withWarnings(warnings...)
 	}
 }
 
-// planSet is the dry run of Set. It checks that any named policy, directory or signer exists, and warns if a rotation could start.
-func planSet(ctx context.Context, e *engine.Engine, s estate.Status, fields engine.Fields, changed []string) Result {
-	paths := map[string]string{"policy": "policies/", "directory": "directories/", "signer": "signers/"}
-	for _, field := range changed {
-		if name, _ := fields[field].(string); name != "" && paths[field] != "" {
-			if err := e.Read(ctx, s.Mount, paths[field]+name, nil, &struct{}{}); err != nil {
-				return Failure(err)
-			}
-		}
-	}
+// planSet returns the result of a dry run that the engine accepts. It warns if a rotation could start, which the engine cannot rule out
+// without asking the directory for the password's age.
+func planSet(s estate.Status, fields engine.Fields, changed []string) Result {
 	result := Resultf(Planned, "would set %s", strings.Join(changed, ", "))
 	automatic := !s.RotationOff()
 	if value, given := fields["auto_rotate"]; given {

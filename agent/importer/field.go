@@ -1,7 +1,8 @@
 // Package importer reads integration users from CSV files and from Vault's KV engine, and decides which of them to create.
 //
 // Any cell may hold a password, because columns can be shifted or mislabelled. So messages give the position of a value and never
-// the value. An import only creates integrations, so repeating it cannot undo a rotation, a retirement or any other change.
+// the value. An import changes nothing stored except a password that Oracle refuses, so repeating it cannot undo a rotation,
+// a retirement or any other change.
 package importer
 
 import (

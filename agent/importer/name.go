@@ -125,12 +125,13 @@ func (o Options) setName(u *User, path string) {
 type nameList struct {
 	users   []User
 	claimed map[string]string // the position of the user, by name in lower case
-	others  map[string]bool   // the stored integrations whose user is not in the source
+	stored  map[string]string // the names of the stored integrations, by name in lower case
+	others  map[string]bool   // for each stored integration, whether its user is missing from the source
 	advice  func() string     // how to make the names unique
 }
 
 func newNameList(mount estate.Mount, users []User) *nameList {
-	l := &nameList{users: users, claimed: map[string]string{}, others: map[string]bool{}}
+	l := &nameList{users: users, claimed: map[string]string{}, stored: map[string]string{}, others: map[string]bool{}}
 	l.advice = sync.OnceValue(l.adviseTemplate)
 	inSource := map[account.ID]bool{}
 	for _, u := range users {
@@ -139,6 +140,7 @@ func newNameList(mount estate.Mount, users []User) *nameList {
 		}
 	}
 	for _, status := range mount.Statuses {
+		l.stored[strings.ToLower(status.Name)] = status.Name
 		l.others[status.Name] = !inSource[account.IDOf(status.Username, status.ServerURL)]
 	}
 	return l
@@ -147,13 +149,16 @@ func newNameList(mount estate.Mount, users []User) *nameList {
 // claim reserves the name of a user that would be created, or returns why the user cannot have it.
 func (l *nameList) claim(u User) error {
 	key := strings.ToLower(u.name())
+	_, exists := l.others[u.name()]
 	switch {
 	case u.disallowed:
 		return u.errorf(fieldURL, "is not among the mount's allowed_hosts: if it is a pod, ask an administrator to add it")
 	case u.nameErr != nil:
 		return u.nameErr
-	case l.others[u.oldName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
+	case exists, l.others[u.oldName.Reveal()]: // an older agent may have stored this row, whose user or pod has been replaced since
 		return l.taken(u)
+	case l.stored[key] != "":
+		return u.errorf(fieldName, "differs only in letter case from that of the integration %s: %s", l.stored[key], l.advice())
 	case l.claimed[key] != "":
 		return u.errorf(fieldName, "is a duplicate of %s: %s", l.claimed[key], l.advice())
 	}
@@ -175,7 +180,7 @@ func (l *nameList) adviseTemplate() string {
 				return false
 			}
 			name := strings.ToLower(u.parts.expand(template))
-			taken := seen[name] || l.others[name] || losesLetters(u.get(fieldUsername))
+			taken := seen[name] || l.others[l.stored[name]] || losesLetters(u.get(fieldUsername))
 			seen[name] = true
 			return taken
 		})

@@ -21,7 +21,8 @@ const importHelp = `Creates an integration for each row of a CSV file, or for ea
 or 2, with subfolders). FILE can be - for standard input. The limits are 8 MiB and 10,000 users.
 
 Each user is verified by a login, and a bad row does not stop the others. A user that is already
-stored stays as it is. Imported users do not rotate until you set auto_rotate=true.
+stored gets the new password only if Oracle refuses the stored one. Imported users do not rotate
+until you set auto_rotate=true.
 
 Columns and keys are matched to these fields in any letter case:
   required  server_url, username, password
@@ -43,6 +44,7 @@ func importCommand(s *settings) *cobra.Command {
 		options     importer.Options
 		kv          string
 		set, mapped []string
+		retry       bool
 	)
 	cmd := &cobra.Command{
 		Use:   "import FILE | --kv PATH",
@@ -87,7 +89,7 @@ func importCommand(s *settings) *cobra.Command {
 				if err != nil {
 					return fleet.Report{}, err
 				}
-				return importer.Import(ctx, c.engine, snapshot.Mounts[0], source, c.runTasks), nil
+				return importer.Import(ctx, c.engine, snapshot.Mounts[0], source, retry, c.runTasks), nil
 			})
 		},
 	}
@@ -97,6 +99,7 @@ func importCommand(s *settings) *cobra.Command {
 	flags.StringArrayVar(&mapped, "map", nil, "`FIELD=LABEL` reads a field from another column or key, and FIELD= ignores it; can be repeated")
 	flags.StringVar(&options.Name, "name", "", "`TEMPLATE` for the names of integrations, with {name}, {username} and {pod} (default {name})")
 	flags.StringVar(&options.DateOrder, "date-order", "", "`ORDER` of dates such as 03/11/2026: dmy, mdy or ymd (default: refuse ambiguous dates)")
+	flags.BoolVar(&retry, "retry-refused", false, "try passwords that Oracle refused before once more, within operator_login_budget")
 	s.dryRunFlag(cmd)
 	return cmd
 }

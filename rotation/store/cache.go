@@ -241,6 +241,14 @@ func (c *Cache) Claim(user account.ID, name string) (owner string, claimed bool)
 	return name, true
 }
 
+// MayClaim is like Claim, but reserves nothing.
+func (c *Cache) MayClaim(user account.ID, name string) (owner string, free bool) {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	owner, taken := c.owners[user]
+	return owner, !taken || owner == name
+}
+
 // Release frees the accounts that Claim reserved for a write, except for the accounts that the stored entry now uses.
 func (c *Cache) Release(name string, old, next IntegrationEntry) {
 	c.mu.Lock()

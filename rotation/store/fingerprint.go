@@ -30,6 +30,18 @@ func (f *fingerprinter) of(ctx context.Context, user account.ID, password string
 	return account.Fingerprint(key.GetHMAC(string(user) + "\x00" + password)), nil
 }
 
+// HasFingerprints reports whether the key for fingerprints exists. Until it does, no ledger has a fingerprint.
+func (s *Store) HasFingerprints(ctx context.Context) (bool, error) {
+	if key, _ := s.fingerprints.known(); key != nil {
+		return true, nil
+	}
+	entry, err := s.disk.storage.Get(ctx, fingerprintKey)
+	if err != nil {
+		return false, fmt.Errorf("read the key of fingerprints: %w", storageError{err})
+	}
+	return entry != nil, nil
+}
+
 // loadSalt returns the key, which it reads or creates on first use.
 func (f *fingerprinter) loadSalt(ctx context.Context) (*salt.Salt, error) {
 	if key, _ := f.known(); key != nil {

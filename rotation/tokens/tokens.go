@@ -59,7 +59,7 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 			return known.token, nil
 		}
 		if _, trusted := signer.Key(account.KeyCurrent); !trusted && !signer.Signer.Health.NeedsUser {
-			return oracle.UserToken{}, usererror.New(usererror.SignerUntrusted, "the identity domain does not trust signer %q yet: read signers/%s for the next step", entry.Signer, entry.Signer)
+			return oracle.UserToken{}, errUntrusted(entry.Signer)
 		}
 		token, err := m.tokens.await(ctx, cached, m.joinRequest(ctx, name, entry, cached, atLeast))
 		if err != nil {
@@ -70,6 +70,19 @@ func (m *Manager) UserToken(ctx context.Context, name string, entry store.Integr
 			return token, nil
 		}
 	}
+}
+
+func errUntrusted(signer string) error {
+	return usererror.New(usererror.SignerUntrusted, "the identity domain does not trust signer %q yet: read signers/%[1]s for the next step", signer)
+}
+
+// CheckConfigured returns an error if an integration's signer could not even ask for a token. It sends no request.
+func (m *Manager) CheckConfigured(ctx context.Context, name string, entry store.IntegrationEntry) error {
+	signer, err := m.permittedSigner(ctx, name, entry)
+	if err == nil && !signer.Signer.Configured() {
+		return errUntrusted(entry.Signer)
+	}
+	return err
 }
 
 // await waits for a token request to finish, and returns the cached token if it is valid. It gives up shortly before the deadline

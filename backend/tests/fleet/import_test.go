@@ -2,6 +2,7 @@ package fleet_test
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -58,5 +59,51 @@ func TestValuesAsSpreadsheetsHaveThem(t *testing.T) {
 	}
 	for _, bad := range []fields{{"password_set_time": "03/11/2026"}, {"owner": "a\x1b[2J"}, {"owner": strings.Repeat("ä", 201)}} {
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", bad)
+	}
+}
+
+func TestIfRefusedTriesNoPasswordThatIsKnownToBeOld(t *testing.T) {
+	t.Parallel()
+	const second, third, newest, wrong = "Second-Horse-2", "Third-Horse-3", "Newest-Horse-4", "Wrong-Horse-5"
+	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	offer := func(password string) fields { return fields{"password": password, "if_refused": true} }
+	m.Write()
+	for _, password := range []string{second, third} {
+		m.SetsPassword(mounttest.User, password)
+		m.Ok(patch, "integrations/gl", fields{"password": password})
+	}
+	m.SetsPassword(mounttest.User, newest)
+	m.RefusedAs(usererror.Conflict, patch, "integrations/gl", offer(newest))
+	mounttest.Shows(t, "checked", m.Ok(write, "check/gl", nil).Data, fields{"password_refused": true})
+	m.RefusedAs(usererror.LoginRefused, patch, "integrations/gl", offer(wrong))
+
+	m.Later(30 * account.Day)
+	m.Sim.Pod().ResetLogs()
+	for password, code := range map[string]usererror.Code{
+		mounttest.Password: usererror.PasswordReplaced, second: usererror.PasswordReplaced, third: usererror.LoginHeld, wrong: usererror.LoginHeld,
+	} {
+		m.RefusedAs(code, patch, "integrations/gl", offer(password))
+		m.RefusedAs(code, patch, "integrations/gl", mounttest.Laid(offer(password), fields{"dry_run": true}))
+	}
+	if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) > 0 {
+		t.Errorf("old passwords were sent: %v", logins)
+	}
+	m.Ok(patch, "integrations/gl", offer(newest))
+	mounttest.Shows(t, "served", m.Read("creds/gl"), fields{"password": newest})
+	mounttest.Shows(t, "repaired", m.Read("status/gl"), fields{"state": "ok", "password_refused": nil})
+}
+
+func TestRetryOfARefusedPasswordNeverLocks(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	row := m.Fields(fields{"cas": 0, "auto_rotate": false, "password": "Wrong-1234", "retry_refused": true})
+	for _, want := range []int{2, 4, 4, 4} {
+		for range 5 {
+			m.Refused(http.StatusBadRequest, write, "integrations/gl", row)
+		}
+		if n := len(m.Sim.Pod().Logins(mounttest.User)); n != want {
+			t.Fatalf("Oracle got %d logins, want %d", n, want)
+		}
+		m.Later(account.Day)
 	}
 }

@@ -1,0 +1,38 @@
+package fleet
+
+import (
+	"context"
+	"maps"
+
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+)
+
+// A Send is the Write or Patch method of an engine.Engine.
+type Send func(ctx context.Context, mount, path string, fields engine.Fields, out any) (warnings []string, err error)
+
+const notChecked = "this version of the engine has no dry run, so the values, the mount's rules and the lockout guard were not checked"
+
+// DryRun returns a Send that lets the engine check a request without carrying it out. The path and the capability stay the same, so
+// Vault's policies decide as for the real request. An older engine refuses the field dry_run. The result is then a warning, and out
+// stays unchanged.
+func DryRun(send Send) Send {
+	return func(ctx context.Context, mount, path string, fields engine.Fields, out any) ([]string, error) {
+		body := engine.Fields{"dry_run": true}
+		maps.Copy(body, fields)
+		warnings, err := send(ctx, mount, path, body, out)
+		if engine.LacksField(err, "dry_run") {
+			return []string{notChecked}, nil
+		}
+		return warnings, err
+	}
+}
+
+// planRotation returns planned, unless the engine would refuse the integration's next rotation without asking Oracle.
+func planRotation(ctx context.Context, e *engine.Engine, s estate.Status, planned Result) Result {
+	warnings, err := DryRun(e.Write)(ctx, s.Mount, "rotate/"+s.Name, engine.Fields{"cas": s.Version}, nil)
+	if err != nil {
+		return Failure(err)
+	}
+	return planned.withWarnings(warnings...)
+}

@@ -1,0 +1,135 @@
+package importer
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/fleet"
+)
+
+// A storedAccount is an account of an existing integration, as its status shows it.
+type storedAccount struct {
+	Username string         `json:"username"`
+	State    account.State  `json:"state"`
+	Reason   account.Reason `json:"reason"`
+	Message  string         `json:"message"`
+	Refused  bool           `json:"password_refused"`
+	Standby  *storedAccount `json:"standby"`
+
+	id    account.ID
+	field string // the engine's field for the account's password
+}
+
+// storedAccounts returns the standby of a pair, and then the current account. Writing the passwords in this order keeps the
+// credential_version for both writes.
+func storedAccounts(s estate.Status) []storedAccount {
+	current := storedAccount{Username: s.Username, State: s.State, Reason: s.Reason, Message: s.Message}
+	_ = json.Unmarshal(s.Raw, &current) // estate.ReadStatus has decoded the same text
+	current.id, current.field = account.IDOf(s.Username, s.ServerURL), fieldPassword
+	if current.Standby == nil {
+		return []storedAccount{current}
+	}
+	standby := *current.Standby
+	standby.id, standby.field = account.IDOf(standby.Username, s.ServerURL), fieldStandbyPassword
+	return []storedAccount{standby, current}
+}
+
+// unusable reports whether the status shows that the account cannot log in. An integration that is disabled in Vault is not meant.
+func (a storedAccount) unusable() bool {
+	states := []account.State{account.StateUnresolved, account.StateLocked, account.StateMustChange, account.StateExpired, account.StateRejected}
+	return a.Refused || slices.Contains(states, a.State) || a.Reason == account.ReasonInactive
+}
+
+// passwordField returns the field in which the source has the password of an account, or "". Rotations exchange the accounts of a
+// pair, so it may differ from the engine's field.
+func (u User) passwordField(id account.ID) string {
+	for userField, own := range u.accounts {
+		if field := strings.Replace(userField, fieldUsername, fieldPassword, 1); own == id && u.get(field) != "" {
+			return field
+		}
+	}
+	return ""
+}
+
+// update handles a user that is already stored. It replaces a password only if Oracle refuses the stored one.
+func (t *target) update(ctx context.Context, u User, s estate.Status, dryRun bool) fleet.Result {
+	stored := storedAccounts(s)
+	if s.Access == account.AccessToken {
+		if stored[0].unusable() {
+			return fleet.Resultf(fleet.Failed, "is already stored without a password, but cannot log in: %s", s.Message)
+		}
+		return fleet.Resultf(fleet.Unchanged, "is already stored without a password, and uses only tokens")
+	}
+	steps := []fleet.Result{fleet.Resultf(fleet.Unchanged, "is already stored")}
+	for _, a := range stored {
+		switch field := u.passwordField(a.id); {
+		case a.Refused && field != "":
+			steps = append(steps, t.replacePassword(ctx, u, s, a, dryRun))
+		case a.unusable():
+			steps = append(steps, fleet.Resultf(fleet.Failed, "%s cannot log in, and no password was compared or taken: %s If the password changed, run %s",
+				a.Username, a.Message, t.patchCommand(s, a.field+"=@FILE")))
+		case field != "":
+			steps = append(steps, fleet.Resultf(fleet.Unchanged, "the password of %s was not compared: if it changed, run %s",
+				a.Username, t.patchCommand(s, a.field+"=@FILE")))
+		}
+	}
+	for field, id := range u.accounts {
+		if !slices.ContainsFunc(stored, func(a storedAccount) bool { return a.id == id }) {
+			steps = append(steps, t.otherStandby(ctx, u, s, field))
+		}
+	}
+	return fleet.Combine(steps)
+}
+
+// replacePassword offers the source's password for an account whose stored password Oracle refuses. The engine decides whether to try it.
+func (t *target) replacePassword(ctx context.Context, u User, s estate.Status, a storedAccount, dryRun bool) fleet.Result {
+	field := u.passwordField(a.id)
+	body := engine.Fields{a.field: u.values[field], "if_refused": true, "cas": s.Version}
+	if set := u.get("password_set_time"); set != "" && field == fieldPassword && a.field == fieldPassword {
+		body["password_set_time"] = set
+	}
+	result := t.send(ctx, t.engine.Patch, u, s.Name, body, dryRun)
+	switch result.Outcome {
+	case fleet.Planned:
+		result.Message = fmt.Sprintf("Oracle refuses the stored password of %s, so this one %s", a.Username, result.Message)
+	case fleet.Done:
+		result.Message = fmt.Sprintf("Oracle refused the stored password of %s, so this one was %s", a.Username, result.Message)
+	default:
+		result.Message = fmt.Sprintf("Oracle refuses the stored password of %s: %s", a.Username, result.Message)
+	}
+	return result
+}
+
+// otherStandby returns the result for an account of the source that the integration lacks. An import never adds it, because it could
+// restore a pair that an operator has ended.
+func (t *target) otherStandby(ctx context.Context, u User, s estate.Status, field string) fleet.Result {
+	var entry struct {
+		Standby string   `json:"standby_username"`
+		Former  []string `json:"former_usernames"`
+	}
+	if err := t.engine.Read(ctx, t.mount, "integrations/"+s.Name, nil, &entry); err != nil {
+		return fleet.Failure(err)
+	}
+	fields := "standby_username=USER standby_password=@FILE"
+	if s.Directory == "" {
+		fields += " directory=NAME"
+	}
+	if entry.Standby != "" {
+		fields += " replace_user=true"
+	}
+	outcome, problem := fleet.Skipped, "is not an account of this integration"
+	if slices.ContainsFunc(entry.Former, func(name string) bool { return account.IDOf(name, "") == account.IDOf(u.get(field), "") }) {
+		outcome, problem = fleet.Unchanged, "was removed from this integration"
+	}
+	return fleet.Resultf(outcome, "%v", u.errorf(field, "%s, and was not taken: to make it the standby, run %s", problem, t.patchCommand(s, fields)))
+}
+
+func (t *target) patchCommand(s estate.Status, fields string) string {
+	return fmt.Sprintf("vault patch %s/integrations/%s %s", t.mount, s.Name, fields)
+}

@@ -1,0 +1,72 @@
+package backend
+
+import (
+	"crypto/rand"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+)
+
+// hidePasswords returns old with a random value in place of each password that the request sends. A dry run merges the request into the
+// result, so that its answer does not tell whether a guess is the stored password.
+func hidePasswords(old store.IntegrationEntry, f fields) store.IntegrationEntry {
+	old = old.Clone()
+	if f["password"] != nil && !old.NoPassword {
+		old.Password = rand.Text()
+	}
+	if f["standby_password"] != nil && old.Standby != nil {
+		old.Standby.Password = rand.Text()
+	}
+	return old
+}
+
+// passwordRefused reports whether Oracle refused the last login with an account's stored password.
+func passwordRefused(s *account.Snapshot) bool {
+	return s != nil && !s.Integration.NoPassword && s.Current().Login == account.LoginRefused
+}
+
+// checkRefused returns an error unless a write with if_refused sends one password, for an account whose stored password Oracle refuses.
+func checkRefused(s account.Snapshot, f fields) error {
+	current, standby := f["password"] != nil, f["standby_password"] != nil
+	switch {
+	case current == standby:
+		return usererror.BadRequest("if_refused needs either password or standby_password: send one of them")
+	case current && !passwordRefused(&s), standby && !passwordRefused(s.Standby):
+		return usererror.New(usererror.Conflict, "nothing was stored, because Oracle did not refuse the stored password at its last login: read the status")
+	case s.Integration.Rotation.Phase != account.PhaseIdle:
+		return errRotationOpen(s.Integration.Rotation.Phase)
+	}
+	return nil
+}
+
+// mergeRequest applies a write to old, with the rules of dry_run and if_refused.
+func (b *backend) mergeRequest(req request, old store.IntegrationEntry, found bool, now time.Time) (rotation.IntegrationChange, error) {
+	options, f := writeOf(req), req.fields
+	if options.DryRun && found && (f["password"] != nil || f["standby_password"] != nil) {
+		// The answer tells whether this is a refused or replaced password, and a dry run leaves no audit event.
+		b.Logger().Info("a dry run tests a password against the login ledger", "integration", req.name, "actor", req.actor)
+	}
+	if !options.IfRefused {
+		if options.DryRun {
+			old = hidePasswords(old, f)
+		}
+		return mergeIntegration(old, found, f, now)
+	}
+	snapshot, _ := b.cache.Snapshot(req.name)
+	if err := checkRefused(snapshot, f); err != nil {
+		return rotation.IntegrationChange{}, err
+	}
+	m, err := mergeIntegration(old, found, f, now)
+	if err != nil || m.NewPassword || m.NewStandby {
+		return m, err
+	}
+	if !options.Retry {
+		return rotation.IntegrationChange{}, rotation.ErrRefusedBefore
+	}
+	m.Verification = m.Verification || f["password"] != nil
+	m.StandbyVerification = m.StandbyVerification || f["standby_password"] != nil
+	return m, nil
+}
