@@ -122,6 +122,11 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 			t.releaseAdvice())
 	case t.Integration.NotServed != nil:
 		return skip(false, "was not reset, so its old password may still log in (directory: %v)", t.Integration.NotServed)
+	case t.Integration.DirectoryState == DirectoryHeld || t.Integration.DirectoryState == DirectoryRejected:
+		return t.result(ResetPlanned, false, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: read directories/%s",
+			t.Username, t.Integration.Directory))
+	case len(t.Ledger.Charges) > 0:
+		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
 	}
 	return t.result(ResetPlanned, true, "would invalidate the password of "+t.Username)
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -37,18 +38,24 @@ func (r Rotator) CheckSigners(selected []estate.Status) []Task {
 			}
 			var signer estate.Signer
 			warnings, err := r.Engine.Write(ctx, s.Mount, path+"/check", nil, &signer)
-			switch {
-			case err != nil:
+			if err != nil {
 				return Failure(err)
-			case signer.State != account.SignerOK:
-				return Resultf(Failed, "%s", signer.Message).withWarnings(warnings...)
-			case signer.LastSuccess == nil || !signer.LastSuccess.After(r.Cutoff):
-				return Resultf(Unfinished, "it is not known whether the identity domain trusts its key: run the command again").withWarnings(warnings...)
 			}
-			return Resultf(Unchanged, "the identity domain trusts its key").withWarnings(warnings...)
+			return signerResult(signer, r.Cutoff).withWarnings(warnings...)
 		}})
 	}
 	return tasks
+}
+
+// signerResult judges a signer after its check. A check that could send no request leaves the state ok, so the state is not enough.
+func signerResult(signer estate.Signer, cutoff time.Time) Result {
+	switch {
+	case signer.State != account.SignerOK:
+		return Resultf(Failed, "%s", signer.Message)
+	case signer.LastSuccess == nil || !signer.LastSuccess.After(cutoff):
+		return Resultf(Unfinished, "it is not known whether the identity domain trusts its key: run the command again")
+	}
+	return Resultf(Unchanged, "the identity domain trusts its key")
 }
 
 // Recover is the Action that restores an integration after a pod refresh, in which Oracle overwrites the pod with a copy of another. It

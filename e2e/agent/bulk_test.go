@@ -261,16 +261,16 @@ func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	f.runIdle("retire --all --invalidate --dry-run", 1, "gl=skipped pair=planned plain=failed")
 	f.run("retire --signer fin --invalidate --yes", 1, "gl=skipped pair=done")
 	f.wantAtPod(http.StatusOK, inUse)
-	f.run("retire --signer fin --invalidate --yes --force", 0, "gl=done pair=unchanged")
+	f.run("retire --signer fin --invalidate --yes --force", 0, "gl=done pair=done")
 	f.wantAtPod(http.StatusUnauthorized, inUse,
 		basicLogin{pair.Users[0], pair.Written["password"].(string)}, basicLogin{pair.Users[1], pair.Written["standby_password"].(string)})
 	f.Read("token/gl").Want(http.StatusOK)
-	if out := f.run("replace pair"+beforeNow(), 0, "pair=unchanged"); strings.Contains(out, "--invalidate") {
-		t.Errorf("replace advises to invalidate a password again:\n%s", out)
-	}
-	copied := basicLogin{pair.Users[0], "Production-Horse-1"}
-	e2etest.MustDo(t, f.pod.Pod().SetPassword(pair.Users[0], "Production-Horse-1"))
-	f.run("recover --signer fin"+beforeNow(), 0, "signers/fin=unchanged gl=done pair=done")
+	f.runIdle("retire pair --invalidate --yes", 0, "pair=unchanged")
+	copied := basicLogin{pair.Users[1], "Production-Horse-1"}
+	e2etest.MustDo(t, f.pod.Pod().SetPassword(copied.username, copied.password))
+	cutoff := beforeNow()
+	f.run("recover --signer fin"+cutoff, 0, "signers/fin=unchanged gl=done pair=done")
+	f.runIdle("replace pair"+cutoff, 0, "pair=unchanged")
 	f.wantAtPod(http.StatusUnauthorized, copied)
 }
 

@@ -90,11 +90,11 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	if entry.NoPassword {
 		targets = append(targets, account.ResetTarget{
 			FormerUser: account.FormerUser{Username: entry.Username, Invalidation: entry.Invalidation},
-			Current:    true, NeverHeld: !entry.retired(), Released: entry.Forgotten, InUse: c.shared(entry.Account()),
+			Current:    true, NeverHeld: !entry.retired(), Released: entry.Forgotten, InUse: c.usedByOther(entry.Account(), name),
 		})
 	}
 	for _, user := range entry.FormerUsers() {
-		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.UsesAccount(entry.accountOf(user))})
+		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
 	}
 	for i, target := range targets {
 		asUser := entry
@@ -102,6 +102,14 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 		targets[i].Integration, targets[i].Ledger = c.SnapshotWith(name, asUser).Integration, c.LedgerOf(entry.accountOf(target.FormerUser))
 	}
 	return targets
+}
+
+// usedByOther reports whether a directory, or an integration other than the named one, logs in with an account.
+func (c *Cache) usedByOther(user account.ID, name string) bool {
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	owner, owned := c.owners[user]
+	return owned && owner != name || c.directoriesByAccount[user] > 0
 }
 
 // PasswordInvalidated reports whether an integration's old passwords were invalidated, and no directory has shown a later change.

@@ -94,6 +94,7 @@ func TestIgnoredInvalidationIsUnverifiedAndLocksNobody(t *testing.T) {
 
 func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
+		wantResets(m, "retire/gl", fields{"invalidate": true, "dry_run": true}, both("would_invalidate true"))
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("invalidated true"))
 		wantInvalidated(m, true)
 		m.Passes(time.Minute)
@@ -157,6 +158,19 @@ func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
 		wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "invalidated true"})
 		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, false)
 		wantLogsIn(m, mounttest.User, m.Read("creds/gl")["password"].(string), true)
+	})
+}
+
+func TestUnprovedInvalidationOfAnEarlierReleaseIsRepeated(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Ok(write, "retire/gl", nil)
+		entry := m.Entry("integration/gl")
+		delete(entry, "former_users")
+		entry["retired_standby"], entry["password_invalidated"] = mounttest.StandbyUser, true
+		m.Puts("integration/gl", entry)
+		m.Restart()
+		wantResets(m, "retire/gl", fields{"invalidate": true}, both("invalidated true"))
+		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, false)
 	})
 }
 
