@@ -17,6 +17,7 @@ const (
 	AuditRotation   AuditKind = "rotation"
 	AuditKeyRenewal AuditKind = "key_renewal"
 	AuditRoles      AuditKind = "roles"
+	AuditGap        AuditKind = "gap"
 	// AuditInvalidation is a reset to a password that nobody knows. It has one event before the reset, and one with the result.
 	AuditInvalidation AuditKind = "invalidation"
 )
@@ -57,6 +58,9 @@ type AuditEvent struct {
 	RolesAdded        []string          `json:"roles_added,omitempty"`
 	RolesRemoved      []string          `json:"roles_removed,omitempty"`
 	Before            PasswordFacts     `json:"before,omitzero"`
+
+	Gap             Gap              `json:"gap,omitzero"`               // set for AuditGap
+	FormerPasswords []FormerPassword `json:"former_passwords,omitempty"` // never shown, because it would let an operator test guesses
 }
 
 // An Entity is Vault's identity of a caller. Unlike a token's display name, it is not chosen by the caller, and child tokens keep it.
@@ -75,6 +79,10 @@ type PasswordFacts struct {
 	DirectoryLimit bool      `json:"directory_limit,omitempty"`  // MaxAgeSeconds comes from the directory, not the policy
 	SetTime        time.Time `json:"password_set_time,omitzero"` // for a pair, when the older password was set; zero without a password
 	SetSource      string    `json:"password_set_source,omitempty"`
+
+	// Earlier releases did not record the following fields.
+	ServerURL string      `json:"server_url,omitempty"`
+	Users     []UserFacts `json:"users,omitempty"` // the current user, and then a pair's standby
 }
 
 // A RotationSchedule holds the fields of a policy that schedule rotations, in the units of the API.
@@ -101,7 +109,7 @@ func RotationResult(before, after Credential, side Side, failed bool) (result Au
 	switch ended := before.Progress.open() && to == PhaseIdle; {
 	case to == PhaseUnresolved && (failed || from != to):
 		return ResultUnresolved, username
-	case to == PhaseUnverified && (failed || from != to):
+	case to == PhaseUnverified && (failed || from != to || after.Progress.Served != before.Progress.Served):
 		return ResultUnverified, username
 	case failed || ended && after.LastError != NoFailure:
 		return ResultFailed, username

@@ -16,7 +16,7 @@ import (
 const maxAuditLimit = 1000
 
 func pathAudit(b *backend) *framework.Path {
-	const synopsis = "Read the audit record: rotations, key renewals, changes, deletions and changed roles."
+	const synopsis = "Read the audit record: rotations, key renewals, changes, deletions, changed roles and gaps."
 	return &framework.Path{
 		Pattern:      "audit$",
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
@@ -31,7 +31,7 @@ func pathAudit(b *backend) *framework.Path {
 				Callback: handle(b.auditRead), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "audit-record"},
 				Responses: answers("OK", map[string]*framework.FieldSchema{
-					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, roles_removed, and before, which has the earlier limits and password age."},
+					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages."},
 					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
 					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
@@ -76,6 +76,23 @@ func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response
 	return answer, nil
 }
 
+func userFactsAnswer(users []account.UserFacts) []any {
+	answer := make([]any, len(users))
+	for i, u := range users {
+		row := map[string]any{"username": u.Username, "password_max_age": u.MaxAgeSeconds}
+		addTimes(row, map[string]time.Time{"password_set_time": u.SetTime, "password_held_since": u.HeldSince, "withdrawn_set_time": u.Withdrawn})
+		addTexts(row, map[string]string{"password_set_source": u.SetSource})
+		flags := map[string]bool{"directory_limit": u.DirectoryLimit, "password_unverified": u.Unverified, "password_retired": u.Retired}
+		for name, set := range flags {
+			if set {
+				row[name] = true
+			}
+		}
+		answer[i] = row
+	}
+	return answer
+}
+
 func addEntity(row map[string]any, entity account.Entity) {
 	addTexts(row, map[string]string{"entity_id": entity.ID, "entity_name": entity.Name})
 }
@@ -87,6 +104,8 @@ func auditRow(e account.AuditEvent) map[string]any {
 	})
 	addLists(row, map[string][]string{"fields": e.Fields, "roles_added": e.RolesAdded, "roles_removed": e.RolesRemoved})
 	addEntity(row, e.Entity)
+	addTimes(row, map[string]time.Time{"gap_from": e.Gap.From, "gap_to": e.Gap.To})
+	addTexts(row, map[string]string{"reason": string(e.Gap.Reason)})
 	if len(e.Values) > 0 {
 		values := map[string]any{}
 		addTexts(values, e.Values)
@@ -101,7 +120,10 @@ func auditRow(e account.AuditEvent) map[string]any {
 			"rotation_period": e.Before.Period, "rotation_schedule": e.Before.Cron, "rotation_window": e.Before.Window,
 		}
 		addTimes(before, map[string]time.Time{"password_set_time": e.Before.SetTime})
-		addTexts(before, map[string]string{"password_set_source": e.Before.SetSource})
+		addTexts(before, map[string]string{"password_set_source": e.Before.SetSource, "server_url": e.Before.ServerURL})
+		if len(e.Before.Users) > 0 {
+			before["users"] = userFactsAnswer(e.Before.Users)
+		}
 		row["before"] = before
 	}
 	return row

@@ -70,6 +70,7 @@ func statusContent() map[string]*framework.FieldSchema {
 		"roles_change":          object("Last change of the user's roles in the past 35 days, as a fusion directory shows it: time, account, added and removed."),
 		"password_invalidated":  {Type: framework.TypeBool, Description: "True if a login has proved that the removed passwords were replaced in Oracle, and no later change is known."},
 		"former_usernames":      formerUsernamesField(),
+		"audit_users":           {Type: framework.TypeSlice, Description: "What the audit knows about the user, and then the standby: username, password_max_age, password_set_time, password_set_source and password_held_since. Where they apply: directory_limit, withdrawn_set_time, password_unverified and password_retired."},
 		"no_result":             {Type: framework.TypeBool, Description: "Only in the answer to a requested check: true if it left a password or the token unverified. A warning says why."},
 		"access":                text("How applications log in: password, token or both."),
 		"token":                 object("Access by tokens, if there is a signer: state, severity, reason, message, last_check_time, last_success_time and certificate_expiry_time."),
@@ -104,6 +105,7 @@ func (b *backend) status(snapshot account.Snapshot, entry store.IntegrationEntry
 	if entry.NoAutoRotate {
 		data["auto_rotate"] = false
 	}
+	data["audit_users"] = userFactsAnswer(store.UserFacts(entry, snapshot))
 	addLabels(data, entry)
 	addRotation(data, snapshot, now)
 	if snapshot.Standby != nil && entry.Standby != nil {

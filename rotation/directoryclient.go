@@ -101,6 +101,7 @@ func (c *DirectoryClient) query(ctx context.Context, i account.Integration, skip
 	if look, answered := c.lookUps.LookUpByToken(ctx, target, i.Username); answered {
 		at := clock.Now()
 		c.saveHealth(ctx, d, look)
+		c.store.NoteLookup(ctx, i, look.Status)
 		return timedLookUp{look, at}, nil
 	}
 	answered, noted := make(chan answer, 1), make(chan struct{})
@@ -122,6 +123,7 @@ func (c *DirectoryClient) query(ctx context.Context, i account.Integration, skip
 		if err == nil && decision.Denial != account.Allowed && decision.Denial != account.DenyInFlight {
 			err = errDirectoryHeld
 		}
+		c.store.NoteLookup(detached, i, look.Status)
 		answered <- answer{look, err}
 		if err == nil && look.Answer.Outcome != "" { // the outcome is empty if the guard denied the login
 			c.saveHealth(detached, d, look.LookUp)

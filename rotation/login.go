@@ -245,6 +245,7 @@ func (v *Verifier) ask(ctx context.Context, a Attempt, ping bool) (findings orac
 func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charge account.Charge, f oracle.Findings, pinged bool) (account.Ledger, error) {
 	saveCtx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
+	v.store.NoteLogin(ctx, user, a.Fingerprint, f.Login)
 	stored, err := v.store.LoadLedger(saveCtx, user)
 	if err != nil {
 		return account.Ledger{}, fmt.Errorf("read the login ledger to settle a charge: %w", err)

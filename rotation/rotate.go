@@ -330,7 +330,7 @@ func (r *Rotator) stillUnverified(ctx context.Context, cred account.Credential, 
 	now := clock.Now()
 	next := cred.Unverified(false, now).Waits(r.source.Jitter(), now)
 	step := store.Step{}
-	if cred.Progress.InPhase() != account.PhaseUnverified {
+	if cred.Progress.InPhase() != account.PhaseUnverified || next.Progress.Served != cred.Progress.Served {
 		step = r.step(cred, nil, false)
 	}
 	step.At = now

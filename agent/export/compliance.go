@@ -22,13 +22,16 @@ type Reason string
 
 // The reasons. If several apply, the first in this list is reported.
 const (
-	PasswordTooOld   Reason = "password_too_old"  // a password was older than password_max_age
-	RotationOverdue  Reason = "rotation_overdue"  // a scheduled rotation was late by more than rotationGrace
-	RecordIncomplete Reason = "record_incomplete" // the audit record does not cover the whole period
-	AgeAssumed       Reason = "age_assumed"       // a password's real age is unknown, because it was stored without password_set_time
-	WithinPolicy     Reason = "within_policy"     // every password was replaced in time
-	NoLimit          Reason = "no_limit"          // the policy limits neither age nor rotation
-	NoPassword       Reason = "no_password"       // the integration used only tokens
+	PasswordTooOld     Reason = "password_too_old"    // a password was older than password_max_age
+	RotationOverdue    Reason = "rotation_overdue"    // a scheduled rotation was late by more than rotationGrace
+	RecordIncomplete   Reason = "record_incomplete"   // the audit record does not cover the whole period
+	AgeAssumed         Reason = "age_assumed"         // a password's real age is unknown, because it was stored without password_set_time
+	AgeCorrected       Reason = "age_corrected"       // a password was too old by a date that an operator withdrew
+	PasswordUnverified Reason = "password_unverified" // Oracle never accepted a stored password, so it may have had an older one
+	NotInvalidated     Reason = "not_invalidated"     // a retired password passed password_max_age, and Oracle may still accept it
+	WithinPolicy       Reason = "within_policy"       // every password was replaced in time
+	NoLimit            Reason = "no_limit"            // the policy limits neither age nor rotation
+	NoPassword         Reason = "no_password"         // the integration used only tokens
 )
 
 // Verdict returns the verdict that follows from r.
@@ -45,7 +48,9 @@ func (r Reason) Verdict() Verdict {
 
 // graver returns the more serious of two reasons.
 func graver(a, b Reason) Reason {
-	for _, r := range []Reason{PasswordTooOld, RotationOverdue, RecordIncomplete, AgeAssumed, WithinPolicy, NoLimit} {
+	for _, r := range []Reason{
+		PasswordTooOld, RotationOverdue, RecordIncomplete, AgeAssumed, AgeCorrected, PasswordUnverified, NotInvalidated, WithinPolicy, NoLimit,
+	} {
 		if r == a || r == b {
 			return r
 		}
@@ -60,27 +65,6 @@ const rotationGrace = account.Day
 type Period struct{ From, To time.Time }
 
 func (p Period) contains(at time.Time) bool { return !at.Before(p.From) && at.Before(p.To) }
-
-func assumed(s *account.PasswordFacts) bool {
-	return s.SetSource == "assumed"
-}
-
-// judgeAge compares the password's age at the given end time with its maximum age.
-func judgeAge(s *account.PasswordFacts, end time.Time) Reason {
-	switch {
-	case s == nil:
-		return RecordIncomplete
-	case s.SetTime.IsZero():
-		return NoPassword
-	case s.MaxAgeSeconds == 0:
-		return NoLimit
-	case end.Sub(s.SetTime) > time.Duration(s.MaxAgeSeconds)*time.Second:
-		return PasswordTooOld // also correct if the age is an estimate: the password is at least that old
-	case assumed(s):
-		return AgeAssumed
-	}
-	return WithinPolicy
-}
 
 // overdue reports whether a rotation under schedule s is late by more than its grace period. The start argument is when the schedule took
 // effect, and the since argument is when applications first got the password.

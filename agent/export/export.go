@@ -52,6 +52,8 @@ type Event struct {
 	EntityID     string                 `json:"entity_id,omitempty"`
 	EntityName   string                 `json:"entity_name,omitempty"`
 	Values       map[string]string      `json:"values,omitempty"`
+	GapFrom      time.Time              `json:"gap_from,omitzero"`
+	GapTo        time.Time              `json:"gap_to,omitzero"`
 }
 
 func (e Event) changes(fields ...string) bool {
@@ -70,6 +72,9 @@ type Summary struct {
 	Compliant     int       `json:"compliant"`
 	NotCompliant  int       `json:"not_compliant"`
 	Unknown       int       `json:"unknown"`
+	Gaps          Gaps      `json:"gaps,omitempty"` // the gaps that overlap the period
+	Damaged       int       `json:"damaged_events"`
+	NotRecorded   []string  `json:"not_recorded"` // what the engine cannot see
 }
 
 // An Export is a request for the audit record and the inventory of some mounts.
@@ -120,7 +125,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 	}
 	s := Summary{
 		Mount: mount.Path, From: period.From, To: period.To, Generated: mount.Generated,
-		CompleteSince: page.CompleteSince, Complete: !period.From.Before(page.CompleteSince),
+		CompleteSince: page.CompleteSince, NotRecorded: notRecorded(),
 	}
 	day := func(at time.Time) int { return max(0, int(at.Sub(s.CompleteSince).Hours()/24)) + 1 }
 	inventory := newInventory(period, s.CompleteSince, schedules)
@@ -129,6 +134,8 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 			// Keep events that are newer than mount.Statuses out of the inventory, because the inventory combines the two sources.
 			if e.Time.Before(now) {
 				inventory.add(e)
+			} else {
+				inventory.addLater(e)
 			}
 			if e.Mount = mount.Path; period.contains(e.Time) {
 				s.Events++
@@ -140,9 +147,7 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 		if len(page.Events) > 0 {
 			x.Progress(day(page.Events[0].Time), day(now), "days of "+mount.Path)
 		}
-		if page.Damaged > 0 {
-			s.Complete, inventory.damaged = false, true
-		}
+		s.Damaged += page.Damaged
 		if page.Next == "" {
 			break
 		}
@@ -150,7 +155,9 @@ func (x Export) writeMount(ctx context.Context, mount estate.Mount, events *tabl
 			return Summary{}, nil, err
 		}
 	}
-	users, err := inventory.finish(mount)
+	inventory.damaged = s.Damaged > 0
+	users, err := inventory.finish(mount, now)
+	s.Gaps, s.Complete = inventory.gaps, !period.From.Before(s.CompleteSince) && s.Damaged == 0 && len(inventory.gaps) == 0
 	counts := map[Verdict]int{}
 	for _, u := range users {
 		counts[u.Compliance]++

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -105,6 +106,8 @@ func TestCompliance(t *testing.T) {
 	}
 	created, failed, bare, corrected := event("create", 150, 0), rotated(180, 150), rotated(180, 150), event("change", 160, 150, "password_set_time")
 	failed.Result, bare.Before, corrected.Before.SetSource = account.ResultFailed, nil, "assumed"
+	invalidated := event("change", 81, 0, "password_invalidated")
+	invalidated.Before.SetTime = time.Time{}
 	replaced := rotated(160, 150)
 	replaced.Before = corrected.Before
 	inTime, late := []Event{rotated(70, -10), rotated(150, 70)}, []Event{rotated(150, 0)}
@@ -131,9 +134,12 @@ func TestCompliance(t *testing.T) {
 		"corrected age":                     {events: []Event{created, corrected}, want: WithinPolicy},
 		"corrected age was too old":         {events: []Event{created, corrected, rotated(170, 60)}, to: 155, want: PasswordTooOld},
 		"replaced before its age was known": {events: []Event{created, replaced}, want: AgeAssumed},
-		"old standby":                       {events: inTime, status: `,"standby":{"password_set_time":"2026-03-12T00:00:00Z"}`, want: PasswordTooOld},
-		"standby of assumed age":            {events: inTime, status: `,"standby":{"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`, want: AgeAssumed},
+		"old standby":                       {events: inTime, status: `,"standby":{"username":"B","rules":{"password_max_age":7776000},"password_set_time":"2026-03-12T00:00:00Z"}`, want: PasswordTooOld},
+		"standby of assumed age":            {events: inTime, status: `,"standby":{"username":"B","rules":{"password_max_age":7776000},"password_set_time":"2026-07-01T00:00:00Z","password_set_source":"assumed"}`, want: AgeAssumed},
 		"stated age was wrong":              {events: []Event{created, event("change", 160, 150, "directory"), rotated(170, 60)}, to: 155, want: PasswordTooOld},
+		"new date for the same password":    {events: []Event{event("create", 50, 0), event("change", 130, 50, "password_set_time")}, from: 140, want: PasswordTooOld},
+		"retired and not invalidated":       {events: []Event{event("change", 80, 0, "password")}, status: `,"access":"token"`, want: NotInvalidated},
+		"retired and invalidated":           {events: []Event{event("change", 80, 0, "password"), invalidated}, from: 90, status: `,"access":"token"`, want: NoPassword},
 		"never expires":                     {events: []Event{created}, status: `,"rules":{"password_max_age":0}`, want: NoLimit},
 		"only tokens":                       {status: `,"access":"token"`, want: NoPassword},
 		"retired too late":                  {events: []Event{event("change", 100, 0, "password")}, status: `,"access":"token"`, want: PasswordTooOld},
@@ -157,7 +163,8 @@ func TestCompliance(t *testing.T) {
 			}
 			f := fakeEngine{events: c.events, schedule: c.schedule, damaged: c.damaged}
 			d, _ := write(t, exportOf(t, f, Period{day(c.from), day(cmp.Or(c.to, 365))}, 150, c.status))
-			if len(d.Inventory) != 1 || d.Inventory[0].Reason != c.want || d.Inventory[0].Compliance != c.want.Verdict() {
+			rows := 1 + strings.Count(c.status, "standby")
+			if len(d.Inventory) != rows || d.Inventory[0].Reason != c.want || d.Inventory[0].Compliance != c.want.Verdict() {
 				t.Errorf("got %+v, want %s", d.Inventory, c.want)
 			}
 			if d.Summary[0].Complete != (c.from >= 0 && c.damaged == 0) {
@@ -179,6 +186,26 @@ func TestInventoryHasTheUsersOfThePeriod(t *testing.T) {
 		}
 		if got := fmt.Sprint(len(d.Events), verdicts); got != want {
 			t.Errorf("%v: got %s, want %s", period, got, want)
+		}
+	}
+}
+
+func TestUnexplainedVersionIsAGap(t *testing.T) {
+	created, rotated := event("create", 150, 0), event("rotation", 170, 150)
+	created.Version = "1"
+	for _, c := range []struct {
+		event, status int
+		want          string
+	}{
+		{2, 2, ""},
+		{3, 3, "2026-05-31T00:00:00Z to 2026-06-20T00:00:00Z (events_missing)"},
+		{2, 3, "2026-06-20T00:00:00Z to 2026-07-20T00:00:01Z (events_missing)"},
+	} {
+		rotated.Version = json.Number(strconv.Itoa(c.event))
+		f := fakeEngine{events: []Event{created, rotated}}
+		d, _ := write(t, exportOf(t, f, Period{}, 170, fmt.Sprintf(`,"credential_version":%d`, c.status)))
+		if s, complete := d.Summary[0], c.want == ""; s.Gaps.String() != c.want || s.Complete != complete || (s.Compliant == 1) != complete {
+			t.Errorf("%+v: got %+v", c, s)
 		}
 	}
 }

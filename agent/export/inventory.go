@@ -12,7 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
-// User is a row of the inventory: an integration that existed during the period. Add fields at the end to keep the CSV column order.
+// User is a row of the inventory: an Oracle user that an integration had during the period.
+// Add fields at the end to keep the CSV column order.
 type User struct {
 	Mount           string    `json:"mount"`
 	Name            string    `json:"name"`
@@ -34,7 +35,7 @@ type User struct {
 	Created         time.Time `json:"created_time,omitzero"`
 	Deleted         time.Time `json:"deleted_time,omitzero"`
 
-	// The remaining fields describe the integration at the time of the export.
+	// The next fields describe the time of the export. They are empty if the integration no longer has the user.
 	State        account.State  `json:"state,omitempty"`
 	Access       account.Access `json:"access,omitempty"`
 	AutoRotate   bool           `json:"auto_rotate"`
@@ -45,9 +46,11 @@ type User struct {
 	Signer       string         `json:"signer,omitempty"`
 	Roles        []string       `json:"roles,omitempty"`
 	Invalidated  bool           `json:"password_invalidated"`
+
+	Removed time.Time `json:"removed_time,omitzero"` // when the integration stopped using the user, unless it was deleted with it
 }
 
-// An inventory computes the compliance of one mount's integrations from audit events. It does no I/O and retains only policy events.
+// An inventory computes the compliance of one mount's users from audit events. It does no I/O and retains only policy events and gaps.
 type inventory struct {
 	period        Period
 	completeSince time.Time
@@ -56,22 +59,8 @@ type inventory struct {
 	policyChanges map[string][]Event   // by policy, oldest first
 	latest        map[string]*timeline // the newest timeline for each name; a name can be reused after a deletion
 	timelines     []*timeline
+	gaps          Gaps // those that overlap the period; the missing events may have concerned any integration
 	damaged       bool // an event could not be read, and may have concerned any integration
-}
-
-// A timeline accumulates the inventory row of one integration, from its creation to its deletion.
-type timeline struct {
-	User
-	judged  time.Time // compliance has been evaluated up to this time
-	current time.Time // when applications first got the current password; zero if no audit event shows that
-
-	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
-	scheduleStart time.Time
-
-	// The next two fields allow a password's age to be checked in hindsight. An operator or a directory may supply or correct the age
-	// long after the password was stored.
-	set      time.Time // when the password was really set, or zero if that is not known yet
-	earliest time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
 }
 
 func newInventory(period Period, completeSince time.Time, schedules map[string]account.RotationSchedule) *inventory {
@@ -83,7 +72,7 @@ func newInventory(period Period, completeSince time.Time, schedules map[string]a
 
 func (v *inventory) timeline(name string) *timeline {
 	if v.latest[name] == nil {
-		v.latest[name] = &timeline{User: User{Name: name}}
+		v.latest[name] = &timeline{name: name}
 		v.timelines = append(v.timelines, v.latest[name])
 	}
 	return v.latest[name]
@@ -91,12 +80,12 @@ func (v *inventory) timeline(name string) *timeline {
 
 // add processes the next audit event. Pass events outside the period too, because they describe passwords used in the period.
 func (v *inventory) add(e Event) {
-	switch e.EntryType {
-	case "policy":
-		if e.Before != nil {
-			v.policyChanges[e.Name] = append(v.policyChanges[e.Name], e)
-		}
-	case "integration":
+	switch {
+	case e.Kind == account.AuditGap:
+		v.addGap(account.Gap{From: e.GapFrom, To: e.GapTo, Reason: account.GapReason(e.Reason)})
+	case e.EntryType == "policy" && e.Before != nil:
+		v.policyChanges[e.Name] = append(v.policyChanges[e.Name], e)
+	case e.EntryType == "integration":
 		if e.Kind == account.AuditCreate {
 			delete(v.latest, e.Name)
 		}
@@ -104,138 +93,211 @@ func (v *inventory) add(e Event) {
 	}
 }
 
+// addLater processes an event that is newer than the statuses were meant to be. A status may already show its credential_version.
+func (v *inventory) addLater(e Event) {
+	if t := v.latest[e.Name]; e.Kind == account.AuditGap {
+		v.add(e)
+	} else if t != nil && e.EntryType == "integration" {
+		t.version = 0
+	}
+}
+
+func (v *inventory) addGap(gap account.Gap) {
+	if gap.From.Before(v.period.To) && !gap.To.Before(v.period.From) {
+		v.gaps = v.gaps.with(gap)
+	}
+}
+
+// checkVersion records a gap if credential_version has grown by more than step since the last event.
+func (v *inventory) checkVersion(t *timeline, version, step int64, at time.Time) {
+	if t.version > 0 && version > t.version+step {
+		v.addGap(account.Gap{From: t.versionTime, To: at, Reason: account.GapEventsMissing})
+	}
+	if version > 0 {
+		t.version, t.versionTime = version, at
+	}
+}
+
 func (v *inventory) addTo(t *timeline, e Event) {
-	t.Username, t.ServerURL = cmp.Or(e.Account, t.Username), cmp.Or(e.ServerURL, t.ServerURL)
 	switch e.Kind {
 	case account.AuditCreate:
-		t.Created, t.judged, t.current = e.Time, e.Time, e.Time
-	case account.AuditChange, account.AuditRotation:
-		v.advance(t, e.Before, e.Time)
-	case account.AuditDelete:
-		v.advance(t, e.Before, e.Time)
-		t.Deleted = e.Time
-	case account.AuditRoles, account.AuditKeyRenewal:
+		t.created, t.judged, t.current, t.held, t.username, t.serverURL = e.Time, e.Time, e.Time, e.Time, e.Account, e.ServerURL
+		t.version, _ = e.Version.Int64()
+		t.versionTime = e.Time
+	case account.AuditChange, account.AuditRotation, account.AuditDelete:
+		v.addChange(t, e)
+	default: // other kinds change no stored password
+		switch known := t.rowOf(e.Account) != nil; {
+		case e.Before != nil && len(e.Before.Users) > 0 && (!known || e.Kind == account.AuditInvalidation):
+			v.advance(t, e.Before, "", e.Time)
+		case e.Kind == account.AuditRoles && !known:
+			t.username = cmp.Or(t.username, e.Account)
+			t.setUsers(t.usersOf(nil, e.Account))
+		}
 	}
-	if e.Result == account.ResultRotated || e.changes("password") {
-		t.current = e.Time
-	}
-	if e.Result == account.ResultRotated || e.changes("password", "standby_password", "username") {
-		t.endPassword()
-	}
+	r := t.rowOf(e.Account)
 	switch {
+	case r == nil:
+	case e.Kind == account.AuditInvalidation:
+		r.setInvalidated(e.Result == account.ResultVerified)
+	case e.changes("password_invalidated"):
+		r.setInvalidated(e.Values["password_invalidated"] != "false" && !e.changes("password", "username"))
 	case !v.period.contains(e.Time):
-	case e.Result == account.ResultRotated:
-		t.Rotations++
-	case e.Result == account.ResultFailed:
-		t.FailedRotations++
+	case e.Kind == account.AuditRotation && e.Result == account.ResultRotated:
+		r.Rotations++
+	case e.Kind == account.AuditRotation && e.Result == account.ResultFailed:
+		r.FailedRotations++
 	case e.Kind == account.AuditRoles:
-		t.RoleChanges++
+		r.RoleChanges++
 	}
 }
 
-// learnAge records s.SetTime as the time when the password was really set, unless s.SetTime is an estimate. If the real time is known,
-// learnAge checks it against the age limits that applied earlier. It returns a copy of s, with the real time if known.
-func (t *timeline) learnAge(s account.PasswordFacts) *account.PasswordFacts {
-	if s.SetTime.IsZero() {
-		return &s
+func (v *inventory) addChange(t *timeline, e Event) {
+	version, _ := e.Version.Int64() // zero if the event has none
+	step, rotated := int64(0), ""
+	if e.Kind == account.AuditRotation {
+		step, rotated = 1, e.Account
+	} else if e.changes("password", "username") {
+		step = 1
 	}
-	if !assumed(&s) {
-		t.set = s.SetTime
+	v.checkVersion(t, version, step, e.Time)
+	if t.username == "" && !e.changes("username") {
+		t.username = e.Account
 	}
-	if !t.set.IsZero() {
-		if t.set.Before(t.earliest) {
-			t.Reason = PasswordTooOld
-		}
-		s.SetTime, s.SetSource = t.set, ""
+	if t.serverURL == "" && !e.changes("server_url") {
+		t.serverURL = e.ServerURL
 	}
-	return &s
+	v.advance(t, e.Before, rotated, e.Time)
+	t.apply(e)
+	if e.changes("username", "standby_username") && (e.Before == nil || len(e.Before.Users) == 0) {
+		t.setUsers([]account.UserFacts{{Username: t.username}}) // an event of an earlier release names only the current user
+	}
+	if e.Kind == account.AuditDelete {
+		t.deleted = e.Time
+	}
 }
 
-// endPassword stops tracking the current password. If an age limit applied but the real age is unknown, it records AgeAssumed.
-func (t *timeline) endPassword() {
-	if t.set.IsZero() && !t.earliest.IsZero() {
-		t.Reason = graver(t.Reason, AgeAssumed)
-	}
-	t.set, t.earliest = time.Time{}, time.Time{}
-}
-
-// advance evaluates compliance for the interval [t.judged, until], where s describes the password at the end of the interval. It
+// advance evaluates compliance for the interval [t.judged, until], where facts describe the end of the interval and may be nil. It
 // splits the interval at each policy change, so that each part is checked against the limits in effect at the time.
-func (v *inventory) advance(t *timeline, s *account.PasswordFacts, until time.Time) {
-	if s != nil {
-		s = t.learnAge(*s)
-		t.Policy = s.Policy
-		for _, change := range v.policyChanges[s.Policy] {
-			if change.Time.After(t.judged) {
-				earlier := *s
-				if earlier.RotationSchedule = change.Before.RotationSchedule; !s.DirectoryLimit {
-					earlier.MaxAgeSeconds = change.Before.MaxAgeSeconds
-				}
-				v.judge(t, &earlier, change.Time)
-			}
+func (v *inventory) advance(t *timeline, facts *account.PasswordFacts, rotated string, until time.Time) {
+	users := t.usersOf(facts, rotated)
+	t.setUsers(users)
+	if facts == nil {
+		v.judge(t, nil, until)
+		return
+	}
+	t.serverURL = cmp.Or(facts.ServerURL, t.serverURL)
+	for i, r := range t.active {
+		r.learn(users[i], t.held)
+		r.Policy = facts.Policy
+	}
+	for _, change := range v.policyChanges[facts.Policy] {
+		if change.Time.After(t.judged) {
+			v.judge(t, change.Before, change.Time)
 		}
 	}
-	v.judge(t, s, until)
+	v.judge(t, &account.PasswordFacts{RotationSchedule: facts.RotationSchedule, MaxAgeSeconds: ownLimit}, until)
 }
 
-// judge evaluates compliance for the interval [t.judged, until]. The facts in s must hold for the whole interval.
-func (v *inventory) judge(t *timeline, s *account.PasswordFacts, until time.Time) {
+// ownLimit stands for the age limit in the facts about each user.
+const ownLimit = -1
+
+// judge evaluates compliance for the interval [t.judged, until], in which the policy had these limits. They are nil if unknown.
+func (v *inventory) judge(t *timeline, limits *account.PasswordFacts, until time.Time) {
 	start, end := clock.Later(t.judged, clock.Later(v.period.From, v.completeSince)), clock.Earlier(until, v.period.To)
-	if s != nil && s.RotationSchedule != t.schedule {
-		t.schedule, t.scheduleStart = s.RotationSchedule, t.judged
+	if limits != nil && limits.RotationSchedule != t.schedule {
+		t.schedule, t.scheduleStart = limits.RotationSchedule, t.judged
 	}
+	inPeriod := t.judged.Before(v.period.To)
 	t.judged = until
-	if end.Before(start) || !start.Before(v.period.To) {
-		return
+	for _, r := range t.active {
+		if inPeriod || r.ServerURL == "" {
+			r.ServerURL = t.serverURL
+		}
+		if end.Before(start) || !start.Before(v.period.To) {
+			continue
+		}
+		if limits == nil {
+			r.Reason = graver(r.Reason, RecordIncomplete)
+			continue
+		}
+		maxAge := limits.MaxAgeSeconds
+		if maxAge == ownLimit || r.password.DirectoryLimit {
+			maxAge = r.password.MaxAgeSeconds
+		}
+		r.cover(end, maxAge)
+		r.Reason = graver(r.Reason, v.judgeSchedule(t, end))
 	}
-	reason := judgeAge(s, end)
-	// Count the password as compliant for now. Later, learnAge may find it too old, or endPassword may find its age still unknown.
-	if reason == AgeAssumed || reason == WithinPolicy {
-		reason, t.earliest = WithinPolicy, clock.Later(t.earliest, end.Add(-time.Duration(s.MaxAgeSeconds)*time.Second))
-	}
-	t.Reason = graver(t.Reason, reason)
-	if s == nil || s.SetTime.IsZero() {
-		return
-	}
-	t.OldestDays = max(t.OldestDays, int(end.Sub(s.SetTime)/account.Day))
-	switch since := clock.Later(s.SetTime, t.current); {
+}
+
+// judgeSchedule compares the time for which applications have had the current password with the rotation schedule.
+func (v *inventory) judgeSchedule(t *timeline, end time.Time) Reason {
+	p := t.active[0].password
+	since := cmp.Or(p.HeldSince, clock.Later(p.SetTime, t.current)) // earlier releases did not record HeldSince
+	switch {
+	case p.SetTime.IsZero() || p.Retired || t.schedule == account.RotationSchedule{}:
+		return NoPassword // the mildest reason
 	case overdue(t.schedule, t.scheduleStart, clock.Later(since, v.completeSince), end):
-		t.Reason = graver(t.Reason, RotationOverdue)
+		return RotationOverdue
 	case overdue(t.schedule, t.scheduleStart, since, end): // looks overdue, but the audit record starts too late to prove it
-		t.Reason = graver(t.Reason, RecordIncomplete)
-	case t.schedule != account.RotationSchedule{}:
-		t.Reason = graver(t.Reason, WithinPolicy)
+		return RecordIncomplete
 	}
+	return WithinPolicy
 }
 
 // finish returns the inventory's rows, ordered by name. Call it after the last event has been added.
-func (v *inventory) finish(mount estate.Mount) ([]User, error) {
+func (v *inventory) finish(mount estate.Mount, now time.Time) ([]User, error) {
 	for _, status := range mount.Statuses {
-		t := v.timeline(status.Name)
-		state, err := t.describe(status)
-		if err != nil {
+		if err := v.addStatus(v.timeline(status.Name), status, now); err != nil {
 			return nil, err
 		}
-		state.RotationSchedule = v.schedules[state.Policy]
-		v.advance(t, state, v.period.To)
-		t.Deleted = time.Time{} // the integration still exists, so any delete event came from an interrupted deletion
 	}
 	var users []User
 	for _, t := range v.timelines {
-		t.Mount, t.CompleteSince = mount.Path, v.completeSince
-		t.JudgedFrom, t.JudgedTo = clock.Later(t.Created, v.period.From), clock.Earlier(cmp.Or(t.Deleted, v.period.To), v.period.To)
-		if !v.period.contains(t.JudgedFrom) || t.JudgedTo.Before(v.period.From) {
-			continue
+		if len(t.rows) == 0 { // the integration was created, and then vanished without an event
+			t.setUsers(t.usersOf(nil, ""))
 		}
-		if t.JudgedFrom.Before(v.completeSince) || v.damaged || t.State == "" && t.Deleted.IsZero() {
-			t.Reason = graver(t.Reason, RecordIncomplete)
+		first := len(users)
+		for _, r := range t.rows {
+			if r.Mount = mount.Path; v.complete(t, r) {
+				users = append(users, r.User)
+			}
 		}
-		t.endPassword()
-		t.Compliance = t.Reason.Verdict()
-		users = append(users, t.User)
+		includeStandby(users[first:])
 	}
 	slices.SortStableFunc(users, func(a, b User) int { return cmp.Compare(a.Name, b.Name) })
 	return users, nil
+}
+
+// includeStandby extends the verdict of the row that names a standby to both users. If the standby came after the period, it removes
+// the name instead. The rows must be those of one integration.
+func includeStandby(rows []User) {
+	i := slices.IndexFunc(rows, func(u User) bool { return u.StandbyUsername != "" })
+	if i < 0 {
+		return
+	}
+	pair := &rows[i]
+	j := slices.IndexFunc(rows, func(u User) bool { return u.Username == pair.StandbyUsername && u.Removed.IsZero() })
+	if j < 0 {
+		pair.StandbyUsername = ""
+		return
+	}
+	pair.Reason, pair.OldestDays = graver(pair.Reason, rows[j].Reason), max(pair.OldestDays, rows[j].OldestDays)
+	pair.Compliance = pair.Reason.Verdict()
+}
+
+// complete gives a row its verdict, and reports whether the integration had the user during the period.
+func (v *inventory) complete(t *timeline, r *row) bool {
+	r.Created, r.Deleted, r.CompleteSince = t.created, t.deleted, v.completeSince
+	r.JudgedFrom, r.JudgedTo = clock.Later(r.joined, v.period.From), clock.Earlier(cmp.Or(r.Removed, t.deleted, v.period.To), v.period.To)
+	vanished := !t.exists && t.deleted.IsZero()
+	if r.JudgedFrom.Before(v.completeSince) || v.damaged || vanished || v.gaps.overlap(r.JudgedFrom, r.JudgedTo) {
+		r.Reason = graver(r.Reason, RecordIncomplete)
+	}
+	r.endPassword()
+	r.Reason = cmp.Or(r.Reason, RecordIncomplete)
+	r.Compliance = r.Reason.Verdict()
+	return v.period.contains(r.JudgedFrom) && !r.JudgedTo.Before(v.period.From)
 }
 
 // accountStatus holds the fields of a status that estate.Status lacks.
@@ -250,37 +312,59 @@ type accountStatus struct {
 	Directory struct {
 		Roles []string `json:"roles"`
 	} `json:"directory_view"`
-	Invalidated bool           `json:"password_invalidated"`
-	Standby     *accountStatus `json:"standby"`
+	Invalidated bool                `json:"password_invalidated"`
+	Version     int64               `json:"credential_version"`
+	Users       []account.UserFacts `json:"audit_users"` // absent in earlier releases
+	Standby     *accountStatus      `json:"standby"`
 }
 
-// describe copies the integration's current status into u, and returns the password's set time, policy and age limit.
-func (u *User) describe(status estate.Status) (*account.PasswordFacts, error) {
-	var a accountStatus
-	if err := json.Unmarshal(status.Raw, &a); err != nil {
-		return nil, fmt.Errorf("read the status of %s: %w", status.Name, err)
+// addStatus judges the time since an integration's last event, and copies its status into the rows of its present users.
+func (v *inventory) addStatus(t *timeline, status estate.Status, now time.Time) error {
+	var current accountStatus
+	if err := json.Unmarshal(status.Raw, &current); err != nil {
+		return fmt.Errorf("read the status of %s: %w", status.Name, err)
 	}
-	u.Username, u.ServerURL, u.Owner, u.Description = status.Username, status.ServerURL, status.Owner, status.Description
-	u.State, u.Access, u.AutoRotate = status.State, status.Access, !status.RotationOff()
-	u.Directory, u.Roles, u.Invalidated = status.Directory, a.Directory.Roles, a.Invalidated
+	current.Username = status.Username
+	accounts := []accountStatus{current}
+	if current.Standby != nil {
+		accounts = append(accounts, *current.Standby)
+	}
+	facts := &account.PasswordFacts{
+		Policy: status.Policy, RotationSchedule: v.schedules[status.Policy], ServerURL: status.ServerURL, Users: current.Users,
+	}
+	for _, a := range accounts[min(len(current.Users), len(accounts)):] {
+		user := account.UserFacts{Username: a.Username, MaxAgeSeconds: a.Rules.MaxAge, DirectoryLimit: a.Rules.Source == "directory"}
+		if status.Access != account.AccessToken {
+			user.SetTime, user.SetSource = a.Set, a.Source
+		}
+		facts.Users = append(facts.Users, user)
+	}
+	v.checkVersion(t, current.Version, 0, now)
+	v.advance(t, facts, "", now)
+	t.exists, t.deleted = true, time.Time{} // any delete event came from an interrupted deletion
+	for _, r := range t.rows {
+		r.Owner, r.Description = status.Owner, status.Description
+	}
+	for i, a := range accounts {
+		t.active[i].describe(status, a)
+	}
+	if t.active[0].Invalidated = current.Invalidated; current.Standby != nil {
+		t.active[0].StandbyUsername = current.Standby.Username
+	}
+	return nil
+}
+
+// describe copies the present status of an integration, and of one of its accounts, into u.
+func (u *User) describe(status estate.Status, a accountStatus) {
+	u.Username, u.State, u.Access, u.AutoRotate = a.Username, status.State, status.Access, !status.RotationOff()
+	u.Directory, u.Roles = status.Directory, a.Directory.Roles
 	if status.LastRotation != nil {
 		u.LastRotation = *status.LastRotation
 	}
 	if status.Token != nil {
 		u.Signer = status.Token.Signer
 	}
-	state := &account.PasswordFacts{Policy: status.Policy, MaxAgeSeconds: a.Rules.MaxAge, DirectoryLimit: a.Rules.Source == "directory"}
-	if status.Access == account.AccessToken {
-		return state, nil
+	if status.Access != account.AccessToken {
+		u.PasswordSet, u.MaxAgeDays = a.Set, a.Rules.MaxAge/int64(account.Day/time.Second)
 	}
-	u.PasswordSet, u.MaxAgeDays = a.Set, a.Rules.MaxAge/int64(account.Day/time.Second)
-	state.SetTime, state.SetSource = a.Set, a.Source
-	// Judge a pair by its older password. The pair's age counts as an estimate if the age of either password is an estimate.
-	if a.Standby != nil {
-		u.StandbyUsername, state.SetTime = a.Standby.Username, clock.Earlier(a.Set, a.Standby.Set)
-		if !assumed(state) {
-			state.SetSource = a.Standby.Source
-		}
-	}
-	return state, nil
 }

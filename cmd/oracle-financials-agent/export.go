@@ -21,8 +21,8 @@ func exportCommand(s *settings) *cobra.Command {
 		Short: "Export the audit record and an inventory for a period, as CSV and JSON",
 		Long: `Writes four files to FOLDER, and replaces those of an earlier export:
   events.csv     rotations, key renewals, changes, changed roles and deletions in the period
-  inventory.csv  each integration of the period, and whether it complied with its policy
-  summary.csv    the period, the totals, and the time since which the record is complete
+  inventory.csv  each Oracle user of the period, and whether it complied with its policy
+  summary.csv    the period, the totals, the gaps in the record, and what the engine cannot see
   export.json    all three
 
 The export covers every configured mount, and contains no secret. It needs the Vault policy
@@ -69,8 +69,11 @@ func exportReport(outcome fleet.Outcome, summaries []export.Summary, notes ...st
 		result := fleet.Resultf(outcome, "events: %d; users: %d compliant, %d not compliant, %d unknown; the record is complete since %s",
 			s.Events, s.Compliant, s.NotCompliant, s.Unknown, s.CompleteSince.Format(time.RFC3339))
 		result.Mount, result.Name = s.Mount, "audit"
-		if !s.Complete {
+		if s.From.Before(s.CompleteSince) || s.Damaged > 0 {
 			result.Warnings = []string{"the record begins later than the period or has damaged events, so events and deleted users may be missing"}
+		}
+		if len(s.Gaps) > 0 {
+			result.Warnings = append(result.Warnings, "the record may lack events, as after a restore, from "+s.Gaps.String())
 		}
 		report.Results = append(report.Results, result)
 	}

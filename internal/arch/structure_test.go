@@ -92,7 +92,7 @@ func TestEngineBoundaries(t *testing.T) {
 		distinct             bool
 	}{
 		{"uses of storage outside the store", `^(backend|plugin|rotation(/tokens|/jobs|/sweep)?)/\w+\.go`, `[sS]torage(View)?\.(Get|Put|Delete|List)\(`, 0, false},
-		{"writes to storage (Tx.write, and three of the audit record)", `^rotation/`, `disk\.write\(`, 4, false},
+		{"writes to storage (Tx.write, and five of the audit record)", `^rotation/`, `disk\.write\(`, 6, false},
 		{"other writes to storage (the probe puts a key and deletes it)", `^rotation/`, `disk\.(put|delete)\(`, 2, false},
 		{"updates and logins in backend", `^backend/\w+\.go`, `store\.Tx\b|Store\(\)\.(Update|Save|Load|\w+Ledger)|LoginContext`, 0, false},
 		{"calls of Reschedule", `^(rotation|backend)/`, `\.Reschedule(All)?\(`, 2, false},

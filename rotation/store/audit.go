@@ -81,6 +81,15 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 // writeAudited stores next in place of old, together with the audit events. It fails only if the entry cannot be stored.
 func (tx *Tx) writeAudited(ctx context.Context, ref Reference, old, next versioned, events ...account.AuditEvent) error {
 	s, pending := tx.store, old.stored().Audit
+	if entry, ok := next.(*IntegrationEntry); ok {
+		former, err := (ageKeeper{s}).carryAges(ctx, ref.Name, old.(*IntegrationEntry), entry)
+		if err != nil {
+			return err
+		}
+		if len(events) > 0 {
+			events[0].FormerPasswords = former
+		}
+	}
 	if len(events) > 0 {
 		pending = s.uncopied(ctx, pending)
 	}
@@ -109,7 +118,11 @@ func (s *Store) uncopied(ctx context.Context, events []account.AuditEvent) []acc
 // copyEvents stores each event under its own key.
 func (s *Store) copyEvents(ctx context.Context, events ...account.AuditEvent) error {
 	for _, event := range events {
-		if err := s.disk.write(ctx, auditPrefix+event.ID, &auditEntry{Event: event}); err != nil {
+		err := (ageKeeper{s}).saveFormerPasswords(ctx, event)
+		if err == nil {
+			err = s.disk.write(ctx, auditPrefix+event.ID, &auditEntry{Event: event})
+		}
+		if err != nil {
 			s.auditCopied.Store(false)
 			return err
 		}
@@ -126,6 +139,11 @@ func (s *Store) auditDeletion(ctx context.Context, ref Reference) ([]account.Aud
 		return nil, err
 	}
 	event := s.newEvent(ctx, ref, old, account.AuditEvent{Kind: account.AuditDelete, Result: account.ResultRequested})
+	if entry, ok := old.(*IntegrationEntry); ok && found {
+		if event.FormerPasswords, err = (ageKeeper{s}).carryAges(ctx, ref.Name, entry, &IntegrationEntry{}); err != nil {
+			return nil, err
+		}
+	}
 	err = s.copyEvents(ctx, append(s.uncopied(ctx, old.stored().Audit), event)...)
 	event.Result = account.ResultDeleted
 	return []account.AuditEvent{event}, err
@@ -190,7 +208,7 @@ type AuditPage struct {
 
 // ReadAudit returns a page of the audit record. Only the active node may call it.
 func (s *Store) ReadAudit(ctx context.Context, q AuditQuery) (page AuditPage, err error) {
-	if err := s.recoverAudit(ctx); err != nil {
+	if err := cmp.Or(s.saveUnsaved(ctx), s.recoverAudit(ctx)); err != nil {
 		return page, err
 	}
 	if page.CompleteSince, err = s.advanceAuditSince(ctx, 0); err != nil {
@@ -290,6 +308,9 @@ func (s *Store) PruneAudit(ctx context.Context) error {
 	}
 	ids, err := s.auditIDs(ctx, AuditQuery{To: clock.Earlier(since, s.auditCutoff()), Limit: math.MaxInt})
 	for _, id := range ids {
+		if err := (ageKeeper{s}).deleteFormerPasswords(ctx, id); err != nil {
+			return err
+		}
 		if err := s.disk.write(ctx, auditPrefix+id, nil); err != nil {
 			return err
 		}

@@ -101,7 +101,7 @@ var internalFields = []string{
 	"storage_version", "audit", "id", "modified", "writes", "revision", "basis", "logged_in", "known_user", "own", "previous",
 	"previous_set", "candidates", "rotation", "credential_version", "became_current", "password_set_source", "no_password",
 	"connector_username", "strict_address", "standby", "retired_standby", "keys", "health", "pod",
-	"former_users", "invalidation", "logins_ended",
+	"former_users", "invalidation", "logins_ended", "age",
 }
 
 // fieldValues returns an entry's non-empty audited fields. The values include secrets, so use them only for comparison.
@@ -138,39 +138,4 @@ func fieldValues(entry versioned) map[string]json.RawMessage {
 		return slices.Contains(internalFields, name) || slices.Contains([]string{``, `null`, `""`, `[]`}, string(value))
 	})
 	return values
-}
-
-// passwordFacts returns the policy and the password age of a cached integration.
-func passwordFacts(c *Cache, name string) account.PasswordFacts {
-	cached, found := c.Cached(name)
-	if !found {
-		return account.PasswordFacts{}
-	}
-	user := new(c.SnapshotOfCached(name, cached))
-	facts, rules := user.Policy.Limits(cached.Entry.Policy), user.Rules()
-	facts.MaxAgeSeconds, facts.DirectoryLimit = int64(rules.MaxAge/time.Second), rules.FromDirectory
-	if cached.Entry.NoPassword {
-		return facts
-	}
-	for _, login := range cached.Entry.Logins() {
-		set, byDirectory := user.PasswordSet()
-		// Use the date from before the running rotation, because the directory may already show the date of the new password.
-		if progress := cached.Entry.Rotation.progress(); user.Standby == nil && !progress.Served && !progress.SetBefore.IsZero() {
-			set, byDirectory = progress.SetBefore, true
-		}
-		if byDirectory && !set.After(user.Integration.BecameCurrent.Add(clock.MaxStep)) {
-			login.PasswordSetSource = SetByDirectory
-		} else { // the directory has no date, or its date is too late to be this password's
-			set = login.PasswordSetTime
-		}
-		if facts.SetTime.IsZero() || set.Before(facts.SetTime) {
-			facts.SetTime = set
-		}
-		// Keep SetAssumed once it is set: if either password of a pair has an unknown age, the pair's greatest age is unknown too.
-		if facts.SetSource != SetAssumed {
-			facts.SetSource = login.PasswordSetSource
-		}
-		user = user.Standby
-	}
-	return facts
 }

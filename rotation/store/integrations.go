@@ -129,7 +129,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 // PasswordsEntry.Previous only if it was verified.
 func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account.Snapshot, stored CachedIntegration, at time.Time) (CachedIntegration, error) {
 	passwords := stored.Entry.passwordsOf(seen.Integration)
-	if passwords == nil || passwords.verifiedAlready(at) {
+	if passwords == nil || passwords.verifiedAlready(at) && !(ageKeeper{s}).lacksDirectoryDate(&stored.Entry, passwords) {
 		return stored, nil
 	}
 	entry, err := s.Integration(ctx, name)
@@ -141,8 +141,9 @@ func (s *Store) noteLogin(ctx context.Context, tx *Tx, name string, seen account
 	}
 	*passwords = passwords.loggedIn(at)
 	entry.Revision++
+	err = tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
 	stored.Entry = entry.withoutPassword()
-	return stored, tx.put(ctx, IntegrationRef(name), &entry, editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
+	return stored, err
 }
 
 // passwordsOf returns the passwords of the given account, or nil if its login has changed since the caller loaded it.

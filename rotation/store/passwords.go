@@ -21,6 +21,8 @@ type PasswordsEntry struct {
 	LoginRevision     int64            `json:"basis"` // increases when a field that affects the login changes
 	PasswordSetTime   time.Time        `json:"password_set_time"`
 	PasswordSetSource string           `json:"password_set_source"`
+
+	Age account.AuditAge `json:"age,omitzero"` // for the audit; see password_ages.go
 }
 
 type candidateEntry struct {
@@ -212,9 +214,8 @@ func KeptPasswords(old, next PasswordsEntry, renamed, same bool, now time.Time) 
 
 // The sources of password_set_time.
 const (
-	SetByOperator = "operator" // an operator stated the time
-	SetAssumed    = "assumed"  // the time of the write is assumed
-	setByEngine   = "engine"   // the engine set the password
-
-	SetByDirectory = "directory" // a directory reported the time; never stored in the entry
+	SetByOperator  = account.SetByOperator
+	SetAssumed     = account.SetAssumed
+	setByEngine    = account.SetByEngine
+	SetByDirectory = account.SetByDirectory // never stored in PasswordSetSource
 )

@@ -29,20 +29,21 @@ const (
 
 // Every key of the mount's storage.
 const (
-	configKey         = "config"
-	policyPrefix      = "policy/"
-	integrationPrefix = "integration/" // holds passwords: seal-wrapped
-	recordPrefix      = "record/"
-	ledgerPrefix      = "ledger/"
-	historyPrefix     = "history/"
-	directoryPrefix   = "directory/" // holds secrets: seal-wrapped
-	healthPrefix      = "health/"    // the health of each directory
-	signerPrefix      = "signer/"    // holds keys: seal-wrapped
-	movePrefix        = "move/"
-	auditPrefix       = "audit/"
-	auditSinceKey     = "audit_since"
-	fingerprintKey    = "fingerprint_key"
-	probeKey          = "probe" // written and deleted to test whether storage accepts writes again
+	configKey            = "config"
+	policyPrefix         = "policy/"
+	integrationPrefix    = "integration/" // holds passwords: seal-wrapped
+	recordPrefix         = "record/"
+	ledgerPrefix         = "ledger/"
+	historyPrefix        = "history/"
+	directoryPrefix      = "directory/" // holds secrets: seal-wrapped
+	healthPrefix         = "health/"    // the health of each directory
+	signerPrefix         = "signer/"    // holds keys: seal-wrapped
+	movePrefix           = "move/"
+	auditPrefix          = "audit/"
+	auditSinceKey        = "audit_since"
+	formerPasswordPrefix = "former_password/" // the ages of passwords that are no longer stored, by fingerprint
+	fingerprintKey       = "fingerprint_key"
+	probeKey             = "probe" // written and deleted to test whether storage accepts writes again
 )
 
 // header is part of every stored struct.

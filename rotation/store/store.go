@@ -2,6 +2,7 @@ package store
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -35,6 +36,8 @@ type Store struct {
 	started     time.Time
 	auditCount  atomic.Uint32 // orders audit events with equal times
 	auditCopied atomic.Bool   // true if all audit events are known to have been copied to their own keys
+	unsaved     eventQueue
+	answered    sync.Map // the IDs of the accounts and signers about which Oracle has answered since the start
 }
 
 // New returns a Store that calls onChange for each entry whose schedule may have changed. It does not read storage yet.

@@ -62,6 +62,7 @@ func (s *Store) ProbeStorage(ctx context.Context) {
 		if s.cache.lastWriteFailed() {
 			s.probe(ctx)
 		}
+		_ = s.saveUnsaved(ctx) // a failure starts the next round
 	}
 }
 

@@ -197,6 +197,7 @@ func (m *Manager) trySignerAs(ctx context.Context, name, user string) (SignerTri
 			result.Warnings = slices.Compact(append(result.Warnings, r.Warning(key.Phase)))
 		}
 	}
+	m.store.NoteTokenRequests(ctx, name, signer.ToAccount(), trial.results)
 	return result, m.saveTrial(ctx, name, trial, func(s account.Signer) (account.Signer, bool) {
 		s = s.AfterTrial(trial.results, clock.Now())
 		s.Health.NextTrial = notBefore

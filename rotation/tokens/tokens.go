@@ -163,6 +163,7 @@ func (m *Manager) requestToken(ctx context.Context, name string, entry store.Int
 			k.failed, k.err = time.Now(), err
 		}
 	})
+	m.store.NoteTokenRequests(ctx, entry.Signer, signer.ToAccount(), trial.results)
 	decide := func(s account.Signer) (account.Signer, bool) { return s.AfterRequests(trial.results, clock.Now()) }
 	if _, changed := decide(signer.ToAccount()); changed {
 		// Only log a storage error, because it does not affect the token.

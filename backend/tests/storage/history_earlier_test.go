@@ -94,7 +94,7 @@ func TestAHistoryThatCannotBeReadTakesNothingElseAway(t *testing.T) {
 // A create after a delete that broke off has nothing of the one before it.
 func TestANamesakesEventsEndWithIt(t *testing.T) {
 	t.Parallel()
-	for n := 3; n <= 4; n++ { // the writes are: audit event, integration, record, history
+	for n := 4; n <= 5; n++ { // the writes are: the password's age, audit event, integration, record, history
 		m := mounttest.NewMount(t)
 		m.Write()
 		m.Happens(account.MaxRecent + 2)

@@ -65,7 +65,7 @@ func TestADeleteWhoseStorageFailsCanBeRepeated(t *testing.T) {
 	m.Read("creds/gl")
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 	for key := range m.Stored() {
-		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") {
+		if key != "config" && key != "fingerprint_key" && !strings.HasPrefix(key, "audit/") && !strings.HasPrefix(key, "former_password/") {
 			t.Errorf("left in storage: %s", key)
 		}
 	}

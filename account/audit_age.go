@@ -1,0 +1,101 @@
+package account
+
+import (
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// The sources of a password's date.
+const (
+	SetByOperator  = "operator"  // an operator stated the time
+	SetAssumed     = "assumed"   // the time of the write is assumed
+	SetByEngine    = "engine"    // the engine set the password
+	SetByDirectory = "directory" // a directory reported the time
+)
+
+// CorrectionWindow is how long an operator can correct a password's date. It also is how long a mistyped password may stay stored
+// without affecting a verdict.
+const CorrectionWindow = time.Hour
+
+// An AuditAge holds all that the audit knows about the age of one password of one user. Unlike password_set_time, a write cannot reset it.
+type AuditAge struct {
+	HeldSince time.Time `json:"held_since"`         // when Vault first stored the password
+	Source    string    `json:"source"`             // the best source of a date so far
+	Final     time.Time `json:"final,omitzero"`     // the earliest date that an operator cannot correct
+	Stated    time.Time `json:"stated,omitzero"`    // the last date that an operator gave
+	StatedAt  time.Time `json:"stated_at,omitzero"` // the start of the CorrectionWindow for Stated
+	Withdrawn time.Time `json:"withdrawn,omitzero"` // the earliest corrected date, unless only its year was wrong
+	// Gone is set for a user with only tokens if no password that Vault held can be valid, as after a verified invalidation.
+	Gone bool `json:"gone,omitempty"`
+}
+
+// SetTime returns the date from which the audit counts the password's age.
+func (a AuditAge) SetTime() time.Time { return earliest(a.HeldSince, earliest(a.Final, a.Stated)) }
+
+// WithDate returns the age after the password was stored with this password_set_time and source.
+func (a AuditAge) WithDate(set time.Time, source string, now time.Time) AuditAge {
+	switch {
+	case a.Source == SetByEngine || a.Source == SetByDirectory: // evidence goes before a statement
+		return a
+	case source != SetByOperator:
+		if a.Source == "" { // a password that the engine only returns to keeps its source
+			a.Source = source
+		}
+		a.Final = earliest(a.Final, set)
+		return a
+	case set.Equal(a.Stated):
+	case a.Stated.IsZero() || now.Sub(a.StatedAt) > CorrectionWindow:
+		a.Final, a.StatedAt = earliest(a.Final, a.Stated), now
+	case !differsInYear(a.Stated, set):
+		a.Withdrawn = earliest(a.Withdrawn, a.Stated)
+	}
+	a.Stated, a.Source = set, source
+	return a
+}
+
+// WithDirectoryDate returns the age after a directory showed a date for the password. That date replaces those of operators. It is
+// ignored if Vault held the password before, because setting the same password again does not make it new.
+func (a AuditAge) WithDirectoryDate(set time.Time) AuditAge {
+	switch {
+	case set.IsZero() || set.After(a.HeldSince.Add(clock.MaxStep)) || a.Source == SetByEngine:
+		return a
+	case a.Source == SetByDirectory:
+		set = earliest(a.Final, set)
+	}
+	return AuditAge{HeldSince: a.HeldSince, Source: SetByDirectory, Final: set}
+}
+
+// differsInYear reports whether two times are on the same day of different years.
+func differsInYear(a, b time.Time) bool {
+	a, b = a.UTC(), b.UTC()
+	return a.Year() != b.Year() && a.AddDate(b.Year()-a.Year(), 0, 0).Sub(b).Abs() < Day
+}
+
+// earliest returns the earlier of two times, ignoring a zero time.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+// A FormerPassword identifies a password that an integration stopped holding, so that it keeps its age if it is stored again.
+type FormerPassword struct {
+	Fingerprint Fingerprint `json:"fingerprint"`
+	Age         AuditAge    `json:"age"`
+}
+
+// UserFacts describe the password of one Oracle user for the audit. The times are zero for a user who has only tokens,
+// unless Retired is set.
+type UserFacts struct {
+	Username       string    `json:"username"`
+	MaxAgeSeconds  int64     `json:"password_max_age"`
+	DirectoryLimit bool      `json:"directory_limit,omitempty"` // MaxAgeSeconds comes from the directory, not the policy
+	SetTime        time.Time `json:"password_set_time,omitzero"`
+	SetSource      string    `json:"password_set_source,omitempty"`
+	HeldSince      time.Time `json:"password_held_since,omitzero"`
+	Withdrawn      time.Time `json:"withdrawn_set_time,omitzero"`   // see AuditAge.Withdrawn
+	Unverified     bool      `json:"password_unverified,omitempty"` // Oracle has never accepted the password
+	Retired        bool      `json:"password_retired,omitempty"`    // the password was removed from Vault, but not invalidated
+}

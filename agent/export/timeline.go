@@ -1,0 +1,222 @@
+package export
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
+)
+
+// A timeline follows one integration from its creation to its deletion.
+type timeline struct {
+	name             string
+	created, deleted time.Time
+	exists           bool // the integration exists at the time of the export
+
+	rows   []*row // a row for each time that a user joined the integration
+	active []*row // the users at the time judged: the current one, and then a pair's standby
+
+	judged  time.Time // compliance has been evaluated up to this time
+	current time.Time // when applications first got the current password; zero if no audit event shows that
+
+	schedule      account.RotationSchedule // the rotation schedule in effect when compliance was last evaluated
+	scheduleStart time.Time
+
+	version     int64 // the credential_version of the last event that had one, or zero
+	versionTime time.Time
+
+	// The remaining fields replace facts that earlier releases did not record.
+	username, serverURL string
+	held                time.Time // Vault has held every password of the integration since this time
+}
+
+// A row accumulates the inventory row of one Oracle user.
+type row struct {
+	User
+	joined   time.Time // zero if the user joined before the audit record began
+	password password
+	lastSet  time.Time // the date of the user's last password that Vault held, until that is invalidated
+}
+
+// A password is judged in hindsight, because an operator or a directory may supply or correct its date long after it was stored.
+type password struct {
+	account.UserFacts           // the latest facts
+	earliest          time.Time // a password set before this time has exceeded an age limit; zero if no limit has applied
+	to                time.Time // the last time in the period at which it was stored; zero if none
+	replaced          time.Time // when a write replaced it; zero otherwise
+}
+
+// usersOf returns the facts about each user of the integration. Facts from earlier releases describe only the older password of a pair
+// and name no user, so usersOf applies them to the users that are known from other events.
+func (t *timeline) usersOf(facts *account.PasswordFacts, rotated string) (users []account.UserFacts) {
+	if facts != nil && len(facts.Users) > 0 {
+		return facts.Users
+	}
+	var user account.UserFacts
+	if facts != nil {
+		user = account.UserFacts{
+			MaxAgeSeconds: facts.MaxAgeSeconds, DirectoryLimit: facts.DirectoryLimit, SetTime: facts.SetTime, SetSource: facts.SetSource,
+		}
+	}
+	names := []string{t.username, rotated}
+	for _, r := range t.active {
+		names = append(names, r.Username)
+	}
+	for i, name := range names {
+		if i == 0 || name != "" && !slices.ContainsFunc(names[:i], func(other string) bool { return sameUser(name, other) }) {
+			user.Username = name
+			users = append(users, user)
+		}
+	}
+	return users
+}
+
+func sameUser(a, b string) bool { return account.IDOf(a, "") == account.IDOf(b, "") }
+
+// setUsers makes these the users of the interval that begins at t.judged. It ends the rows of all others, and starts rows for new ones.
+func (t *timeline) setUsers(users []account.UserFacts) {
+	var active []*row
+	for _, user := range users {
+		i := slices.IndexFunc(t.active, func(r *row) bool { return sameUser(r.Username, user.Username) })
+		if i < 0 {
+			t.rows = append(t.rows, &row{User: User{Name: t.name, Username: user.Username}, joined: t.judged})
+			active = append(active, t.rows[len(t.rows)-1])
+			continue
+		}
+		active, t.active = append(active, t.active[i]), slices.Delete(t.active, i, i+1)
+	}
+	for _, r := range t.active {
+		r.Removed = t.judged
+	}
+	t.active = active
+}
+
+// rowOf returns the latest row of a user. It returns nil if there is none.
+func (t *timeline) rowOf(username string) *row {
+	for _, r := range slices.Backward(t.rows) {
+		if sameUser(r.Username, username) {
+			return r
+		}
+	}
+	return nil
+}
+
+// apply updates the timeline with what an event changed. The interval before the event must have been judged.
+func (t *timeline) apply(e Event) {
+	rotated := e.Kind == account.AuditRotation && (e.Result == account.ResultRotated || e.Result == account.ResultUnverified)
+	anyChanged := rotated || e.changes("password", "standby_password", "username")
+	if anyChanged {
+		t.held = e.Time
+	}
+	if e.Result == account.ResultRotated || e.changes("password") {
+		t.current = e.Time
+	}
+	for i, r := range t.active {
+		mine := sameUser(r.Username, e.Account)
+		if mine && e.Result == account.ResultRotated && r.password.SetSource == account.SetByEngine {
+			r.password.Unverified = false // the rotation may have served the password before this login verified it
+		}
+		ended := i == 0 && e.changes("password") || i > 0 && e.changes("standby_password") || mine && e.Result == account.ResultRotated
+		if ended && e.Kind == account.AuditChange && !e.changes("username", "standby_username") {
+			r.password.replaced = e.Time
+		}
+		if ended || anyChanged && r.password.HeldSince.IsZero() { // earlier releases did not tell the passwords of a pair apart
+			r.endPassword()
+		}
+	}
+	// A move keeps the passwords and their dates. Any other change of the host replaces the user with one of the same name on another pod.
+	otherPod := t.serverURL != "" && e.changes("server_url") && account.IDOf("", e.ServerURL) != account.IDOf("", t.serverURL)
+	if otherPod && e.changes("password", "password_set_time") {
+		t.setUsers(nil)
+	}
+	if e.Kind != account.AuditRotation || e.Result == account.ResultRotated {
+		t.username = cmp.Or(e.Account, t.username)
+	}
+	t.serverURL = cmp.Or(e.ServerURL, t.serverURL)
+}
+
+func (r *row) setInvalidated(invalidated bool) {
+	if r.Invalidated = invalidated; invalidated {
+		r.lastSet = time.Time{}
+	}
+}
+
+// learn records the facts about the user's password in the next interval. The argument held is timeline.held.
+func (r *row) learn(facts account.UserFacts, held time.Time) {
+	switch {
+	case facts.SetTime.IsZero() && !r.lastSet.IsZero(): // an earlier release retired the password and forgot its date
+		facts.SetTime, facts.Retired = r.lastSet, true
+	case !facts.SetTime.IsZero() && facts.HeldSince.IsZero() && !held.IsZero():
+		facts.SetTime = clock.Earlier(facts.SetTime, held)
+	}
+	if !facts.SetTime.IsZero() && !facts.Retired {
+		r.Invalidated = false
+	}
+	before := r.password.UserFacts
+	another := !before.HeldSince.IsZero() && !before.HeldSince.Equal(facts.HeldSince)
+	if another || before.Retired != facts.Retired || facts.SetTime.IsZero() {
+		r.endPassword()
+	} else if before.HeldSince.IsZero() && !before.SetTime.IsZero() {
+		// Earlier releases let a write replace the date, so judge the time until now by the date that it had.
+		r.judgeAge()
+		if before.SetSource != account.SetAssumed && facts.SetSource == account.SetAssumed {
+			facts.SetTime, facts.SetSource = clock.Earlier(before.SetTime, facts.SetTime), before.SetSource
+		}
+	}
+	r.password.UserFacts, r.lastSet = facts, facts.SetTime
+}
+
+// cover records that the password was stored with this age limit until end, which is in the period.
+func (r *row) cover(end time.Time, maxAgeSeconds int64) {
+	p := &r.password
+	p.to = end
+	if maxAgeSeconds > 0 {
+		p.earliest = clock.Later(p.earliest, end.Add(-time.Duration(maxAgeSeconds)*time.Second))
+	}
+}
+
+// judgeAge records the age that the password has reached by its latest date, and whether that exceeded a limit.
+func (r *row) judgeAge() {
+	p := r.password
+	if p.to.IsZero() || p.SetTime.IsZero() || p.Retired {
+		return
+	}
+	r.OldestDays = max(r.OldestDays, int(p.to.Sub(p.SetTime)/account.Day))
+	if p.SetTime.Before(p.earliest) { // also correct if the date is an estimate: the password is at least that old
+		r.Reason = graver(r.Reason, PasswordTooOld)
+	}
+}
+
+// endPassword judges the password, and stops tracking it.
+func (r *row) endPassword() {
+	if r.judgeAge(); !r.password.to.IsZero() {
+		r.Reason = graver(r.Reason, r.password.reason())
+	}
+	r.password = password{}
+}
+
+// reason returns the reason for the verdict on a password, unless it was too old.
+func (p password) reason() Reason {
+	switch {
+	case p.Retired && p.SetTime.Before(p.earliest):
+		return NotInvalidated
+	case p.Retired || p.SetTime.IsZero():
+		return NoPassword
+	case p.earliest.IsZero():
+		return NoLimit
+	case p.SetSource == account.SetAssumed && !p.mistyped():
+		return AgeAssumed
+	case !p.Withdrawn.IsZero() && p.Withdrawn.Before(p.earliest):
+		return AgeCorrected
+	case p.Unverified && !p.mistyped():
+		return PasswordUnverified
+	}
+	return WithinPolicy
+}
+
+// mistyped reports whether the password never logged in and was soon replaced. It then says nothing about the password in Oracle.
+func (p password) mistyped() bool {
+	return p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.HeldSince) <= account.CorrectionWindow
+}

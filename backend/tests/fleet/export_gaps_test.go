@@ -1,0 +1,154 @@
+package fleet_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/export"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+)
+
+// restore starts the engine on a copy of earlier storage.
+func restore(m *mounttest.Mount, snapshot map[string]string) {
+	m.T.Helper()
+	m.End()
+	m.Storage = &logical.InmemStorage{}
+	for key, text := range snapshot {
+		mounttest.Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(text)}))
+	}
+	m.Restart()
+}
+
+func useDirectory(m *mounttest.Mount, directory fields) {
+	m.T.Helper()
+	m.Ok(write, "directories/d", directory)
+	m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+	m.Checks()
+}
+
+// wantGap checks the summary and the verdicts of a period. An empty reason means that the record must be complete.
+func wantGap(m *mounttest.Mount, from, to time.Time, reason account.GapReason) {
+	m.T.Helper()
+	result, complete := exportOf(m, from, to), reason == ""
+	if s := result.Summary[0]; s.Complete != complete || !complete && s.Gaps[0].Reason != reason {
+		m.T.Errorf("from %s to %s: complete is %t with the gaps %q, want %q", from, to, s.Complete, s.Gaps, reason)
+	}
+	for _, u := range result.Inventory {
+		if (u.Reason != export.RecordIncomplete) != complete {
+			m.T.Errorf("from %s to %s: the reason for %s is %s", from, to, u.Username, u.Reason)
+		}
+	}
+}
+
+func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
+	t.Parallel()
+	rotate := func(path string) func(*mounttest.Mount) {
+		return func(m *mounttest.Mount) { _, _ = m.Do(write, path, nil) } // a rotation may fail after the restore
+	}
+	check := func(m *mounttest.Mount) { m.Checks() }
+	domain := func(m *mounttest.Mount) { useDirectory(m, m.Domain(nil)) }
+	fusion := func(m *mounttest.Mount) { useDirectory(m, m.Fusion(nil)) }
+	for name, c := range map[string]struct {
+		setUp, lost, first func(m *mounttest.Mount)
+		want               account.GapReason
+	}{
+		"lookup after the start": {domain, rotate("rotate/gl"), func(m *mounttest.Mount) {
+			m.Ok(write, "config", fields{"disable_automated_sweep": false})
+			m.Restart()
+			m.Passes(time.Minute)
+		}, account.GapPasswordChanged},
+		"rotation without a check": {domain, rotate("rotate/gl"), rotate("rotate/gl"), account.GapPasswordChanged},
+		"fusion directory":         {fusion, rotate("rotate/gl"), check, account.GapPasswordRefused},
+		"standby": {func(m *mounttest.Mount) {
+			addStandby(m)
+			m.Rotates()
+		}, rotate("rotate/gl"), check, account.GapPasswordRefused},
+		"directory's own password": {fusion, rotate("directories/d/rotate"), check, account.GapPasswordRefused},
+		"no directory": {check, func(m *mounttest.Mount) {
+			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+		}, check, account.GapPasswordRefused},
+		"signer": {func(m *mounttest.Mount) {
+			m.Signs(nil)
+			m.Ok(write, "directories/d", m.Domain(nil))
+			m.Ok(patch, "signers/fin", fields{"directory": "d"})
+			m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
+		}, func(m *mounttest.Mount) {
+			m.Ok(write, "signers/fin/rotate", nil)
+			m.Ok(write, "config", fields{"disable_automated_sweep": false}) // the engine removes the old certificate by itself
+			m.Passes(day)
+			m.Ok(write, "config", fields{"disable_automated_sweep": true})
+		}, check, account.GapKeyRefused},
+	} {
+		for _, restored := range []bool{true, false} {
+			t.Run(name, func(t *testing.T) {
+				inAuditedTime(t, func(m *mounttest.Mount) {
+					c.setUp(m)
+					m.Passes(2 * day)
+					m.Checks()
+					taken, snapshot, want := time.Now(), m.Stored(), c.want
+					m.Passes(day)
+					c.lost(m)
+					m.Passes(day)
+					if !restored {
+						snapshot, want = m.Stored(), ""
+					}
+					restore(m, snapshot)
+					m.Passes(time.Minute)
+					c.first(m)
+					m.Passes(2 * day)
+					wantGap(m, open, open, want)
+					wantGap(m, taken.Add(time.Hour), taken.Add(2*time.Hour), want)
+					wantGap(m, open, taken.Add(-day), "")
+					wantGap(m, time.Now().Add(-day), open, "")
+				})
+			})
+		}
+	}
+}
+
+func TestChangeInOracleWhileRunningIsNoGap(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"fusion", "identity_domain"} {
+		inAuditedTime(t, func(m *mounttest.Mount) {
+			useDirectory(m, m.Kinds()[kind])
+			m.Passes(day)
+			m.Restart()
+			m.Checks()
+			m.Passes(day)
+			stored := setByHand(m, mounttest.User, "By-Hand-1234")
+			m.Checks()
+			m.Passes(2 * time.Hour)
+			m.Restart()
+			m.Checks()
+			m.Ok(patch, "integrations/gl", stored)
+			wantGap(m, open, open, "")
+		})
+	}
+}
+
+func TestGapIsStoredWhenStorageRecovers(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		m.Passes(day)
+		setByHand(m, mounttest.User, "By-Hand-1234")
+		storage := &mounttest.Wavering{Storage: m.Storage}
+		m.Storage = storage
+		m.Restart()
+		storage.Decide(func(key string, write func() error) error {
+			if strings.HasPrefix(key, "audit/") {
+				return logical.ErrReadOnly
+			}
+			return write()
+		})
+		m.Checks()
+		m.Passes(5 * time.Minute)
+		storage.Decide(nil)
+		m.Passes(5 * time.Minute)
+		m.Restart()
+		wantGap(m, open, open, account.GapPasswordRefused)
+	})
+}

@@ -1,0 +1,351 @@
+package fleet_test
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/export"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// mountReader lets an export read a mount without Vault.
+type mountReader struct{ m *mounttest.Mount }
+
+func (r mountReader) Read(_ context.Context, _, path string, query url.Values, out any) error {
+	data := fields{}
+	for name := range query {
+		data[name] = query.Get(name)
+	}
+	text, err := json.Marshal(r.m.Ok(read, path, data).Data)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, out)
+}
+
+func (r mountReader) List(_ context.Context, _, path string) ([]string, error) {
+	names, _ := r.m.Ok(logical.ListOperation, path+"/", nil).Data["keys"].([]string)
+	return names, nil
+}
+
+type exported struct {
+	Inventory []export.User
+	Summary   []export.Summary
+}
+
+// exportOf exports a period. A zero time leaves that end open.
+func exportOf(m *mounttest.Mount, from, to time.Time) (result exported) {
+	m.T.Helper()
+	text, err := json.Marshal(m.Read("report"))
+	mounttest.Must(m.T, err)
+	report, err := estate.ReadReport("m", text)
+	mounttest.Must(m.T, err)
+	x := export.Export{
+		Engine: mountReader{m}, Mounts: []estate.Mount{estate.Mount{Path: "m"}.With(report)}, Period: export.Period{From: from, To: to},
+		Progress: func(int, int, string) {},
+	}
+	var document bytes.Buffer
+	_, err = x.Write(m.T.Context(), func(name string) io.Writer {
+		if name == "export.json" {
+			return &document
+		}
+		return io.Discard
+	})
+	mounttest.Must(m.T, err)
+	mounttest.Must(m.T, json.Unmarshal(document.Bytes(), &result))
+	return result
+}
+
+// wantVerdicts compares the inventory of a period with rows of the form "user reason oldest_password_days".
+func wantVerdicts(m *mounttest.Mount, from, to time.Time, want ...string) {
+	m.T.Helper()
+	var got []string
+	for _, u := range exportOf(m, from, to).Inventory {
+		got = append(got, fmt.Sprint(u.Username, " ", u.Reason, " ", u.OldestDays))
+	}
+	if strings.Join(got, "; ") != strings.Join(want, "; ") {
+		m.T.Errorf("from %s to %s: got %q, want %q", from, to, got, want)
+	}
+}
+
+var open time.Time
+
+func ago(d time.Duration) string { return mounttest.Stamped(time.Now().Add(-d)) }
+
+// inAuditedTime runs a story in fake time. The password of gl is new, may be 90 days old, and does not expire at the pod.
+func inAuditedTime(t *testing.T, story func(m *mounttest.Mount)) {
+	t.Helper()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		m.Ok(write, "config", fields{"disable_automated_sweep": true, "password_end_date": ""})
+		m.Ok(patch, "integrations/gl", fields{"password_set_time": ago(time.Second)})
+		story(m)
+	})
+}
+
+// setByHand sets a user's password at the pod, and returns the fields with which an operator stores it.
+func setByHand(m *mounttest.Mount, user, password string) fields {
+	m.T.Helper()
+	mounttest.Must(m.T, m.Sim.Pod().SetPassword(user, password))
+	return fields{"username": user, "password": password, "password_set_time": ago(0), "replace_user": true}
+}
+
+func addStandby(m *mounttest.Mount) {
+	m.T.Helper()
+	m.Ok(write, "directories/f", m.Fusion(nil))
+	m.Ok(patch, "integrations/gl", fields{
+		"directory": "f", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
+	})
+}
+
+func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
+	t.Parallel()
+	dated := func() fields { return fields{"password_set_time": ago(0)} }
+	otherAddress := func(m *mounttest.Mount) fields {
+		m.Ok(write, "config", fields{"allowed_hosts": "127.0.0.1,localhost"})
+		return m.Fields(dated(), fields{"server_url": m.Sim.URL(), "verify_connection": false})
+	}
+	for name, renew := range map[string]func(m *mounttest.Mount){
+		"new date":      func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", dated()) },
+		"cleared date":  func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", fields{"password_set_time": nil}) },
+		"same password": func(m *mounttest.Mount) { m.Write(dated()) },
+		"another password and back": func(m *mounttest.Mount) {
+			m.Ok(patch, "integrations/gl", fields{"password": "Other-1234", "verify_connection": false})
+			m.Ok(patch, "integrations/gl", fields{"owner": "Ledger"})
+			m.Write(dated())
+		},
+		"retired and stored again": func(m *mounttest.Mount) {
+			m.Signs(nil)
+			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
+			m.Write(dated())
+		},
+		"created again": func(m *mounttest.Mount) {
+			m.Ok(remove, "integrations/gl", nil)
+			m.Passes(time.Second)
+			m.Restart()
+			m.Write(dated())
+		},
+		"created under another name and spelling": func(m *mounttest.Mount) {
+			m.Ok(remove, "integrations/gl", nil)
+			m.Ok(write, "integrations/new", m.Fields(dated(), fields{"username": strings.ToLower(mounttest.User)}))
+		},
+		"created at another address before the deletion": func(m *mounttest.Mount) {
+			m.Ok(write, "integrations/new", otherAddress(m))
+			m.Ok(remove, "integrations/gl", nil)
+		},
+		"written with another address": func(m *mounttest.Mount) {
+			m.Ok(write, "integrations/gl", mounttest.Laid(otherAddress(m), fields{"replace_user": true}))
+		},
+		"made the standby and back": func(m *mounttest.Mount) {
+			addStandby(m)
+			m.Ok(patch, "integrations/gl", fields{
+				"username": mounttest.StandbyUser, "password": mounttest.StandbyPassword, "replace_user": true,
+				"standby_username": mounttest.User, "standby_password": mounttest.Password,
+			})
+			m.Write(dated(), fields{"standby_username": "", "replace_user": true})
+		},
+		"stored by an earlier release": func(m *mounttest.Mount) {
+			entry := m.Entry("integration/gl")
+			delete(entry, "age")
+			entry["password_set_time"] = ago(0)
+			m.Puts("integration/gl", entry)
+			m.Restart()
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inAuditedTime(t, func(m *mounttest.Mount) {
+				m.Passes(60 * day)
+				renew(m)
+				m.Passes(40 * day)
+				users := exportOf(m, time.Now().Add(-day), open).Inventory
+				if len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].OldestDays != 100 {
+					t.Errorf("got %+v", users)
+				}
+			})
+		})
+	}
+}
+
+func TestNewPasswordIsNew(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		m.Passes(60 * day)
+		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+		m.Passes(40 * day)
+		wantVerdicts(m, open, open, mounttest.User+" within_policy 60")
+	})
+}
+
+func TestCorrectedDate(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		years, days int
+		after       time.Duration
+		want        string
+	}{
+		"year at once":       {years: 1, after: time.Minute, want: " within_policy 10"},
+		"year too late":      {years: 1, after: 2 * time.Hour, want: " password_too_old 375"},
+		"old date at once":   {days: 200, after: time.Minute, want: " age_corrected 10"},
+		"old date too late":  {days: 200, after: 2 * time.Hour, want: " password_too_old 210"},
+		"young date at once": {days: 30, after: time.Minute, want: " within_policy 10"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inAuditedTime(t, func(m *mounttest.Mount) {
+				stored, right := setByHand(m, mounttest.User, "By-Hand-1234"), time.Now()
+				stored["password_set_time"] = mounttest.Stamped(right.AddDate(-c.years, 0, -c.days))
+				m.Ok(patch, "integrations/gl", stored)
+				m.Passes(c.after)
+				m.Ok(patch, "integrations/gl", fields{"owner": "Ledger"})
+				m.Ok(patch, "integrations/gl", fields{"password_set_time": mounttest.Stamped(right)})
+				m.Passes(10 * day)
+				got := exportOf(m, open, open).Inventory[0]
+				if want := strings.Fields(c.want); string(got.Reason) != want[0] || fmt.Sprint(got.OldestDays) != want[1] {
+					t.Errorf("got %s after %d days, want%s", got.Reason, got.OldestDays, c.want)
+				}
+			})
+		})
+	}
+}
+
+func TestDomainsDateOutlivesThePassword(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		m.Ok(remove, "integrations/gl", nil)
+		stored := setByHand(m, mounttest.User, "By-Hand-1234")
+		m.Passes(50 * day)
+		from := time.Now()
+		m.Write(stored, fields{"password_set_time": ago(0)})
+		m.Ok(write, "directories/d", m.Domain(nil))
+		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
+		m.Checks()
+		m.Passes(10 * day)
+		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-5678"))
+		wantVerdicts(m, from, open, mounttest.User+" within_policy 60")
+	})
+}
+
+func TestPasswordThatNeverLoggedInProvesNothing(t *testing.T) {
+	t.Parallel()
+	for stays, want := range map[time.Duration]string{time.Minute: " within_policy 0", 5 * day: " password_unverified 5"} {
+		inAuditedTime(t, func(m *mounttest.Mount) {
+			m.Ok(patch, "integrations/gl", fields{"password": "Wrong-1234", "password_set_time": ago(0), "verify_connection": false})
+			m.Passes(stays)
+			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+			wantVerdicts(m, open, open, mounttest.User+want)
+		})
+	}
+}
+
+func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		m.Signs(nil)
+		m.Ok(write, "directories/d", m.Domain(nil))
+		m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "d"})
+		m.Ok(write, "retire/gl", fields{"force": true})
+		m.Passes(10 * day)
+		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+		m.Passes(100 * day)
+		m.Checks()
+		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true})
+		m.Passes(10 * day)
+		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true}) // a second reset does not bring the old password back
+		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
+		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+	})
+}
+
+func TestFormerPasswordsEndWithTheRetention(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		remembered := func() (n int) {
+			for key, text := range m.Stored() {
+				if strings.Contains(text, mounttest.Password) {
+					t.Errorf("%s has the deleted password", key)
+				}
+				n += strings.Count(key, "former_password/")
+			}
+			return n
+		}
+		m.Ok(remove, "integrations/gl", nil)
+		if text := fmt.Sprint(auditEvents(m, nil)); strings.Contains(text, "fingerprint") {
+			t.Errorf("the record shows a fingerprint: %s", text)
+		}
+		m.Passes(399 * day)
+		before := remembered()
+		m.Passes(4 * day)
+		if after := remembered(); before != 1 || after != 0 {
+			t.Errorf("%d passwords were remembered within the retention, and %d after it", before, after)
+		}
+	})
+}
+
+func TestInventoryHasARowForEachUser(t *testing.T) {
+	t.Parallel()
+	const first, second = mounttest.User, mounttest.StandbyUser
+	for name, c := range map[string]struct {
+		setUp, change        func(m *mounttest.Mount)
+		before, after, whole []string
+	}{
+		"replaced": {
+			change: func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", setByHand(m, second, "By-Hand-1234")) },
+			before: []string{first + " within_policy 59"}, after: []string{second + " within_policy 40"},
+			whole: []string{first + " within_policy 60", second + " within_policy 40"},
+		},
+		"created again with another user": {
+			change: func(m *mounttest.Mount) {
+				m.Ok(remove, "integrations/gl", nil)
+				m.Write(setByHand(m, second, "By-Hand-1234"))
+			},
+			before: []string{first + " within_policy 59"}, after: []string{second + " within_policy 40"},
+			whole: []string{first + " within_policy 60", second + " within_policy 40"},
+		},
+		"standby added": {
+			change: addStandby,
+			before: []string{first + " within_policy 59"}, after: []string{first + " password_too_old 100", second + " age_assumed 40"},
+			whole: []string{first + " password_too_old 100", second + " age_assumed 40"},
+		},
+		"standby removed": {
+			setUp: addStandby, change: func(m *mounttest.Mount) { m.Ok(patch, "integrations/gl", fields{"standby_username": nil}) },
+			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{first + " password_too_old 100"},
+			whole: []string{first + " password_too_old 100", second + " age_assumed 60"},
+		},
+		"pair rotated and ended": {
+			setUp: addStandby,
+			change: func(m *mounttest.Mount) {
+				m.Rotates()
+				m.Ok(patch, "integrations/gl", fields{"standby_username": nil})
+			},
+			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{second + " within_policy 40"},
+			whole: []string{first + " within_policy 60", second + " age_assumed 60"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inAuditedTime(t, func(m *mounttest.Mount) {
+				if c.setUp != nil {
+					c.setUp(m)
+				}
+				m.Passes(60 * day)
+				changed := time.Now()
+				c.change(m)
+				m.Passes(40 * day)
+				wantVerdicts(m, open, changed.Add(-day), c.before...)
+				wantVerdicts(m, changed.Add(day), open, c.after...)
+				wantVerdicts(m, open, open, c.whole...)
+				if u := exportOf(m, open, changed.Add(-day)).Inventory[0]; u.StandbyUsername != "" {
+					t.Errorf("the row of the earlier period names the standby %s", u.StandbyUsername)
+				}
+			})
+		})
+	}
+}
