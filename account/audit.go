@@ -16,6 +16,7 @@ const (
 	AuditDelete     AuditKind = "delete"
 	AuditRotation   AuditKind = "rotation"
 	AuditKeyRenewal AuditKind = "key_renewal"
+	AuditMove       AuditKind = "move"
 	AuditRoles      AuditKind = "roles"
 	AuditGap        AuditKind = "gap"
 	// AuditInvalidation is a reset to a password that nobody knows. It has one event before the reset, and one with the result.
@@ -33,8 +34,9 @@ const (
 	ResultUnresolved AuditResult = "unresolved" // it is unknown which password is valid
 	ResultCreated    AuditResult = "created"    // a new key was created for the signer, but is not in use yet
 	ResultActivated  AuditResult = "activated"  // the signer uses the new key
-	ResultRequested  AuditResult = "requested"  // an invalidation began, or a deletion was interrupted and the entry may still exist
+	ResultRequested  AuditResult = "requested"  // an invalidation began, or a deletion or move was interrupted
 	ResultVerified   AuditResult = "verified"   // a login proved an invalidation
+	ResultMoved      AuditResult = "moved"      // the entry has the address and certificate authority of the move
 	ResultDeleted    AuditResult = "deleted"    // the entry is gone
 )
 

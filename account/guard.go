@@ -91,7 +91,7 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 		return l.allowPerson(p, ping, now)
 	}
 	decision := l.allowEngine(p, by, ping, now)
-	if by == BySettling || decision.Denial == Allowed || !l.NewPassword || l.unable() {
+	if by == BySettling || decision.Denial == Allowed || !l.NewPassword || l.Unable() {
 		return decision
 	}
 	if l.waitsAfterUnlock(p, now) { // Oracle would refuse even the right password, which would start a hold
@@ -105,7 +105,7 @@ func Allow(l Ledger, p Policy, by Initiator, now time.Time) Decision {
 }
 
 func (l Ledger) allowEngine(p Policy, by Initiator, ping bool, now time.Time) Decision {
-	if l.unable() {
+	if l.Unable() {
 		return Decision{Denial: DenyUnable}
 	}
 	switch {

@@ -155,9 +155,9 @@ func (l Ledger) stopped(now time.Time) bool {
 	return l.observedDenial() == DenyLastAttempt && !now.Before(l.InFlightUntil(now))
 }
 
-// unable reports whether the directory shows that the next login would be refused. That is always so for an inactive user. Other
+// Unable reports whether the directory shows that the next login would be refused. That is always so for an inactive user. Other
 // problems count only after a login has been refused, because some pods accept an expired password.
-func (l Ledger) unable() bool {
+func (l Ledger) Unable() bool {
 	status, fresh := l.Evidence()
 	if !fresh {
 		return false

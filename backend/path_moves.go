@@ -4,26 +4,21 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-const (
-	// moveLifetime is how long an administrator's permission to change a pod's URL or CA certificate lasts. The limit keeps a forgotten
-	// permission from being used much later.
-	moveLifetime = 7 * account.Day
-	// moveBatchTime is how long one request to move/ keeps starting on further integrations and directories. It is far below the request's
-	// time limit, so that the logins that verify the last entry can finish.
-	moveBatchTime = 6 * time.Second
-)
+// moveBatchTime is how long one request to move/ keeps starting on further integrations and directories. It is far below the request's
+// time limit, so that the logins that verify the last entry can finish.
+const moveBatchTime = 6 * time.Second
 
 func moveFields() map[string]*framework.FieldSchema {
 	return map[string]*framework.FieldSchema{
@@ -38,6 +33,15 @@ func pathMoves(b *backend) *framework.Path {
 	fields["name"] = nameField("move")
 	content["id"] = &framework.FieldSchema{Type: framework.TypeString, Description: "Changes with each write."}
 	content["expiry_time"] = &framework.FieldSchema{Type: framework.TypeTime, Description: "End of the permission, 7 days after the write."}
+	content["new_ca_fingerprint"] = &framework.FieldSchema{
+		Type: framework.TypeString, Description: "SHA-256 fingerprints of new_ca_cert, separated by commas, or none, or unchanged.",
+	}
+	content["target_changed"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "This name permitted another address or CA in the last 7 days, so move/ requires id.",
+	}
+	content["ca_changed"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "This name permitted the same address without these certificates in the last 7 days.",
+	}
 	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
 		return &framework.PathOperation{
 			Callback: handle(do), Summary: summary, Responses: responses, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
@@ -78,7 +82,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	if err := cmp.Or(fromErr, toErr, certErr); err != nil {
 		return nil, err
 	}
-	move := store.Move{ID: rand.Text(), From: from.URL, To: to.URL, Expires: time.Now().UTC().Add(moveLifetime)}
+	move := store.Move{Name: req.name, ID: rand.Text(), From: from.URL, To: to.URL, Expires: time.Now().UTC().Add(store.MoveLifetime)}
 	if req.fields.has("new_ca_cert") {
 		move.CACert = &caCert
 	}
@@ -96,25 +100,37 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
 	}
 	for _, ref := range refs {
-		if err := b.engine.Writer().CheckMove(move, ref); err != nil {
+		if err := b.engine.Writer().CheckMove(ctx, move, ref); err != nil {
 			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())
 			break // one warning is enough: the other entries usually fail for the same reason
 		}
 	}
-	return &logical.Response{Data: readableMove(move), Warnings: warnings}, nil
+	data, err := readableMove(ctx, b.engine.Store(), move)
+	if data["target_changed"] == true {
+		warnings = append(warnings, "this name permitted another target in the last 7 days: tell the operator the new one, which the move must name")
+	}
+	return &logical.Response{Data: data, Warnings: warnings}, err
 }
 
 func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response, error) {
 	move, err := b.engine.Store().Move(ctx, req.name)
-	return &logical.Response{Data: readableMove(move)}, err
+	if err != nil {
+		return nil, err
+	}
+	data, err := readableMove(ctx, b.engine.Store(), move)
+	return &logical.Response{Data: data}, err
 }
 
-func readableMove(move store.Move) map[string]any {
-	data := map[string]any{"id": move.ID, "server_url": move.From, "new_server_url": move.To, "expiry_time": clock.Stamp(move.Expires)}
+func readableMove(ctx context.Context, s *store.Store, move store.Move) (map[string]any, error) {
+	changes, err := s.TargetChanges(ctx, move)
+	data := map[string]any{
+		"id": move.ID, "server_url": move.From, "new_server_url": move.To, "expiry_time": clock.Stamp(move.Expires),
+		"new_ca_fingerprint": move.CA(), "target_changed": changes.Any, "ca_changed": changes.OnlyCA,
+	}
 	if move.CACert != nil {
 		data["new_ca_cert"] = *move.CACert
 	}
-	return data
+	return data, err
 }
 
 func (b *backend) moveDelete(ctx context.Context, req request) (*logical.Response, error) {
@@ -136,7 +152,7 @@ func pathMove(b *backend) *framework.Path {
 		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields: map[string]*framework.FieldSchema{
 			"name":    nameField("move"),
-			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name."},
+			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name. Required if that shows target_changed."},
 			"after":   {Type: framework.TypeString, Description: "The value of next in the previous answer."},
 			"dry_run": dryRunField(),
 		},
@@ -155,22 +171,43 @@ func pathMove(b *backend) *framework.Path {
 An entry is changed only if its login works at the new address. An account whose rotation is
 unfinished, or whose password is known not to work, moves without a login, so that it can be
 repaired there. Passwords keep their age. One request works for a few seconds,
-and the agent's move command repeats it.
+and the agent's move command repeats it. Each attempt is in the audit record. A repeated move
+tries a refused password again, within operator_login_budget.
 
-    vault write -f oracle-financials/move/prod
+    vault read oracle-financials/moves/prod
+    vault write oracle-financials/move/prod id=ID
 `,
 	}
 }
 
-func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
-	move, err := b.engine.Store().Move(ctx, req.name)
+// adviceToSkipLogin ends the error of a write to an unreachable pod. A move has no such field.
+const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
+
+// permittedMove returns the move that a request may carry out.
+func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move, error) {
+	move, err := s.Move(ctx, req.name)
+	if err != nil {
+		return move, err
+	}
+	changes, err := s.TargetChanges(ctx, move)
 	switch {
 	case err != nil:
-		return nil, err
+		return move, err
 	case !time.Now().Before(move.Expires):
-		return nil, usererror.New(usererror.NotPermitted, "the permission has expired: ask an administrator to write moves/%s again", req.name)
+		return move, usererror.New(usererror.NotPermitted, "the permission has expired: ask an administrator to write moves/%s again", req.name)
 	case get(req.fields, "id", move.ID) != move.ID:
-		return nil, usererror.New(usererror.CASMismatch, "an administrator has changed the move: read moves/%s again", req.name)
+		return move, usererror.New(usererror.CASMismatch, "an administrator has changed the move: read moves/%s again", req.name)
+	case changes.Any && !req.fields.has("id"):
+		return move, usererror.New(usererror.CASMismatch, "this name permitted another address or CA in the last 7 days: "+
+			"read moves/%s, check new_server_url and new_ca_fingerprint, and send its id", req.name)
+	}
+	return move, nil
+}
+
+func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
+	move, err := permittedMove(ctx, b.engine.Store(), req)
+	if err != nil {
+		return nil, err
 	}
 	data, results, after, start := map[string]any{}, []any{}, get(req.fields, "after", ""), time.Now()
 	for _, ref := range toMove(b.cache, move) {
@@ -184,12 +221,12 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		}
 		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
 		if get(req.fields, "dry_run", false) {
-			row["result"], err = "would_move", b.engine.Writer().CheckMove(move, ref)
+			row["result"], err = "would_move", b.engine.Writer().CheckMove(ctx, move, ref)
 		} else {
 			row["result"], err = "moved", b.engine.Writer().Move(ctx, move, ref, req.actor)
 		}
 		if err != nil {
-			row["result"], row["error"] = "failed", err.Error()
+			row["result"], row["error"] = "failed", strings.Replace(err.Error(), adviceToSkipLogin, "Then repeat the move.", 1)
 		}
 		results, after = append(results, row), position
 	}

@@ -1,10 +1,13 @@
 package oracle
 
 import (
+	"crypto/sha256"
 	"crypto/x509"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -78,4 +81,14 @@ func certificatesIn(text string) []*x509.Certificate {
 		}
 	}
 	return read
+}
+
+// CAFingerprints returns the SHA-256 fingerprints of the certificates in text, sorted and spelled as "openssl x509 -fingerprint" does.
+func CAFingerprints(text string) []string {
+	var fingerprints []string
+	for _, certificate := range certificatesIn(text) {
+		fingerprints = append(fingerprints, strings.ReplaceAll(fmt.Sprintf("% X", sha256.Sum256(certificate.Raw)), " ", ":"))
+	}
+	slices.Sort(fingerprints)
+	return slices.Compact(fingerprints)
 }

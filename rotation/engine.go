@@ -79,7 +79,7 @@ func NewEngine(vault Host, storage logical.Storage, client Oracle, jitter func()
 	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.cache, jitter})
 	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}
-	e.writer = &Writer{shared, e.tokenChecker}
+	e.writer = &Writer{services: shared, tokenChecker: e.tokenChecker}
 	return e
 }
 

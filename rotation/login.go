@@ -43,6 +43,7 @@ type Attempt struct {
 	Endpoint          oracle.Endpoint
 	Fingerprint       account.Fingerprint // the password's fingerprint
 	NotIfRejected     bool                // skip a password that Oracle refused recently
+	NotIfUnable       bool                // skip such a password only while the directory shows a reason for the refusal
 	NotIfReplaced     bool                // skip a password that a rotation has replaced
 	Rotation          bool                // the password may have been set by a rotation
 	Owner             string              // ID of the entry that logs in; set if several entries may share the user
@@ -170,8 +171,11 @@ func (v *Verifier) change(ctx context.Context, user account.ID, a Attempt) error
 // a.NotIfRejected or a.NotIfReplaced rules out the password.
 func (a Attempt) allow(ctx context.Context, ledger account.Ledger, by account.Initiator) account.Decision {
 	now := clock.Now()
-	if until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy, now); known && a.NotIfRejected {
+	switch until, known := ledger.KnowsRejected(a.Fingerprint, a.Policy, now); {
+	case known && a.NotIfRejected:
 		return account.Decision{Denial: account.DenyRejected, Until: until}
+	case known && a.NotIfUnable && !a.DryRun && ledger.Unable(): // a dry run cannot ask the directory whether that still holds
+		return account.Decision{Denial: account.DenyUnable}
 	}
 	if at, replaced := ledger.ReplacedOn(a.Fingerprint); replaced && a.NotIfReplaced {
 		return account.Decision{Denial: account.DenyReplaced, Since: at}

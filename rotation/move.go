@@ -1,7 +1,6 @@
 package rotation
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -18,7 +17,29 @@ var errNotOnPod = usererror.New(usererror.Conflict, "somebody changed its addres
 //
 // Move skips the login if an account's rotation is unfinished or its password is known not to work. The old URL may be gone, so
 // the account needs the new URL before it can be repaired. The account's status continues to show the problem.
+//
+// The attempt is in the audit record before anything is sent. A password that the new URL has refused is tried again, within the
+// operator's login budget.
 func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
+	unlock, err := w.moving.Lock(ctx, ref) // a concurrent move would not see the failed logins, which change ledgers below
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	finish, err := w.store.AuditMove(ctx, move, ref, w.entryOf(ref).Logins())
+	if err != nil {
+		return err
+	}
+	err = w.moveWithLedgers(ctx, move, ref, actor)
+	ctx, cancel := jobs.SaveContext(ctx)
+	defer cancel()
+	if err := finish(ctx, err); err != nil {
+		w.vault.Logger().Error("the result of a move could not be added to the audit record", "name", ref.Name, "error", err)
+	}
+	return err
+}
+
+func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
 	users := w.movingUsers(move, ref)
 	// Copy the failed logins to the new URL's ledger, because Oracle counts them per user, whichever URL was used.
 	for _, user := range users {
@@ -26,7 +47,7 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 			return err
 		}
 	}
-	err := w.writeMoved(ctx, move, ref, actor)
+	err := w.writeMoved(ctx, move, ref, Write{Actor: actor})
 	ctx, cancel := jobs.SaveContext(ctx)
 	defer cancel()
 	for _, user := range users {
@@ -37,38 +58,64 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 	return err
 }
 
-func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
-	req := Write{Name: ref.Name, Actor: actor, Verify: true}
+// CheckMove is the dry run of Move.
+func (w *Writer) CheckMove(ctx context.Context, move store.Move, ref store.Reference) error {
+	return w.writeMoved(ctx, move, ref, Write{DryRun: true})
+}
+
+func (w *Writer) writeMoved(ctx context.Context, move store.Move, ref store.Reference, req Write) error {
+	req.Name, req.Verify, req.Retry = ref.Name, true, true
 	if ref.Kind == store.KindDirectory {
-		_, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) {
+		change, err := w.WriteDirectory(ctx, req, func(old store.DirectoryEntry, _ bool) (DirectoryChange, error) {
 			return w.movedDirectory(move, ref.Name, old)
 		})
+		if err == nil && req.DryRun && change.Verification {
+			return w.checkBudget(move, change.Entry.User, w.cache.DirectoryPolicy(change.Entry))
+		}
 		return err
 	}
 	change, err := w.WriteIntegration(ctx, req, func(old store.IntegrationEntry, _ bool) (IntegrationChange, error) {
-		return w.movedIntegration(move, ref.Name, old)
+		change, err := w.movedIntegration(move, ref.Name, old)
+		// In a real run, the pod's directory has moved by now. In a dry run it still has the old URL, so do not validate against it.
+		if err == nil && req.DryRun && old.Directory != "" && w.CheckMove(ctx, move, store.DirectoryRef(old.Directory)) == nil {
+			change.Entry.Directory = ""
+		}
+		return change, err
 	})
-	if err == nil {
+	if err != nil {
+		return err
+	}
+	if !req.DryRun {
 		w.tokens.MovePod(ctx, change.Entry.Signer, move)
+		return nil
+	}
+	policy, _ := w.cache.Policy(change.Entry.Policy)
+	if change.Verification {
+		err = w.checkBudget(move, change.Entry.Username, policy)
+	}
+	if err == nil && change.StandbyVerification {
+		err = standbyError(w.checkBudget(move, change.Entry.Standby.Username, policy))
 	}
 	return err
 }
 
-// CheckMove returns the error that Move would return before its first login. It changes nothing.
-func (w *Writer) CheckMove(move store.Move, ref store.Reference) error {
-	if ref.Kind == store.KindDirectory {
-		old, _ := w.cache.Directory(ref.Name)
-		change, err := w.movedDirectory(move, ref.Name, old.Entry)
-		return cmp.Or(err, store.CheckEntry(w.cache, change.Entry))
+// checkBudget asks the lockout guard about a login at the new URL. It counts the failed logins that a real run would copy there.
+func (w *Writer) checkBudget(move store.Move, user string, policy account.Policy) error {
+	ledger := w.cache.LedgerOf(account.IDOf(user, move.To)).WithChargesOf(w.cache.LedgerOf(account.IDOf(user, move.From)))
+	decision := account.Allow(ledger, policy, account.ByPerson, time.Now())
+	if decision.Denial == account.Allowed || decision.Denial == account.DenyInFlight { // a running login would be awaited
+		return nil
 	}
-	old, _ := w.cache.EntryOf(ref.Name)
-	change, err := w.movedIntegration(move, ref.Name, old)
-	directory, _ := w.cache.Directory(old.Directory)
-	if _, movesToo := move.Target(directory.Entry); movesToo {
-		change.Entry.Directory = "" // the directory is moving too but still has the old URL, so do not validate against it
+	return usererror.New(usererror.LoginHeld, "no login would be sent: %s", account.Denied(decision))
+}
+
+// entryOf returns the cached integration or directory.
+func (w *Writer) entryOf(ref store.Reference) store.Entry {
+	if directory, _ := w.cache.Directory(ref.Name); ref.Kind == store.KindDirectory {
+		return directory.Entry
 	}
-	change.Entry.StrictAddress = old.StrictAddress || move.From != move.To
-	return cmp.Or(err, store.CheckIntegration(w.cache, ref.Name, old, change.Entry))
+	integration, _ := w.cache.EntryOf(ref.Name)
+	return integration
 }
 
 func (w *Writer) movedIntegration(move store.Move, name string, old store.IntegrationEntry) (IntegrationChange, error) {
@@ -102,12 +149,7 @@ func (w *Writer) movedDirectory(move store.Move, name string, old store.Director
 
 // movingUsers returns the user names of the entry being moved. It omits users that some entry already uses at the new URL.
 func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []string) {
-	integration, _ := w.cache.EntryOf(ref.Name)
-	logins := integration.Logins()
-	if directory, _ := w.cache.Directory(ref.Name); ref.Kind == store.KindDirectory {
-		logins = directory.Entry.Logins()
-	}
-	for _, login := range logins {
+	for _, login := range w.entryOf(ref).Logins() {
 		if !w.cache.UsesAccount(account.IDOf(login.Username, move.To)) {
 			users = append(users, login.Username)
 		}
@@ -133,11 +175,11 @@ func (w *Writer) leaveAddress(ctx context.Context, move store.Move, user string,
 		}
 		left = account.IDOf(user, move.To)
 	}
-	if w.cache.UsesAccount(left) || len(w.cache.LedgerOf(left).Charges) == 0 {
+	if ledger := w.cache.LedgerOf(left); w.cache.UsesAccount(left) || len(ledger.Charges) == 0 && (moved || ledger.Observation == nil) {
 		return nil
 	}
 	return w.verifier.update(ctx, left, func(l account.Ledger) account.Ledger {
 		l.Charges = nil
-		return l
+		return l.NotAnswered() // no check renews the directory's report in this ledger
 	})
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/keylock"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
@@ -17,6 +18,7 @@ import (
 type Writer struct {
 	services
 	tokenChecker *tokenChecker
+	moving       keylock.Locks[store.Reference]
 }
 
 // Write holds the options of a write request.

@@ -41,6 +41,9 @@ func (w *Writer) WriteDirectory(
 	if err := cmp.Or(store.CheckEntry(w.cache, m.Entry), m.Unconfirmed); err != nil {
 		return DirectoryChange{}, err
 	}
+	if req.DryRun {
+		return m, nil
+	}
 	if m.Entry.ID == "" {
 		m.Entry.ID = rand.Text()
 	}
@@ -87,6 +90,9 @@ func (w *Writer) verifyDirectory(ctx context.Context, req Write, old store.Direc
 			return nil, err
 		}
 		directory.Written = m.Entry.Secret != old.Secret || m.Entry.Account() != old.Account()
+		if req.Retry && w.cache.LedgerOf(m.Entry.Account()).RejectedSince(directory.Fingerprint, time.Time{}) {
+			directory.Fingerprint = ""
+		}
 	}
 	look, decision, err := w.directories.Verify(ctx, directory, w.cache.DirectoryLogin(m.Entry), policy, store.ProbeUser(m.Entry))
 	if err != nil {

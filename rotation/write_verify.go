@@ -68,7 +68,8 @@ func (w *Writer) verifyAccount(
 		login := oracle.Login{Username: passwords.Username, Password: secret.New(passwords.Password)}
 		return Attempt{
 			Subject: subject, IntegrationID: integration.ID, CredentialVersion: integration.CredentialVersion,
-			Endpoint: endpoint, Fingerprint: fingerprint, NotIfRejected: !req.Retry, NotIfReplaced: !req.HasCAS, Policy: policy,
+			Endpoint: endpoint, Fingerprint: fingerprint, NotIfRejected: !req.Retry, NotIfUnable: req.Retry,
+			NotIfReplaced: !req.HasCAS, Policy: policy,
 			Login: func(ctx context.Context) oracle.Findings {
 				return w.oracle.Survey(ctx, endpoint, login, integration.Plans())
 			},

@@ -2,11 +2,14 @@ package fleet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 // Move is a change of a pod's URL or CA certificate that an administrator has approved by writing moves/NAME.
@@ -16,6 +19,10 @@ type Move struct {
 	ID    string `json:"id"` // the version of moves/NAME; Run fails if that entry has changed since ReadMove
 	From  string `json:"server_url"`
 	To    string `json:"new_server_url"`
+
+	CACert        *string `json:"new_ca_cert"`    // nil if each entry keeps its own
+	TargetChanged bool    `json:"target_changed"` // the name permitted another address or CA in the last seven days
+	CAChanged     bool    `json:"ca_changed"`     // it permitted the same address without CACert
 }
 
 // ReadMove reads the Move stored at moves/NAME.
@@ -23,6 +30,52 @@ func ReadMove(ctx context.Context, e *engine.Engine, mount, name string) (Move, 
 	move := Move{Mount: mount, Name: name}
 	err := e.Read(ctx, mount, "moves/"+name, nil, &move)
 	return move, err
+}
+
+// Target describes where the move sends passwords: the address, and the CA if that changes.
+func (m Move) Target() string {
+	switch {
+	case m.CACert == nil:
+		return m.To
+	case *m.CACert == "":
+		return m.To + " with only the system's CAs"
+	}
+	return m.To + " with the CA " + strings.Join(m.fingerprints(), ",")
+}
+
+func (m Move) fingerprints() []string {
+	if m.CACert == nil {
+		return nil
+	}
+	return oracle.CAFingerprints(*m.CACert)
+}
+
+// CheckTarget returns an error unless the move leads to the address and CA that the operator named. Both are optional, unless the operator
+// may have seen another target under the same name. Errors never quote them, because they could be secrets typed by mistake.
+func (m Move) CheckTarget(to string, fingerprints []string) error {
+	var problem string
+	switch {
+	case to != "" && podOf(to) != podOf(m.To):
+		problem = "--to names another address: ask the administrator why"
+	case len(fingerprints) > 0 && !slices.Equal(plainFingerprints(fingerprints), plainFingerprints(m.fingerprints())):
+		problem = "--ca-fingerprint names another CA: ask the administrator why"
+	case m.CAChanged && (to == "" || len(fingerprints) == 0):
+		problem = "its CA has changed in the last seven days: if this is the one that you expect, name it with --to and --ca-fingerprint"
+	case m.TargetChanged && to == "":
+		problem = "its target has changed in the last seven days: if this is the one that you expect, name the address with --to"
+	default:
+		return nil
+	}
+	return errors.New("nothing was moved: moves/" + m.Name + " leads to " + m.Target() + ", but " + problem)
+}
+
+func plainFingerprints(fingerprints []string) []string {
+	plain := make([]string, len(fingerprints))
+	for i, fingerprint := range fingerprints {
+		plain[i] = strings.ToUpper(strings.ReplaceAll(strings.TrimSpace(fingerprint), ":", ""))
+	}
+	slices.Sort(plain)
+	return slices.Compact(plain)
 }
 
 // Size returns the number of integrations and directories that still use the pod's old URL.
@@ -34,7 +87,7 @@ func (m Move) Size(mount estate.Mount) int {
 // Run switches the pod's integrations and directories to the new URL or CA, and calls progress for each. It does not use a Runner,
 // because the engine orders and paces the work itself.
 func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress func(name string)) Report {
-	var report Report
+	report := Report{Notes: []string{fmt.Sprintf("moves/%s leads from %s to %s.", m.Name, m.From, m.Target())}}
 	add := func(name string, result Result) {
 		result.Mount, result.Name = m.Mount, name
 		report.Results = append(report.Results, result)

@@ -27,7 +27,7 @@ var mayImport = map[string][]string{
 	"agent":                       {"agent/config", "agent/engine", "agent/estate", "account"},
 	"agent/once":                  {"agent/engine", "agent/estate", "account"},
 	"agent/engine":                {"agent/login", "agent/estate", "internal/secret", "internal/usererror"},
-	"agent/fleet":                 {"agent/engine", "agent/estate", "agent/once", "agent/output", "account"},
+	"agent/fleet":                 {"agent/engine", "agent/estate", "agent/once", "agent/output", "account", "oracle"},
 	"agent/login":                 {"agent/config", "internal/secret"},
 	"agent/importer":              {"agent/engine", "agent/estate", "agent/fleet", "agent/login", "account", "oracle", "internal/secret"},
 	"agent/export":                {"agent/engine", "agent/estate", "account", "internal/clock"},

@@ -72,6 +72,9 @@ func (s *Store) newEvent(ctx context.Context, ref Reference, value versioned, ev
 	if entry, ok := value.(*IntegrationEntry); ok {
 		event.CredentialVersion, event.Before = entry.CredentialVersion, passwordFacts(s.cache, ref.Name)
 	}
+	if move, ok := value.(*Move); ok {
+		event.ServerURL, event.Values = move.To, move.auditValues()
+	}
 	if policy, found := s.cache.Policy(ref.Name); found && ref.Kind == KindPolicy {
 		event.Before = policy.Limits(ref.Name)
 	}

@@ -24,7 +24,8 @@ func (s *Store) Forget(key string) {
 		s.cache.markStale(directoryPrefix + name)
 	case directoryPrefix, policyPrefix, ledgerPrefix, signerPrefix, configKey + "/":
 		s.cache.markStale(key)
-	case historyPrefix, movePrefix, auditPrefix, formerPasswordPrefix, auditSinceKey + "/", probeKey + "/": // these keys are never cached
+	case historyPrefix, movePrefix, formerTargetPrefix, auditPrefix, formerPasswordPrefix, auditSinceKey + "/", probeKey + "/":
+		// These keys are never cached.
 	case fingerprintKey + "/":
 		s.fingerprints.drop()
 	default:

@@ -1,16 +1,27 @@
 package store
 
 import (
+	"cmp"
 	"context"
+	"errors"
+	"slices"
+	"strings"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/internal/clock"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
+// MoveLifetime is how long a permission to move lasts, so that a forgotten one cannot be used much later. It is also how long the engine
+// remembers the target of a permission that has ended.
+const MoveLifetime = 7 * account.Day
+
 // A Move is an administrator's permission to change a pod's URL or CA certificate while still using the stored passwords.
 type Move struct {
 	header
+	Name    string    `json:"-"`
 	ID      string    `json:"id"` // new with each write
 	From    string    `json:"server_url"`
 	To      string    `json:"new_server_url"`
@@ -31,9 +42,23 @@ func (m Move) Target(entry Entry) (target Endpoint, changed bool) {
 	return target, target != entry.Endpoint()
 }
 
+// CA describes the move's certificate authority: its fingerprints, "none" if the move removes it, or "unchanged".
+func (m Move) CA() string {
+	if m.CACert == nil {
+		return "unchanged"
+	}
+	return cmp.Or(strings.Join(oracle.CAFingerprints(*m.CACert), ","), "none")
+}
+
+// auditValues returns what every event about the move shows.
+func (m Move) auditValues() map[string]string {
+	return map[string]string{"server_url": m.From, "new_server_url": m.To, "new_ca_fingerprint": m.CA()}
+}
+
 // Move reads a move from storage. Moves are rare, so they are not cached.
 func (s *Store) Move(ctx context.Context, name string) (move Move, err error) {
 	err = s.read(ctx, Reference{kindMove, name}, &move, usererror.UnknownMove)
+	move.Name = name
 	return move, err
 }
 
@@ -44,6 +69,9 @@ func (s *Store) MoveNames(ctx context.Context) ([]string, error) { return s.disk
 func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
 	ref := Reference{kindMove, name}
 	return s.Update(ctx, func(tx *Tx) error {
+		if err := tx.rememberTarget(ctx, name); err != nil {
+			return err
+		}
 		if move == nil {
 			return tx.Delete(ctx, ref)
 		}
@@ -52,3 +80,81 @@ func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
 }
 
 func noEdit(*Cache) []Reference { return nil }
+
+// A formerTarget is what a move permitted before it was rewritten or deleted.
+type formerTarget struct {
+	To    string    `json:"new_server_url"`
+	CA    string    `json:"new_ca_fingerprint"`
+	Ended time.Time `json:"end_time"`
+}
+
+type formerTargetsEntry struct {
+	header
+	Targets []formerTarget `json:"targets"`
+}
+
+// formerTargets returns the targets that a name has lost within MoveLifetime. A damaged entry counts as one unknown target.
+func (s *Store) formerTargets(ctx context.Context, name string) ([]formerTarget, error) {
+	var entry formerTargetsEntry
+	_, err := s.disk.get(ctx, formerTargetPrefix+name, &entry)
+	if errors.Is(err, ErrDamaged) {
+		return []formerTarget{{Ended: clock.Now()}}, nil
+	}
+	return slices.DeleteFunc(entry.Targets, func(t formerTarget) bool { return time.Since(t.Ended) > MoveLifetime }), err
+}
+
+// rememberTarget adds the target of the stored move to the former targets of its name. Call it before the move changes.
+func (tx *Tx) rememberTarget(ctx context.Context, name string) error {
+	s := tx.store
+	var old Move
+	if found, err := s.disk.get(ctx, movePrefix+name, &old); StorageFailed(err) || err == nil && !found {
+		return err
+	}
+	targets, err := s.formerTargets(ctx, name)
+	if err != nil {
+		return err
+	}
+	target := formerTarget{To: old.To, CA: old.CA(), Ended: clock.Earlier(cmp.Or(old.Expires, clock.Now()), clock.Now())}
+	targets = slices.DeleteFunc(targets, func(t formerTarget) bool { return t.To == target.To && t.CA == target.CA })
+	return tx.write(ctx, Reference{kindMove, name}, formerTargetPrefix+name, &formerTargetsEntry{Targets: append(targets, target)})
+}
+
+// TargetChanges tell how a move differs from what its name has permitted within MoveLifetime, which an operator may have seen instead.
+type TargetChanges struct {
+	Any    bool // another address or certificate authority was permitted
+	OnlyCA bool // the same address was permitted without the move's certificates, so the address does not identify the target
+}
+
+// TargetChanges compares a move with the former targets of its name.
+func (s *Store) TargetChanges(ctx context.Context, move Move) (changes TargetChanges, err error) {
+	targets, err := s.formerTargets(ctx, move.Name)
+	addsTrust := move.CACert != nil && *move.CACert != ""
+	for _, former := range targets {
+		otherCA := former.CA != move.CA()
+		changes.Any = changes.Any || otherCA || former.To != move.To
+		changes.OnlyCA = changes.OnlyCA || otherCA && addsTrust && cmp.Or(former.To, move.To) == move.To
+	}
+	return changes, err
+}
+
+// AuditMove records that the users of an entry are about to be moved. The caller must send nothing to the new address if that fails, and
+// must otherwise call finish with the error of the move.
+func (s *Store) AuditMove(
+	ctx context.Context, move Move, ref Reference, logins []Login,
+) (finish func(context.Context, error) error, err error) {
+	events := make([]account.AuditEvent, len(logins))
+	for i, login := range logins {
+		attempt := account.AuditEvent{Kind: account.AuditMove, Result: account.ResultRequested, Account: login.Username}
+		events[i] = s.newEvent(ctx, Reference{kindMove, move.Name}, &move, attempt)
+		events[i].Values[ref.Noun()] = ref.Name
+	}
+	return func(ctx context.Context, moveErr error) error {
+		for i := range events {
+			if events[i].Result = account.ResultMoved; moveErr != nil {
+				events[i].Result = account.ResultFailed
+				events[i].Values["error"] = cmp.Or(string(usererror.CodeOf(moveErr)), "internal")
+			}
+		}
+		return s.copyEvents(ctx, events...)
+	}, s.copyEvents(ctx, events...)
+}

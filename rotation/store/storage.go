@@ -39,6 +39,7 @@ const (
 	healthPrefix         = "health/"    // the health of each directory
 	signerPrefix         = "signer/"    // holds keys: seal-wrapped
 	movePrefix           = "move/"
+	formerTargetPrefix   = "move_target/" // what each move permitted before it was rewritten or deleted
 	auditPrefix          = "audit/"
 	auditSinceKey        = "audit_since"
 	formerPasswordPrefix = "former_password/" // the ages of passwords that are no longer stored, by fingerprint

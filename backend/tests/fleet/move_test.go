@@ -1,11 +1,15 @@
 package fleet_test
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -69,7 +73,7 @@ func TestMoveToAnotherAuthority(t *testing.T) {
 	m.Is("not moved", fields{"state": "ok"})
 	bundle := strings.TrimSpace(strings.Repeat(string(m.Sim.CACertPEM()), 2))
 	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": bundle})
-	wantMove(m, nil, "moved")
+	wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
 	mounttest.Shows(t, "moved", m.Read("integrations/gl"), fields{"ca_cert": bundle})
 }
 
@@ -98,4 +102,142 @@ func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 	wantMove(m, nil, "moved")
 	mounttest.Shows(t, "moved", m.Read("status/gl"), fields{"severity": "critical", "held": true, "refused_logins": 1})
 	m.Rotates()
+}
+
+func TestRewrittenMoveMustBeNamed(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	permit := func(sent fields, targetChanged, caChanged bool) {
+		t.Helper()
+		m.Ok(write, "moves/pod", mounttest.Laid(fields{"server_url": m.Sim.URL()}, sent))
+		m.Restart()
+		mounttest.Shows(t, "the move", m.Read("moves/pod"), fields{"target_changed": targetChanged, "ca_changed": caChanged})
+		if targetChanged {
+			m.RefusedAs(usererror.CASMismatch, write, "move/pod", nil)
+		} else {
+			wantMove(m, fields{"dry_run": true}, "would_move")
+		}
+	}
+	first, second := fields{"new_server_url": "https://localhost:1"}, fields{"new_server_url": "https://localhost:2"}
+	withCA := fields{"new_server_url": "https://localhost:2", "new_ca_cert": string(m.Sim.CACertPEM())}
+	permit(first, false, false)
+	permit(first, false, false)
+	m.Ok(logical.DeleteOperation, "moves/pod", nil)
+	permit(withCA, true, false)
+	m.Later(6 * account.Day)
+	permit(withCA, true, false)
+	m.Later(2 * account.Day)
+	permit(withCA, false, false)
+	m.Later(13 * account.Day) // that permission ended six days ago
+	permit(second, true, false)
+	permit(withCA, true, true)
+	wantMove(m, fields{"id": m.Read("moves/pod")["id"], "dry_run": true}, "would_move")
+}
+
+// moveEvents returns the kind, result, user and address of each audit event about moves.
+func moveEvents(m *mounttest.Mount) (events []string) {
+	for _, row := range m.Read("audit")["events"].([]any) {
+		if e := row.(fields); e["entry_type"] == "move" {
+			events = append(events, strings.ReplaceAll(fmt.Sprint(e["kind"], " ", e["result"], " ", e["account"], " ", e["server_url"]), "<nil> ", ""))
+		}
+	}
+	return events
+}
+
+func TestRefusedMoveIsRecordedAndCanBeRepeated(t *testing.T) {
+	t.Parallel()
+	for _, way := range []mounttest.Way{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.ByItself} {
+		m := mounttest.NewRotatingMount(t, way, oraclesim.Switches{})
+		to := permitMove(m)
+		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+		m.Ok(write, "move/pod", nil)
+		if way != mounttest.ByItself { // the directory shows the problem, so these spend no login
+			wantMove(m, nil, "failed")
+			wantMove(m, nil, "failed")
+		}
+		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+		wantMove(m, fields{"dry_run": true}, "would_move")
+		wantMove(m, nil, "moved")
+		mounttest.Shows(t, string(way), m.Read("creds/gl"), fields{"server_url": to})
+		m.Ok(logical.DeleteOperation, "moves/pod", nil)
+		events, target := moveEvents(m), mounttest.User+" "+to
+		for _, want := range []string{"create " + to, "move failed " + target, "move moved " + target, "delete deleted " + to} {
+			if !slices.Contains(events, want) {
+				t.Errorf("%s: the record lacks %q: %q", way, want, events)
+			}
+		}
+	}
+}
+
+func TestMovesInQuickSuccessionKeepToTheBudget(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	permitMove(m)
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
+	m.Sim.Pod().ResetLogs()
+	var moves sync.WaitGroup
+	for range 8 {
+		moves.Go(func() { _, _ = m.Do(write, "move/pod", nil) })
+	}
+	moves.Wait()
+	if logins := len(m.Sim.Pod().Logins(mounttest.User)); logins != account.MaxLoginBudget {
+		t.Errorf("the pod saw %d logins, want %d", logins, account.MaxLoginBudget)
+	}
+	wantMove(m, fields{"dry_run": true}, "failed")
+}
+
+func TestMoveDryRunSeesAUserThatIsTaken(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	to := permitMove(m)
+	m.Ok(write, "integrations/other", fields{"server_url": to, "username": mounttest.User, "password": "Any-Password-1", "verify_connection": false})
+	wantMove(m, fields{"dry_run": true}, "failed")
+	wantMove(m, nil, "failed")
+}
+
+func TestMoveSendsNothingThatItCannotRecord(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	storage := &mounttest.Wavering{Storage: m.Storage}
+	m.Storage = storage
+	m.Restart()
+	m.Write()
+	permitMove(m)
+	m.Sim.Pod().ResetLogs()
+	storage.Decide(mounttest.Lose("audit/"))
+	if wantMove(m, nil, "failed"); len(m.Sim.Pod().Requests()) > 0 {
+		t.Error("the pod got a request")
+	}
+}
+
+func TestRefusedDirectoryMovesAfterARepair(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+	permitMove(m)
+	mounttest.Must(t, m.Sim.Pod().Disable(mounttest.AdminUser))
+	wantMove(m, nil, "failed")
+	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.AdminUser))
+	wantMove(m, nil, "moved")
+	m.Rotates()
+}
+
+func TestMoveAfterFourRefusalsNeedsACountReset(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	m.Ok(write, "config", fields{"disable_automated_sweep": true}) // no check at the old address resets the count
+	permitMove(m)
+	mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+	for range 4 {
+		wantMove(m, nil, "failed")
+		m.Later(2 * time.Hour)
+	}
+	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+	wantMove(m, nil, "failed")
+	mounttest.Shows(t, "status", m.Read("status/gl"), fields{"held": true})
+	m.Ok(write, "reconcile/gl", fields{"action": "release", "count_reset": true})
+	wantMove(m, nil, "moved")
 }
