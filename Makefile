@@ -11,6 +11,7 @@ SOAK_MISHAPS ?= 60
 SOAK_KILLS ?= 200
 SOAK_LEADERS ?= 50
 SOAK_ROTATIONS ?= 100
+SOAK_USERS ?= 100
 BENCH ?=
 COMPAT ?=
 VULNDB ?=
@@ -155,7 +156,7 @@ compat: ## Run the tests that need a Vault on each version that tools/vault and 
 # pairs of mishaps of each way of setting one; then rotations on a real Vault. Each prints the seed of what it left to
 # chance.
 .PHONY: soak
-soak: ## Play five years of each installation, SOAK (10,000) sequences, every crash point, SOAK_MISHAPS (60) pairs of them; on a real Vault SOAK_KILLS (200), SOAK_LEADERS (50), SOAK_ROTATIONS (100)
+soak: ## Play five years of each installation, SOAK (10,000) sequences, every crash point, SOAK_MISHAPS (60) pairs of them; on a real Vault SOAK_KILLS (200), SOAK_LEADERS (50), SOAK_ROTATIONS (100), SOAK_USERS (100) under a quota
 	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestTheGuardInAnyOrder$$' ./backend/tests/sequences
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoMishaps)$$' ./backend/tests/crashes
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoKeyIsLostAtAnyCrashPoint|TestTokensInAnyOrder)$$' ./backend/tests/tokens
@@ -165,6 +166,7 @@ soak: ## Play five years of each installation, SOAK (10,000) sequences, every cr
 	YEARS=5 go test -count=1 -timeout 3h -v ./backend/tests/installation
 	SOAK_KILLS=$(SOAK_KILLS) SOAK_LEADERS=$(SOAK_LEADERS) SOAK_ROTATIONS=$(SOAK_ROTATIONS) \
 		scripts/tool.sh vault -- go test -count=1 -timeout 3h -v -run '^(TestKillsDuringRotations|TestLostLeadersDuringRotations|TestApplicationOf)' ./e2e/crashes ./e2e/consumers
+	SOAK_USERS=$(SOAK_USERS) scripts/tool.sh vault -- go test -count=1 -timeout 1h -v -run '^TestBulkCommandsFinishUnderAQuota$$' ./e2e/fleet
 
 # Not part of check, because it needs the network and its result changes without a commit.
 .PHONY: vuln

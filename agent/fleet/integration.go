@@ -18,6 +18,9 @@ func Tasks(selected []estate.Status, action Action) []Task {
 	for i, status := range selected {
 		run := func(ctx context.Context, dryRun bool) Result { return action(ctx, status, dryRun) }
 		tasks[i] = Task{Mount: status.Mount, Name: status.Name, Pod: status.ServerURL, Run: run}
+		if status.LastRotation != nil {
+			tasks[i].Rotated = *status.LastRotation
+		}
 	}
 	return tasks
 }

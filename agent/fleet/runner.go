@@ -2,6 +2,7 @@ package fleet
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,6 +15,9 @@ type Task struct {
 	Mount string
 	Name  string
 	Pod   string // the URL of the pod that the task sends requests to, if any
+
+	// Rotated is the time of the integration's last rotation. Earlier times start first, so that a rerun begins with the work that remains.
+	Rotated time.Time
 
 	// Run does the work. If dryRun is set, it must neither change anything nor cause a login, and returns Planned instead of
 	// Done. It must be safe to repeat. The runner fills in the mount and name of the result.
@@ -60,6 +64,7 @@ func (r Runner) Run(ctx context.Context, tasks []Task) []Result {
 	slots := make(chan struct{}, max(r.Limits.Total, 1))
 	var workers sync.WaitGroup
 	for _, indexes := range byPod {
+		slices.SortStableFunc(indexes, func(a, b int) int { return tasks[a].Rotated.Compare(tasks[b].Rotated) })
 		queue := make(chan int, len(indexes))
 		for _, i := range indexes {
 			queue <- i

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/engine"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 	"vault-plugin-secrets-oracle-financials/agent/once"
 )
 
@@ -80,4 +81,24 @@ func TestRunnerRepeatsOnlyAfterARateLimit(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestRerunBeginsWithWhatRemains(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		statuses := []estate.Status{{Name: "a"}, {Name: "b"}, {Name: "c"}}
+		for range statuses {
+			ctx, cancel := context.WithTimeout(t.Context(), 1500*time.Millisecond)
+			Runner{}.Run(ctx, Tasks(statuses, func(ctx context.Context, s estate.Status, _ bool) Result {
+				if once.Sleep(ctx, time.Second) {
+					statuses[s.Name[0]-'a'].LastRotation = new(time.Now())
+				}
+				return Result{Outcome: Done}
+			}))
+			cancel()
+		}
+		if i := slices.IndexFunc(statuses, func(s estate.Status) bool { return s.LastRotation == nil }); i >= 0 {
+			t.Errorf("three runs with time for one rotation each never reached %s", statuses[i].Name)
+		}
+	})
 }

@@ -257,3 +257,23 @@ func TestNames(t *testing.T) {
 }
 
 const badName = "NAME is not a valid integration name: use letters, digits, _, - and . and put the mount and a slash before it if several mounts are configured"
+
+func TestCaseIsIgnoredOnlyWithoutAnExactName(t *testing.T) {
+	t.Parallel()
+	stored := []estate.Status{{Mount: "of", Name: "GL"}, {Mount: "of", Name: "ap"}, {Mount: "of", Name: "gl"}}
+	e := &fake{
+		status: func(_, name string, _ int) (estate.Status, error) {
+			if !slices.ContainsFunc(stored, func(s estate.Status) bool { return s.Name == name }) {
+				return estate.Status{}, fault(engine.NotFound)
+			}
+			return estate.Status{}, nil
+		},
+		report: func(context.Context, string, string) (estate.Report, error) {
+			return estate.Report{Full: true, Statuses: stored}, nil
+		},
+	}
+	got := once.CorrectCase(t.Context(), e, []string{"of"}, []string{"gl", "of/GL", "Gl", "AP", "of/Ap", "xx"})
+	if want := []string{"gl", "of/GL", "Gl", "of/ap", "of/ap", "xx"}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -24,7 +24,12 @@ type shell struct {
 
 func newShell(t *testing.T, kvVersion string) *shell {
 	t.Helper()
-	s := &shell{Mount: e2etest.NewMount(t, e2etest.SharedVault(t), ""), dir: t.TempDir(), tokens: map[string]string{}}
+	return newShellOn(t, e2etest.SharedVault(t), kvVersion)
+}
+
+func newShellOn(t *testing.T, server *vaultdev.Server, kvVersion string) *shell {
+	t.Helper()
+	s := &shell{Mount: e2etest.NewMount(t, server, ""), dir: t.TempDir(), tokens: map[string]string{}}
 	s.kv = "kv/" + s.Path
 	sys := s.Client.Sys()
 	e2etest.MustDo(t, sys.Mount(s.kv, &api.MountInput{Type: "kv", Options: map[string]string{"version": kvVersion}}))
