@@ -190,13 +190,14 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		if broken >= 0 {
 			s.noteBroken(before[:len(before)-len(s.text)], broken)
 		}
-		decoration := broken < 0 && s.isDecoration(cells)
-		switch note := slices.IndexFunc(cells, func(text string) bool { return decoration && mentionsLogin(text) }); {
-		case note >= 0:
-			err := skipf("has no user, but the text in %s seems to hold a login: to import it, give it a row of its own", columnName(note))
-			source.Users = append(source.Users, User{Where: where, Err: err})
-		case decoration:
-			source.Notes = append(source.Notes, where+" has no user and was skipped")
+		switch {
+		case broken < 0 && s.isDecoration(cells):
+			if column := s.findLogin(cells); column >= 0 {
+				err := skipf("has no user, but %s seems to hold a login: to import it, fill in the row's user and password", columnName(column))
+				source.Users = append(source.Users, User{Where: where, Err: err})
+			} else {
+				source.Notes = append(source.Notes, where+" has no user and was skipped")
+			}
 		case err != nil:
 			source.Users = append(source.Users, s.refuse(o, where, cells, err))
 		default:
@@ -251,8 +252,10 @@ func (s *sheet) isDecoration(cells []string) bool {
 			return false
 		}
 	}
-	username := s.value(cells, fieldUsername)
-	return (!hasText(username) || fold(username) == "total") && !hasText(s.value(cells, fieldPassword)+s.value(cells, fieldURL))
+	isBlank := func(field string) bool {
+		return !hasText(s.value(cells, field)) || fold(s.value(cells, field)) == "total"
+	}
+	return isBlank(fieldUsername) && isBlank(fieldURL) && !hasText(s.value(cells, fieldPassword))
 }
 
 // checkShape returns an error if the cells of a row do not line up with the header.

@@ -53,14 +53,37 @@ func leaves(path, label string, value any, depth int) (found []leaf) {
 	return nil
 }
 
+// addressCells returns the values of a key as cells that may hold an address. The items of a list become one cell. A nested value may
+// describe something else than the secret's login, so it cannot contradict a server_url.
+func addressCells(key, field string, values []leaf) (cells []cell) {
+	for len(values) > 0 {
+		first := values[0]
+		var lines []string
+		for ; len(values) > 0 && values[0].path == first.path; values = values[1:] {
+			lines = append(lines, values[0].text)
+		}
+		c := cell{strings.Join(lines, "\n"), "key " + first.path, roleOf(first.label, field)}
+		if first.path != key {
+			c.role = min(c.role, roleLikely)
+		}
+		cells = append(cells, c)
+	}
+	return cells
+}
+
 var (
 	plainKey    = regexp.MustCompile(`^[\pL _.-]{1,40}\d?$`)
 	usernameKey = regexp.MustCompile(`(user|username|userid|benutzer|benutzername)\b|\b(login|account|usr|uid|email|principal)\b`)
-	passwordKey = regexp.MustCompile(`(password|passwd|passwort|kennwort|pwd)s?\b|\b(pass|pw|psw)\b`)
+	passwordKey = regexp.MustCompile(`(password|passwd|passwort|kennwort|pwd|pass)s?\b|\b(pw|psw)\b`)
 	secretKey   = regexp.MustCompile(`\b(secret|credential|cred|passphrase|passcode)s?\b`)
-	// aboutPassword matches keys that describe a password, such as password_policy.
-	aboutPassword = regexp.MustCompile(`\b(policy|length|age|date|time|days|changed|set|expiry|expires|expiration|hint|url|file|path)\b`)
+	otherKey    = regexp.MustCompile(`(key|token|name)s?\b|\b(id|arn|ocid|version|image)\b`)
+	// notPassword matches keys that only resemble a password's, such as password_policy.
+	notPassword = regexp.MustCompile(`\b(bypass|compass|policy|length|age|date|time|days|changed|set|expiry|expires|expiration|hint|url|file|path)\b`)
 )
+
+func isPasswordLabel(label string) bool {
+	return passwordKey.MatchString(words(label)) && !notPassword.MatchString(words(label))
+}
 
 // loginKeys are the paths of the keys that seem to hold a login.
 type loginKeys struct{ usernames, passwords, secrets, addresses, texts []string }
@@ -68,9 +91,9 @@ type loginKeys struct{ usernames, passwords, secrets, addresses, texts []string 
 func findLoginKeys(values []leaf) (k loginKeys) {
 	for _, v := range values {
 		switch label := words(v.label); {
-		case mentionsLogin(v.text):
+		case mentionsLogin(v.text), holdsPair(v):
 			k.texts = append(k.texts, v.path)
-		case passwordKey.MatchString(label) && !aboutPassword.MatchString(label):
+		case isPasswordLabel(v.label):
 			k.passwords = append(k.passwords, v.path)
 		case roleOf(v.label, "") >= roleLikely && len(sites(v.text, roleLikely)) > 0:
 			k.addresses = append(k.addresses, v.path)
@@ -83,6 +106,19 @@ func findLoginKeys(values []leaf) (k loginKeys) {
 		}
 	}
 	return k
+}
+
+// holdsPair reports whether a value is "user:password", or a password whose key is the user name, such as INT_GL.
+func holdsPair(v leaf) bool {
+	label := words(v.label)
+	if strings.Contains(v.text, " ") || passwordKey.MatchString(label) || otherKey.MatchString(label) {
+		return false
+	}
+	if username, password, ok := strings.Cut(v.text, ":"); ok {
+		return resemblesUsername(username) && resemblesPassword(password) && !strings.HasPrefix(password, "//")
+	}
+	isUsername := resemblesUsername(v.label) && (v.label == strings.ToUpper(v.label) || strings.Contains(v.label, "@"))
+	return isUsername && resemblesPassword(v.text) && !usernameKey.MatchString(label) && !secretKey.MatchString(label)
 }
 
 // found reports whether the keys amount to a login. With a signer, a user name is enough.

@@ -184,13 +184,12 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	rec, fields := record{where: where, path: defaultName, fields: map[string]cell{}}, fieldsByIndex(matches)
 	var unread []leaf
 	for i, key := range keys {
-		for _, l := range leaves(key, key, data[key], 0) {
-			if roleOf(key, fields[i]) != roleNone {
-				rec.others = append(rec.others, cell{l.text, "key " + l.path, roleOf(l.label, fields[i])})
-			}
-			if fields[i] == "" {
-				unread = append(unread, l)
-			}
+		values := leaves(key, key, data[key], 0)
+		if roleOf(key, fields[i]) != roleNone {
+			rec.others = append(rec.others, addressCells(key, fields[i], values)...)
+		}
+		if fields[i] == "" {
+			unread = append(unread, values...)
 		}
 	}
 	login, hasUser := findLoginKeys(unread), matches[fieldUsername] != nil || matches[fieldPassword] != nil

@@ -60,7 +60,8 @@ func (s *sheet) newRecord(where string, cells []string) record {
 			r.others = append(r.others, c)
 		}
 	}
-	if c, port := r.fields[fieldURL], trim(s.join(cells, s.extras["port"])); port != "" && bareHost.MatchString(c.text) {
+	port, err := parseNumber(trim(s.join(cells, s.extras["port"])), 1, math.MaxUint16)
+	if c := r.fields[fieldURL]; err == nil && bareHost.MatchString(c.text) {
 		c.text += ":" + port
 		r.fields[fieldURL] = c
 	}
@@ -169,13 +170,31 @@ func (s *sheet) noteBroken(text string, column int) {
 	}
 }
 
+// findLogin returns the first column that seems to hold a login in a row without a user, or -1.
+func (s *sheet) findLogin(cells []string) int {
+	for i, text := range cells {
+		label := ""
+		if i < len(s.header) {
+			label = s.header[i]
+		}
+		// A password manager puts identifiers into its other columns, and never shifts a row.
+		isShifted := i > 0 && !s.format.isExport() && resemblesPassword(text) && !strings.ContainsAny(text, " /") && hasText(cells[i-1])
+		isLabelled := isPasswordLabel(label) && resemblesWeakPassword(text) && fold(text) != fold(label)
+		if isShifted || isLabelled || mentionsLogin(text) {
+			return i
+		}
+	}
+	return -1
+}
+
 var (
-	usernameInText = regexp.MustCompile(`(?i)(user|login|account)[ _-]?(name|id)?["']?[ \t]*[:=][ \t]*\S`)
-	passwordInText = regexp.MustCompile(`(?i)(pass(word|wd|wort)?|pwd)["']?[ \t]*[:=][ \t]*\S`)
-	loginInURL     = regexp.MustCompile(`://[^\s/:@]+:[^\s/@]+@`)
+	usernameInText = regexp.MustCompile(`(?i)(user|login|account)[ _-]?(name|id)?["']?[ \t]*[:=>][ \t]*\S`)
+	passwordInText = regexp.MustCompile(`(?i)(pass(word|wd|wort)?|pwd)["']?[ \t]*[:=>][ \t]*\S`)
+	// basicLogin matches a login in an address or in an Authorization header.
+	basicLogin = regexp.MustCompile(`://[^\s/:@]+:[^\s/@]+@|^Basic [A-Za-z0-9+/]{16,}=*$`)
 )
 
 // mentionsLogin reports whether free text, such as a secure note or a configuration file, gives a user name and a password.
 func mentionsLogin(text string) bool {
-	return usernameInText.MatchString(text) && passwordInText.MatchString(text) || loginInURL.MatchString(text)
+	return usernameInText.MatchString(text) && passwordInText.MatchString(text) || basicLogin.MatchString(text)
 }

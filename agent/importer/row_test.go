@@ -61,7 +61,7 @@ func TestCyberArkInventoryNeedsSigner(t *testing.T) {
 }
 
 func TestCyberArkPortBelongsToAddress(t *testing.T) {
-	equal(t, logins(read(t, "userName,address,safe,password,port\nA,a.example.com,S,1,8443", Options{}), "server_url"), pod+":8443")
+	equal(t, logins(read(t, "userName,address,safe,password,port\nA,a.example.com,S,1,8443.0", Options{}), "server_url"), pod+":8443")
 }
 
 func TestQuirksOfExports(t *testing.T) {
@@ -80,6 +80,9 @@ func TestQuirksOfExports(t *testing.T) {
 		"secure note with a password":            {lastPass + "http://sn,A,1,,,,", "row 2 skipped"},
 		"login in a secure note":                 {lastPass + "http://sn,,,\"Username:A\nPassword:1\",,,", "row 2 skipped"},
 		"key":                                    {"userName,address,safeName,secretType,secret\nA,a.example.com,S,key,1", "row 2 skipped"},
+		"login in other columns":                 {"user,password,a,b\n,,A," + canary + "\nB,2", "row 2 skipped|B 2"},
+		"password in another column":             {"user,password,test password\n,,summer2026\nB,2", "row 2 skipped|B 2"},
+		"total below the addresses":              {lastPass + pod + ",A,1,,,,\nTotal,,,,,,1", "A 1"},
 		"login above the header":                 {"A," + canary + "\nuser,password\nB,2", "row 1 skipped|B 2"},
 	} {
 		t.Run(name, func(t *testing.T) {
