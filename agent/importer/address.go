@@ -150,18 +150,20 @@ func (o Options) chooseAddress(c cell) (address string, ambiguous bool) {
 	case slices.ContainsFunc(found, func(s site) bool { return s.is(pod) }):
 		return pod, false
 	}
-	for _, better := range []func(site) bool{
-		func(s site) bool {
-			return oracle.HostAllowed(o.AllowedHosts, "https://"+net.JoinHostPort(s.host, "443"))
-		},
-		func(s site) bool { _, err := parseURL(s.text); return err == nil },
-		site.resemblesPod,
-	} {
+	isAllowed := func(s site) bool {
+		return o.AllowedHosts == nil || oracle.HostAllowed(o.AllowedHosts, "https://"+s.hostPort())
+	}
+	isValid := func(s site) bool {
+		_, err := parseURL(s.text)
+		return err == nil
+	}
+	for _, better := range []func(site) bool{isAllowed, isValid, site.resemblesPod} {
 		if slices.ContainsFunc(found, better) {
 			found = slices.DeleteFunc(found, func(s site) bool { return !better(s) })
 		}
 	}
-	return found[0].text, slices.ContainsFunc(found, func(s site) bool { return !s.is("https://" + found[0].hostPort()) })
+	first := found[0]
+	return first.text, isAllowed(first) && slices.ContainsFunc(found, func(s site) bool { return !s.is("https://" + first.hostPort()) })
 }
 
 func (s site) hostPort() string { return strings.TrimSuffix(net.JoinHostPort(s.host, s.port), ":") }

@@ -193,7 +193,7 @@ func (s *sheet) readRows(o Options) (Source, error) {
 		switch {
 		case broken < 0 && s.isDecoration(cells):
 			if column := s.findLogin(cells); column >= 0 {
-				err := skipf("has no user, but %s seems to hold a login: to import it, fill in the row's user and password", columnName(column))
+				err := skipf("has no user, but %s seems to hold a login: to import it, fill in user and password", columnName(column))
 				source.Users = append(source.Users, User{Where: where, Err: err})
 			} else {
 				source.Notes = append(source.Notes, where+" has no user and was skipped")

@@ -78,7 +78,8 @@ var (
 	secretKey   = regexp.MustCompile(`\b(secret|credential|cred|passphrase|passcode)s?\b`)
 	otherKey    = regexp.MustCompile(`(key|token|name)s?\b|\b(id|arn|ocid|version|image)\b`)
 	// notPassword matches keys that only resemble a password's, such as password_policy.
-	notPassword = regexp.MustCompile(`\b(bypass|compass|policy|length|age|date|time|days|changed|set|expiry|expires|expiration|hint|url|file|path)\b`)
+	notPassword = regexp.MustCompile(`\b(bypass|compass|policy|length|age|date|time|days|changed|set|` +
+		`expiry|expires|expiration|hint|url|file|path)\b`)
 )
 
 func isPasswordLabel(label string) bool {

@@ -173,7 +173,8 @@ func kvError(action string, err error) error {
 	case login.MayBeUnaudited(err):
 		return fmt.Errorf("%s: Vault answered 500: %s", action, login.AuditAdvice)
 	case response.StatusCode == http.StatusForbidden:
-		return fmt.Errorf("%s: Vault denied it: check the path, and give your login the policy deploy/policies/import.hcl with that path", action)
+		return fmt.Errorf("%s: Vault denied it: check the path, "+
+			"and give your login the policy deploy/policies/import.hcl with that path", action)
 	}
 	return fmt.Errorf("%s: Vault answered %d: check Vault's log", action, response.StatusCode)
 }

@@ -26,8 +26,9 @@ var (
 
 	// latinLetters spells the Latin letters that Unicode does not split into an ASCII letter and an accent.
 	latinLetters = strings.NewReplacer(
-		"ß", "ss", "ẞ", "SS", "æ", "ae", "Æ", "AE", "œ", "oe", "Œ", "OE", "ø", "o", "Ø", "O", "ł", "l", "Ł", "L", "đ", "d", "Đ", "D",
-		"ð", "d", "Ð", "D", "þ", "th", "Þ", "Th", "ħ", "h", "Ħ", "H", "ŧ", "t", "Ŧ", "T", "ŋ", "ng", "Ŋ", "Ng", "ə", "e", "Ə", "E", "ı", "i",
+		"ß", "ss", "ẞ", "SS", "æ", "ae", "Æ", "AE", "œ", "oe", "Œ", "OE", "ø", "o", "Ø", "O", "ł", "l", "Ł", "L",
+		"đ", "d", "Đ", "D", "ð", "d", "Ð", "D", "þ", "th", "Þ", "Th", "ħ", "h", "Ħ", "H", "ŧ", "t", "Ŧ", "T",
+		"ŋ", "ng", "Ŋ", "Ng", "ə", "e", "Ə", "E", "ı", "i",
 	)
 
 	errTitle = errors.New(`must consist of letters from A to Z, digits, spaces, "_", "-" and ".": change it, or add --name '{username}'`)
@@ -125,16 +126,20 @@ func (o Options) setName(u *User, path string) {
 type nameList struct {
 	users   []User
 	claimed map[string]string // the position of the user, by name in lower case
+	wanted  map[string]int    // the number of users that want a name, by name in lower case
 	stored  map[string]string // the names of the stored integrations, by name in lower case
 	others  map[string]bool   // for each stored integration, whether its user is missing from the source
 	advice  func() string     // how to make the names unique
 }
 
 func newNameList(mount estate.Mount, users []User) *nameList {
-	l := &nameList{users: users, claimed: map[string]string{}, stored: map[string]string{}, others: map[string]bool{}}
+	l := &nameList{
+		users: users, claimed: map[string]string{}, wanted: map[string]int{}, stored: map[string]string{}, others: map[string]bool{},
+	}
 	l.advice = sync.OnceValue(l.adviseTemplate)
 	inSource := map[account.ID]bool{}
 	for _, u := range users {
+		l.wanted[strings.ToLower(u.name())]++
 		for _, id := range u.accounts {
 			inSource[id] = true
 		}
@@ -166,9 +171,16 @@ func (l *nameList) claim(u User) error {
 	return nil
 }
 
+// isShared reports whether another user of the source has the same name as u.
+func (l *nameList) isShared(u User) bool { return l.wanted[strings.ToLower(u.name())] > 1 }
+
+// release undoes a claim.
+func (l *nameList) release(u User) { delete(l.claimed, strings.ToLower(u.name())) }
+
 // taken returns the error for a user whose name belongs to a stored integration.
 func (l *nameList) taken(u User) error {
-	return u.errorf(fieldName, "belongs to an integration with another user or pod: if the pod moved, correct server_url, or else %s", l.advice())
+	return u.errorf(fieldName, "belongs to an integration with another user or pod: "+
+		"if the pod moved, correct server_url, or else %s", l.advice())
 }
 
 // adviseTemplate returns advice with the first template that gives every user another name.

@@ -41,7 +41,8 @@ func followAdvice(t *testing.T, text, message string) []string {
 
 func TestLatinLettersAreTransliterated(t *testing.T) {
 	for title, want := range map[string]string{
-		"AP Øst": "AP-Ost", "GL Straße": "GL-Strasse", "Łódź": "Lodz", "Ærø ﬁnans": "AEro-finans", "ＧＬ ０１": "GL-01", "Işık GL™": "Isik-GL",
+		"AP Øst": "AP-Ost", "GL Straße": "GL-Strasse", "Łódź": "Lodz",
+		"Ærø ﬁnans": "AEro-finans", "ＧＬ ０１": "GL-01", "Işık GL™": "Isik-GL",
 	} {
 		equal(t, claims(read(t, "name,user,password\n"+title+",A,1", options())), want)
 	}

@@ -115,7 +115,8 @@ func (s *sheet) resemblesRow(cells []string) bool {
 	if hasText(address) {
 		return len(sites(address, roleAddress)) > 0 && len(sites(password, roleUnknown)) == 0
 	}
-	return len(password) >= minPassword && strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter) &&
+	isMixed := strings.ContainsFunc(password, unicode.IsDigit) && strings.ContainsFunc(password, unicode.IsLetter)
+	return len(password) >= minPassword && isMixed &&
 		!resemblesUsername(password) && !ldapPart.MatchString(password) && !mailAddress.MatchString(password)
 }
 

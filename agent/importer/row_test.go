@@ -129,6 +129,29 @@ func TestPasswordOfAnotherSiteIsNotSent(t *testing.T) {
 	equal(t, logins(read(t, text, options()), "username"), "row 2 skipped", "B")
 }
 
+func TestPodIsChosenAmongSeveralAddresses(t *testing.T) {
+	const other = "https://efgh.fa.us2.oraclecloud.com"
+	for _, c := range []struct {
+		addresses, set, want string
+		warnings             int
+	}{
+		{"https://idcs-1.identity.oraclecloud.com," + fusion, "", fusion, 0},
+		{other + "," + fusion, "", other, 1},
+		{other + "," + fusion, fusion, fusion, 0},
+		{"bank.example.com,bank.example.org", "", "row 2 not allowed", 0},
+	} {
+		o := Options{AllowedHosts: []string{"*.oraclecloud.com"}, Set: map[string]string{}}
+		if c.set != "" {
+			o.Set["server_url"] = c.set
+		}
+		source := read(t, "login_uri,login_username,login_password\n\""+c.addresses+"\",A,1", o)
+		equal(t, logins(source, "server_url"), c.want)
+		if got := source.Users[0].Warnings; len(got) != c.warnings {
+			t.Errorf("%s: got the warnings %q", c.addresses, got)
+		}
+	}
+}
+
 func TestMissingAddressAdvisesMapFirst(t *testing.T) {
 	_, err := ReadCSV(strings.NewReader("user,password,Wo\nA,1,x"), Options{})
 	if err == nil || !regexp.MustCompile(`^[^-]*--map server_url=.*--set server_url=`).MatchString(err.Error()) {

@@ -38,7 +38,7 @@ func Import(
 	t := &target{engine: e, mount: mount.Path, retryRefused: retryRefused, accounts: byAccount(mount), names: newNameList(mount, source.Users)}
 	tasks := make([]fleet.Task, len(source.Users))
 	for i, u := range source.Users {
-		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(u)}
+		tasks[i] = fleet.Task{Mount: t.mount, Name: u.Where, Pod: u.serverURL(), Run: t.action(ctx, u)}
 	}
 	report, created := fleet.Report{Results: run(ctx, tasks), Notes: source.Notes}, false
 	for i, u := range source.Users {
@@ -53,9 +53,7 @@ func Import(
 		default:
 			result.Name = cmp.Or(u.failedLabel(), u.Where)
 		}
-		if result.Outcome.Succeeded() {
-			result.Warnings = slices.Concat(u.Warnings, result.Warnings)
-		}
+		result.Warnings = slices.Concat(u.Warnings, result.Warnings)
 		if result.Name != u.Where {
 			result.Message = u.Where + ": " + result.Message
 		}
@@ -92,7 +90,7 @@ func (t *target) integrationOf(u User) (estate.Status, bool) {
 }
 
 // action returns the work for one user, and reserves the name of a new integration. Call it in the order of the source.
-func (t *target) action(u User) func(ctx context.Context, dryRun bool) fleet.Result {
+func (t *target) action(ctx context.Context, u User) func(ctx context.Context, dryRun bool) fleet.Result {
 	if s, found := t.integrationOf(u); found {
 		return func(ctx context.Context, dryRun bool) fleet.Result { return t.update(ctx, u, s, dryRun) }
 	}
@@ -101,6 +99,12 @@ func (t *target) action(u User) func(ctx context.Context, dryRun bool) fleet.Res
 	}
 	if u.Err != nil {
 		return func(context.Context, bool) fleet.Result { return u.refusal() }
+	}
+	if t.names.isShared(u) { // a user that the engine refuses must leave the name to the next one
+		if result := t.create(ctx, u, true); result.Outcome == fleet.Failed {
+			t.names.release(u)
+			return func(context.Context, bool) fleet.Result { return result }
+		}
 	}
 	return func(ctx context.Context, dryRun bool) fleet.Result { return t.create(ctx, u, dryRun) }
 }

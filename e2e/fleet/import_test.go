@@ -154,6 +154,15 @@ func TestExportWithOtherSites(t *testing.T) {
 	}
 }
 
+func TestRowThatEngineRefusesReservesNoName(t *testing.T) {
+	t.Parallel()
+	s, password := newShell(t, "1"), e2etest.NewPassword()
+	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password})
+	s.writeFile("users.csv", fmt.Sprintf("name,user,password,policy\ngl,OLD,%[1]s,missing\ngl,GL,%[1]s,\n", password))
+	s.imports(pod, "users.csv --dry-run", 1, "gl failed, gl planned")
+	s.imports(pod, "users.csv", 1, "gl failed, gl done")
+}
+
 func TestMisplacedPasswordIsNotShown(t *testing.T) {
 	t.Parallel()
 	s, pod := newShell(t, "1"), e2etest.StartPod(t)
