@@ -43,6 +43,9 @@ func (s *faultyStorage) restart() { s.node = s.Open(s.intercept, hclog.NewNullLo
 // put stores an integration and its record, as an operator's write does.
 func (s *faultyStorage) put(one account.Snapshot, password string) {
 	i, verified := one.Integration, one.Record.Login == account.LoginAccepted
+	if _, found := s.Store().Cache().Directory(i.Directory); i.Directory != "" && !found {
+		s.EditDirectory(i.Directory, func(*store.DirectoryEntry) {}) // an integration cannot refer to a missing directory
+	}
 	s.EditIntegration(i.Name, func(e *store.IntegrationEntry) {
 		e.ID, e.ServerURL, e.Modules, e.Directory = i.ID, i.ServerURL, i.Modules, i.Directory
 		e.CredentialVersion, e.BecameCurrent, e.Modified = i.CredentialVersion, i.BecameCurrent, i.Modified
