@@ -35,9 +35,10 @@ type timeline struct {
 // A row accumulates the inventory row of one Oracle user.
 type row struct {
 	User
-	joined   time.Time // zero if the user joined before the audit record began
-	password password
-	lastSet  time.Time // the date of the user's last password that Vault held, until that is invalidated
+	joined      time.Time // zero if the user joined before the audit record began
+	password    password
+	lastSet     time.Time // the date of the user's last password that Vault held, until that is invalidated
+	verifiedSet time.Time // the date of the user's last password that Oracle accepted
 }
 
 // A password is judged in hindsight, because an operator or a directory may supply or correct its date long after it was stored.
@@ -192,13 +193,19 @@ func (r *row) judgeAge() {
 // endPassword judges the password, and stops tracking it.
 func (r *row) endPassword() {
 	if r.judgeAge(); !r.password.to.IsZero() {
-		r.Reason = graver(r.Reason, r.password.reason())
+		r.Reason = graver(r.Reason, r.password.reason(r.verifiedSet))
+	}
+	if p := r.password; !p.Unverified && !p.SetTime.IsZero() {
+		r.verifiedSet = p.SetTime
 	}
 	r.password = password{}
 }
 
-// reason returns the reason for the verdict on a password, unless it was too old.
-func (p password) reason() Reason {
+// reason returns the reason for the verdict on a password, unless it was too old. The argument is row.verifiedSet.
+func (p password) reason(verifiedSet time.Time) Reason {
+	// A password that never logged in and was soon replaced was mistyped. Oracle then still had the last one that it accepted.
+	mistyped := p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.HeldSince) <= account.CorrectionWindow &&
+		(verifiedSet.IsZero() || !verifiedSet.Before(p.earliest))
 	switch {
 	case p.Retired && p.SetTime.Before(p.earliest):
 		return NotInvalidated
@@ -206,17 +213,12 @@ func (p password) reason() Reason {
 		return NoPassword
 	case p.earliest.IsZero():
 		return NoLimit
-	case p.SetSource == account.SetAssumed && !p.mistyped():
+	case p.SetSource == account.SetAssumed && !mistyped:
 		return AgeAssumed
 	case !p.Withdrawn.IsZero() && p.Withdrawn.Before(p.earliest):
 		return AgeCorrected
-	case p.Unverified && !p.mistyped():
+	case p.Unverified && !mistyped:
 		return PasswordUnverified
 	}
 	return WithinPolicy
-}
-
-// mistyped reports whether the password never logged in and was soon replaced. It then says nothing about the password in Oracle.
-func (p password) mistyped() bool {
-	return p.Unverified && !p.replaced.IsZero() && p.replaced.Sub(p.HeldSince) <= account.CorrectionWindow
 }

@@ -101,6 +101,8 @@ func TestRestore(t *testing.T) {
 	}
 	r.follow(steps)
 	r.wantAccess()
+	r.run("operator", `oracle-financials-agent export evidence && grep -q '"record_covers_period":false' evidence/export.json &&
+		grep -q password_changed evidence/summary.csv && ! grep -q ,compliant, evidence/inventory.csv || { cat evidence/*.csv; false; }`)
 }
 
 // TestDrill starts a copy of production as the runbook says, and looks for its requests in the simulator's log.

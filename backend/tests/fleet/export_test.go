@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -40,6 +41,7 @@ func (r mountReader) List(_ context.Context, _, path string) ([]string, error) {
 }
 
 type exported struct {
+	Events    []export.Event
 	Inventory []export.User
 	Summary   []export.Summary
 }
@@ -246,6 +248,19 @@ func TestPasswordThatNeverLoggedInProvesNothing(t *testing.T) {
 	}
 }
 
+func TestWrongPasswordsDoNotHideAnOldOne(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		m.Passes(90*day - time.Hour)
+		for i := range 4 {
+			m.Ok(patch, "integrations/gl", fields{"password": fmt.Sprint("Wrong-", i), "password_set_time": ago(0), "verify_connection": false})
+			m.Passes(50 * time.Minute)
+		}
+		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
+		wantVerdicts(m, open, open, mounttest.User+" password_unverified 89")
+	})
+}
+
 func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
@@ -347,5 +362,26 @@ func TestInventoryHasARowForEachUser(t *testing.T) {
 				}
 			})
 		})
+	}
+}
+
+func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
+	m.Later(60 * day)
+	to := permitMove(m)
+	wantMove(m, nil, "moved")
+	m.Ok(patch, "integrations/gl", fields{"password_set_time": ago(0)})
+	m.Later(40 * day)
+	from := time.Now().Add(-99 * day)
+	whole := exportOf(m, from, open)
+	if users := whole.Inventory; len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].ServerURL != to {
+		t.Errorf("got %+v", users)
+	}
+	if u := exportOf(m, from, from.Add(day)).Inventory[0]; u.ServerURL != m.Sim.URL() {
+		t.Errorf("the address before the move is %s", u.ServerURL)
+	}
+	if !slices.ContainsFunc(whole.Events, func(e export.Event) bool { return e.Kind == "move" && e.Values["new_server_url"] == to }) {
+		t.Errorf("the move is not among the events: %+v", whole.Events)
 	}
 }
