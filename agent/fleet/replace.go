@@ -43,11 +43,15 @@ func (r Rotator) Replace(ctx context.Context, mounts []string) Action {
 }
 
 func (r Rotator) replaceProxyPassword(ctx context.Context, s estate.Status, dryRun bool) Result {
+	patch := Send(r.Engine.Patch)
+	if dryRun {
+		patch = DryRun(patch)
+	}
+	if _, err := patch(ctx, s.Mount, "integrations/"+s.Name, engine.Fields{"rotate_proxy_password": true}, nil); err != nil {
+		return Failure(fmt.Errorf("replace the proxy's password: %w", err))
+	}
 	if dryRun {
 		return Resultf(Planned, "would replace the proxy's password")
-	}
-	if _, err := r.Engine.Patch(ctx, s.Mount, "integrations/"+s.Name, engine.Fields{"rotate_proxy_password": true}, nil); err != nil {
-		return Failure(fmt.Errorf("replace the proxy's password: %w", err))
 	}
 	return Resultf(Done, "replaced the proxy's password").withWarnings("programs that log in to the proxy need the new password from connector/")
 }

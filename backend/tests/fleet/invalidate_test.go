@@ -198,6 +198,9 @@ func TestReplacedUserIsNamedUntilForgotten(t *testing.T) {
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", fields{"forget_former_users": mounttest.StandbyUser})
 		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
+		if events := auditEvents(m, nil); fmt.Sprint(events[len(events)-1]["fields"]) != "[former_usernames]" {
+			t.Errorf("last event = %v, want a change of former_usernames", events[len(events)-1])
+		}
 		mounttest.Shows(t, "afterwards", wantResets(m, "retire/gl/invalidate", nil, nil), fields{"complete": true})
 	})
 }
