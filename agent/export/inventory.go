@@ -142,6 +142,8 @@ func (v *inventory) addTo(t *timeline, e Event) {
 		r.setInvalidated(e.Result == account.ResultVerified)
 	case e.changes("password_invalidated"):
 		r.setInvalidated(e.Values["password_invalidated"] != "false" && !e.changes("password", "username"))
+	case e.changes("password_forgotten"):
+		r.lastSet = time.Time{} // an operator has stated that the retired password ended in another way
 	case !v.period.contains(e.Time):
 	case e.Kind == account.AuditRotation && e.Result == account.ResultRotated:
 		r.Rotations++
@@ -269,8 +271,8 @@ func (v *inventory) finish(mount estate.Mount, now time.Time) ([]User, error) {
 	return users, nil
 }
 
-// includeStandby extends the verdict of the row that names a standby to both users. If the standby came after the period, it removes
-// the name instead. The rows must be those of one integration.
+// includeStandby extends the verdict and the counts of the row that names a standby to both users. If the standby came after the period,
+// it removes the name instead. The rows must be those of one integration.
 func includeStandby(rows []User) {
 	i := slices.IndexFunc(rows, func(u User) bool { return u.StandbyUsername != "" })
 	if i < 0 {
@@ -284,6 +286,9 @@ func includeStandby(rows []User) {
 	}
 	pair.Reason, pair.OldestDays = graver(pair.Reason, rows[j].Reason), max(pair.OldestDays, rows[j].OldestDays)
 	pair.Compliance = pair.Reason.Verdict()
+	pair.Rotations += rows[j].Rotations
+	pair.FailedRotations += rows[j].FailedRotations
+	pair.RoleChanges += rows[j].RoleChanges
 }
 
 // complete gives a row its verdict, and reports whether the integration had the user during the period.

@@ -101,8 +101,6 @@ func (u User) name() string { return u.get(fieldName) }
 
 func (u User) serverURL() string { return u.get(fieldURL) }
 
-func (u User) id() account.ID { return account.IDOf(u.get(fieldUsername), u.serverURL()) }
-
 // errorf returns an error about a field. The message starts with the field's column or key, if known.
 func (u User) errorf(field, format string, args ...any) error {
 	if place := u.places[field]; place != "" {

@@ -40,7 +40,7 @@ func quotaError(method string, response *http.Response) error {
 		return nil
 	}
 	body, err := io.ReadAll(response.Body)
-	response.Body.Close() //nolint:errcheck,gosec // the body has been read
+	response.Body.Close() //nolint:gosec // the body has been read
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func quotaError(method string, response *http.Response) error {
 		return &QuotaError{RetryAfter: max(time.Until(at), 0)}
 	}
 	seconds, _ := strconv.ParseUint(header, 10, 31)
-	return &QuotaError{RetryAfter: time.Duration(seconds) * time.Second} //nolint:gosec // G115: at most 31 bits
+	return &QuotaError{RetryAfter: time.Duration(seconds) * time.Second}
 }
 
 const (

@@ -38,6 +38,7 @@ var contract = map[string][]string{
 	"release":                      {"post"},
 	"audit":                        {"get"},
 	"retire/{name}":                {"post"},
+	"retire/{name}/invalidate":     {"post"},
 	"moves/":                       {"get"},
 	"moves/{name}":                 {"delete", "get", "post"},
 	"move/{name}":                  {"post"},

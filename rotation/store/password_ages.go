@@ -37,7 +37,7 @@ func (e *IntegrationEntry) passwords() []*PasswordsEntry {
 func (e *IntegrationEntry) ageOf(p *PasswordsEntry) account.AuditAge {
 	held := cmp.Or(e.BecameCurrent, e.Modified)
 	switch {
-	case e.Invalidated || e.Invalidation.Result == account.ResultVerified:
+	case e.Invalidated || e.Forgotten || e.Invalidation.Result == account.ResultVerified:
 		return account.AuditAge{Gone: e.retired()}
 	case p.Age != account.AuditAge{} || e.NoPassword && !e.retired():
 		return p.Age

@@ -28,7 +28,7 @@ func (r mountReader) Read(_ context.Context, _, path string, query url.Values, o
 	for name := range query {
 		data[name] = query.Get(name)
 	}
-	text, err := json.Marshal(r.m.Ok(read, path, data).Data)
+	text, err := json.Marshal(r.m.Ok(read, path, data).Data) //nolint:contextcheck // the mount uses the test's context
 	if err != nil {
 		return err
 	}
@@ -36,7 +36,7 @@ func (r mountReader) Read(_ context.Context, _, path string, query url.Values, o
 }
 
 func (r mountReader) List(_ context.Context, _, path string) ([]string, error) {
-	names, _ := r.m.Ok(logical.ListOperation, path+"/", nil).Data["keys"].([]string)
+	names, _ := r.m.Ok(logical.ListOperation, path+"/", nil).Data["keys"].([]string) //nolint:contextcheck // as in Read
 	return names, nil
 }
 
@@ -280,6 +280,20 @@ func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 	})
 }
 
+func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		m.Signs(nil)
+		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
+		m.Ok(write, "retire/gl", fields{"force": true})
+		m.Passes(110 * day)
+		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
+		m.Passes(10 * day)
+		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
+		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
+	})
+}
+
 func TestFormerPasswordsEndWithTheRetention(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
@@ -384,4 +398,22 @@ func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
 	if !slices.ContainsFunc(whole.Events, func(e export.Event) bool { return e.Kind == "move" && e.Values["new_server_url"] == to }) {
 		t.Errorf("the move is not among the events: %+v", whole.Events)
 	}
+}
+
+func TestRowOfAPairCountsTheRotationsOfBothUsers(t *testing.T) {
+	t.Parallel()
+	inAuditedTime(t, func(m *mounttest.Mount) {
+		addStandby(m)
+		for range 3 {
+			m.Ok(write, "rotate/gl", nil)
+			m.Passes(day)
+		}
+		rotations := map[string]int{}
+		for _, u := range exportOf(m, open, open).Inventory {
+			rotations[u.StandbyUsername] = u.Rotations
+		}
+		if rotations[mounttest.User] != 3 || rotations[""] != 1 {
+			t.Errorf("rotations by standby_username = %v, want 3 for the pair and 1 for its standby", rotations)
+		}
+	})
 }
