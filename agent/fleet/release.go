@@ -3,6 +3,7 @@ package fleet
 import (
 	"context"
 	"slices"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/engine"
@@ -39,9 +40,31 @@ func Release(e *engine.Engine, countReset bool) Action {
 		if len(heldSides(s)) > 0 {
 			return Resultf(Failed, "still held: %s", s.Message).withWarnings(warnings...).throttledIf(s.Reason == account.ReasonThrottled)
 		}
+		if why := unproved(selected, s, countReset); why != "" {
+			return Resultf(Unfinished, "the hold is lifted, but Oracle has accepted no login: %s", why).withWarnings(warnings...)
+		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}
 }
+
+// unproved returns the message of a released password or token that Oracle has not accepted since, or "". A hold also ends if the test
+// gets no answer, or if a token is refused for another reason.
+func unproved(before, after estate.Status, countReset bool) string {
+	if before.Token != nil && before.Token.Reason == account.ReasonTokenRefused && after.Token != nil &&
+		after.Token.Severity != account.SeverityOK && !isLater(after.Token.LastSuccess, before.Token.LastSuccess) {
+		return after.Token.Message
+	}
+	for _, side := range heldSides(before) {
+		was, is := accountOn(side, before), accountOn(side, after)
+		// With countReset, the number of refused logins is zero whatever Oracle answered.
+		if was.Held && !rotationOpen(before) && (is.Refused > 0 || countReset && after.NoResult) && !isLater(is.LastSuccess, was.LastSuccess) {
+			return is.Message
+		}
+	}
+	return ""
+}
+
+func isLater(a, b *time.Time) bool { return a != nil && (b == nil || a.After(*b)) }
 
 // heldSides returns the accounts that Release acts on. Each has a hold on its logins, a refused token or an unfinished rotation.
 func heldSides(s estate.Status) []account.Side {
