@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -45,7 +46,7 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 	// The cutoff stands for its whole second.
 	fields := engine.Fields{"before": stamp(r.Cutoff.Add(time.Second)), "dry_run": dryRun}
 	if _, err := r.Engine.Write(ctx, s.Mount, "retire/"+s.Name+"/invalidate", fields, &response); err != nil {
-		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err))
+		return Failure(fmt.Errorf("the passwords that Vault does not hold may still log in: %w", err)).naming(usersOf(s))
 	}
 	result := resetsResult(response.Users).throttledIf(response.Throttled)
 	if result.Outcome == Failed {
@@ -54,6 +55,20 @@ func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) R
 		}
 	}
 	return result
+}
+
+// usersOf returns the current, standby and former users of an integration.
+func usersOf(s estate.Status) []string {
+	_, rotating := rotatingAccount(s)
+	return append(slices.Compact([]string{s.Username, rotating.Username}), s.FormerUsernames...)
+}
+
+// naming adds a warning to a result that is no success. It names the users whose old passwords may still log in.
+func (r Result) naming(users []string) Result {
+	if r.Outcome.Succeeded() {
+		return r
+	}
+	return r.withWarnings("an old password of " + strings.Join(users, " or ") + " may still log in")
 }
 
 // resetsResult combines the results for the users of an integration. What succeeded without a proved reset becomes a warning.

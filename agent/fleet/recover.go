@@ -69,13 +69,15 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	// Rotate only through a directory. A self-managed rotation needs the current password, which the pod refresh may have changed.
 	settings.SelfManaged = false
 	if advice := r.directoryAdvice(ctx, s); advice != "" && settings.HasPassword {
-		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice)
+		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).naming(settings.usernames())
 	}
 	result := r.replacePasswords(ctx, s, settings, dryRun)
 	switch {
 	case result.Outcome == Failed:
-		return r.explainFailure(ctx, s, result)
-	case result.Outcome.Succeeded() && s.Token != nil:
+		return r.explainFailure(ctx, s, result).naming(settings.usernames())
+	case !result.Outcome.Succeeded():
+		return result.naming(settings.usernames())
+	case s.Token != nil:
 		result = result.and(r.verifyToken(ctx, s, dryRun))
 	}
 	if dryRun || !result.Outcome.Succeeded() {

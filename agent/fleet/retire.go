@@ -25,13 +25,19 @@ func Retire(e *engine.Engine, o RetireOptions) Action {
 		}
 		fields := engine.Fields{"force": o.Force, "invalidate": o.Invalidate, "dry_run": dryRun}
 		warnings, err := e.Write(ctx, s.Mount, "retire/"+s.Name, fields, &response)
+		stopped := func(result Result) Result {
+			if o.Invalidate {
+				return result.naming(usersOf(s))
+			}
+			return result
+		}
 		if err != nil {
-			return Failure(err)
+			return stopped(Failure(err))
 		}
 		result := unknownResult(response.Result)
 		switch {
 		case response.Result == "recently_read":
-			return Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force").
+			return stopped(Resultf(Skipped, "the password was read in the last 35 days: move its readers to tokens and wait, or use --force")).
 				withWarnings(warnings...)
 		case response.Result == "already_retired", s.Access == account.AccessToken:
 			result = Resultf(Unchanged, "has no password")
