@@ -35,14 +35,18 @@ With one NAME, it prints each phase and then the status, and waits for 5 minutes
 exit code is that of the status, but never 0 unless the password was rotated. Any other code leaves
 open whether it was. A script that must know adds --before now --output json, and reads result.
 
-The rest of this text applies to any other selection, and with --before or --dry-run. Integrations
-that were rotated in the last 12 hours, or after the time of --before, are then left unchanged.`
+The rest of this text applies to any other selection, and with --before. Integrations that were
+rotated in the last 12 hours, or after the time of --before, are then left unchanged.`
 
 func rotateCommand(s *settings) *cobra.Command {
 	var selection fleet.Selection
 	var before string
 	rotateSelection := s.onSelection(&selection, func(ctx context.Context, c *connection, t targets) ([]fleet.Result, error) {
-		if !c.flags.Changed("before") {
+		switch {
+		case c.flags.Changed("before"):
+		case len(selection.Names) == 1 && selection.OnlyNames(): // the dry run of a plain rotate NAME, which always rotates
+			before = "now"
+		default:
 			before = t.vaultTime().Add(-recentRotation).Format(time.RFC3339)
 		}
 		rotator, err := c.confirmRotations(ctx, t, before, "Rotate the passwords of")
