@@ -161,7 +161,7 @@ func pathMove(b *backend) *framework.Path {
 				Callback: handle(b.movePod), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
 				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "move", OperationSuffix: "pod"},
 				Responses: answers("OK", map[string]*framework.FieldSchema{
-					"results": {Type: framework.TypeSlice, Required: true, Description: "For each entry: entry_type, name, result (moved, would_move or failed) and error."},
+					"results": {Type: framework.TypeSlice, Required: true, Description: "For each entry: entry_type, name, result (moved, would_move or failed), error, and untested_usernames for users that move without a login."},
 					"next":    {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
 				}),
 			},
@@ -220,6 +220,7 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 			break
 		}
 		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
+		untested := b.engine.Writer().UntestedUsers(move, ref)
 		if get(req.fields, "dry_run", false) {
 			row["result"], err = "would_move", b.engine.Writer().CheckMove(ctx, move, ref)
 		} else {
@@ -227,6 +228,8 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 		}
 		if err != nil {
 			row["result"], row["error"] = "failed", strings.Replace(err.Error(), adviceToSkipLogin, "Then repeat the move.", 1)
+		} else if len(untested) > 0 {
+			row["untested_usernames"] = untested
 		}
 		results, after = append(results, row), position
 	}

@@ -58,6 +58,26 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 	return err
 }
 
+// UntestedUsers returns the users whose passwords Move would take to the new URL without a login.
+func (w *Writer) UntestedUsers(move store.Move, ref store.Reference) (users []string) {
+	if ref.Kind == store.KindDirectory {
+		old, _ := w.cache.Directory(ref.Name)
+		if change, err := w.movedDirectory(move, ref.Name, old.Entry); err == nil && !change.Verification {
+			users = append(users, old.Entry.User)
+		}
+		return users
+	}
+	old, _ := w.cache.EntryOf(ref.Name)
+	change, err := w.movedIntegration(move, ref.Name, old)
+	if err == nil && !old.NoPassword && !change.Verification {
+		users = append(users, old.Username)
+	}
+	if err == nil && old.Standby != nil && !change.StandbyVerification {
+		users = append(users, old.Standby.Username)
+	}
+	return users
+}
+
 // CheckMove is the dry run of Move.
 func (w *Writer) CheckMove(ctx context.Context, move store.Move, ref store.Reference) error {
 	return w.writeMoved(ctx, move, ref, Write{DryRun: true})

@@ -127,14 +127,21 @@ type movedEntry struct {
 	Name   string `json:"name"`
 	Result string `json:"result"`
 	Error  string `json:"error"`
+
+	Untested []string `json:"untested_usernames"`
 }
 
 func (e movedEntry) result(address string) Result {
+	var warnings []string
+	if len(e.Untested) > 0 {
+		warnings = []string{"it is not known whether the new address accepts " + strings.Join(e.Untested, " and ") +
+			": a password that is refused, past its expiry or being rotated moves without a login, so read the status afterwards"}
+	}
 	switch e.Result {
 	case "moved":
-		return Resultf(Done, "moved to %s", address)
+		return Resultf(Done, "moved to %s", address).withWarnings(warnings...)
 	case "would_move":
-		return Resultf(Planned, "would move to %s", address)
+		return Resultf(Planned, "would move to %s", address).withWarnings(warnings...)
 	case "failed":
 		return Resultf(Failed, "%s", e.Error)
 	}
