@@ -163,18 +163,18 @@ linters:
         linters: [forbidigo]
         text: fmt\.Print
       # A test in a synctest bubble sleeps in no time.
-      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest)/.*)$
+      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest|internal/commandtest)/.*)$
         linters: [forbidigo]
         text: time\.Sleep
       # A table of cases is long without being hard to read; a test's request is cancelled by its end; a test knows the
       # files, commands and weak numbers it uses; a helper of one value today has two tomorrow.
-      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest)/.*)$
+      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest|internal/commandtest)/.*)$
         linters: [funlen, noctx, gosec, unparam]
       # Fakes inspect the storage with the test's context, because the request's may have ended.
       - path: ^(rotation/tests|e2e/guides)/
         linters: [contextcheck]
       # What a test closes at its end it has checked before.
-      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest)/.*)$
+      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest|internal/commandtest)/.*)$
         linters: [errcheck]
         text: Close
       # These start programs and open files whose paths come from the developer who runs them.
