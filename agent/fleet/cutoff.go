@@ -58,7 +58,7 @@ func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind 
 // in turn, so a count of two means that both passwords are new. If events are missing from the history, the count may be too low, but never
 // too high.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
-	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) {
+	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || neverProved(s) {
 		return 0
 	}
 	count := 0
@@ -73,4 +73,9 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 // passwordRefused reports whether the status suggests that the password in Oracle differs from the stored password.
 func passwordRefused(s estate.Status) bool {
 	return s.Refused > 0 && s.State == account.StateRejected && s.Reason != account.ReasonUnlockedWaiting
+}
+
+// neverProved reports whether the last rotation stored a password that has not logged in. Oracle may then still have the old one.
+func neverProved(s estate.Status) bool {
+	return s.RotationError != "" && (s.LastSuccess == nil || s.LastSuccess.Before(*s.LastRotation))
 }

@@ -43,13 +43,13 @@ func Commands() []Command {
 	)
 	type all = []promise
 	return []Command{
-		{"rotate", rotate, nil, all{rotatesOnce}, nil, canRotate},
-		{"rotate-one", "rotate NAME --yes", nil, all{rotatesOnce}, nil, canRotateToOK},
+		{"rotate", rotate, nil, all{rotatesOnce, provesPassword}, nil, canRotate},
+		{"rotate-one", "rotate NAME --yes", nil, all{rotatesOnce, provesPassword}, nil, canRotateToOK},
 
-		{"replace", replace, nil, all{endsServed}, nil, canReplace},
-		{"replace-planted", replace, plantPasswords, all{endsServed, endsPlanted}, nil, canReset},
-		{"recover", restore, nil, all{endsServed}, nil, canReset},
-		{"recover-planted", restore, plantPasswords, all{endsServed, endsPlanted}, nil, canReset},
+		{"replace", replace, nil, all{endsServed, provesPassword}, nil, canReplace},
+		{"replace-planted", replace, plantPasswords, all{endsServed, endsPlanted, provesPassword}, nil, canReset},
+		{"recover", restore, nil, all{endsServed, provesPassword}, nil, canReset},
+		{"recover-planted", restore, plantPasswords, all{endsServed, endsPlanted, provesPassword}, nil, canReset},
 
 		{"retire", "retire --all --yes", stopReading, all{servesOnlyTokens}, all{changesNoPassword}, everywhere},
 		{"retire-invalidate", "retire --all --invalidate --yes", stopReading, all{servesOnlyTokens, endsServed}, nil, canInvalidate},

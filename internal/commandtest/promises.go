@@ -48,6 +48,13 @@ func endsPlanted(w *world, it *integration) {
 	}
 }
 
+// provesPassword promises that the pod has accepted a login of the user whose new password is served.
+func provesPassword(w *world, it *integration) {
+	if user := w.readEntry(it).Username; it.hasPassword() && !w.accepted(it, user) {
+		w.errorf(it, "the pod has accepted no login of %s", user)
+	}
+}
+
 // changesNoPassword promises that Oracle has changed no password for the engine.
 func changesNoPassword(w *world, it *integration) {
 	if n := w.countChanges(it) - it.changesBefore; n != 0 {
