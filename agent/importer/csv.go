@@ -150,6 +150,9 @@ func (s *sheet) prepare() {
 				s.roles[i] = roleExportAddress
 			}
 		}
+		for _, i := range indexesOf(s.header, "note notes comments extra") { // people keep a login's address there
+			s.roles[i] = roleUnknown
+		}
 	}
 	if s.format.name == cyberArk {
 		s.extras = map[string][]int{"port": indexesOf(s.header, "port"), "secrettype": indexesOf(s.header, "secrettype")}

@@ -222,7 +222,7 @@ func (r *kvReader) add(name, defaultName string, data map[string]any) {
 	}
 	user := r.options.newUser(rec)
 	user.Err = cmp.Or(err, user.Err)
-	if len(login.usernames) > 0 && len(login.passwords) > 0 {
+	if len(login.usernames) > 0 && len(login.passwords) > 0 || len(login.texts) > 0 {
 		user.Warnings = append(user.Warnings, "the secret also "+login.describe(data))
 	}
 	r.source.Users = append(r.source.Users, user)

@@ -31,7 +31,8 @@ var (
 		"ŋ", "ng", "Ŋ", "Ng", "ə", "e", "Ə", "E", "ı", "i",
 	)
 
-	errTitle = errors.New(`must consist of letters from A to Z, digits, spaces, "_", "-" and ".": change it, or add --name '{username}'`)
+	errTitle = errors.New(`must consist of letters from A to Z, digits, spaces, "_", "-" and ".", ` +
+		`and begin with a letter or digit: change it, or add --name '{username}'`)
 )
 
 // slug removes accents from text, and replaces characters that are invalid in an integration's name with hyphens.

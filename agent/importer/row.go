@@ -19,6 +19,9 @@ func (s *sheet) readUser(o Options, where string, cells []string) User {
 	// Two stray quotes make one valid cell of several rows. Its text must not be stored, because it holds passwords.
 	for i, text := range cells[:min(len(cells), len(s.header))] {
 		if !s.holdsRow(text, i) {
+			if s.fields[i] == "" && mentionsLogin(text) {
+				warnings = append(warnings, columnName(i)+" also seems to hold a login, which was not imported: if you need it, give it a row")
+			}
 			continue
 		}
 		problem := columnName(i) + " has a line that looks like another login"
@@ -198,4 +201,11 @@ var (
 // mentionsLogin reports whether free text, such as a secure note or a configuration file, gives a user name and a password.
 func mentionsLogin(text string) bool {
 	return usernameInText.MatchString(text) && passwordInText.MatchString(text) || basicLogin.MatchString(text)
+}
+
+var labelledPassword = regexp.MustCompile(`(?i)(?:pass(?:word|wd|wort)?|pwd)["']?[ \t]*[:=>][ \t]*(\S+)`)
+
+// mentionsPassword reports whether free text gives a password, as opposed to a remark such as "password: see Vault".
+func mentionsPassword(text string) bool {
+	return slices.ContainsFunc(labelledPassword.FindAllStringSubmatch(text, -1), func(m []string) bool { return resemblesWeakPassword(m[1]) })
 }

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -213,4 +214,32 @@ func TestNeitherOfTwoPasswordsIsTried(t *testing.T) {
 		equal(t, logins(read(t, header+row+"\n"+good, options()), "password"), "row 2 failed", "new")
 	}
 	equal(t, logins(read(t, "user,password,site\nGL,old,bank.example.com\nGL,new,", options()), "password"), "row 2 skipped", "new")
+}
+
+func TestNoteOfAnExportMayHoldTheAddress(t *testing.T) {
+	const header = "Title,Username,Password,URL,Notes\n"
+	equal(t, logins(read(t, header+"Bank,B,2,,https://bank.invalid/login\n", options()), "username"), "row 2 skipped")
+	equal(t, logins(read(t, header+"GL,A,1,"+pod+",https://wiki.example.com\n", options()), "username"), "A")
+	equal(t, logins(read(t, header+"GL,A,1,,\nAP,B,2,,see https://wiki.example.com\n", options()), "username"), "A", "B")
+}
+
+func TestLoginInANoteIsReportedAndNotStored(t *testing.T) {
+	const login = "Standby\nusername: U98\npassword: Pw98xSecret9"
+	for _, c := range []struct {
+		label, note, description string
+		warnings                 int
+	}{
+		{"description", login, "", 1},
+		{"description", "old pwd=Pw98xSecret9", "", 1},
+		{"description", "password: see Vault", "password: see Vault", 0},
+		{"remarks", login, "", 1},
+	} {
+		inFile := read(t, "user,password,"+c.label+"\nA,1,\""+c.note+"\"\n", options())
+		inKV := readKV(t, fakeKV{"a": fmt.Sprintf(`{"user": "A", "password": "1", %q: %q}`, c.label, c.note)})
+		for _, u := range []User{inFile.Users[0], inKV.Users[0]} {
+			if u.Err != nil || u.get(fieldDescription) != c.description || len(u.Warnings) != c.warnings {
+				t.Errorf("%s, %s %q: description %q, warnings %q, error %v", u.Where, c.label, c.note, u.get(fieldDescription), u.Warnings, u.Err)
+			}
+		}
+	}
 }

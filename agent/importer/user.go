@@ -115,6 +115,12 @@ func (o Options) newUser(r record) User {
 	if !o.usesTitle() {
 		delete(r.fields, fieldName)
 	}
+	for _, field := range []string{fieldOwner, fieldDescription} { // these show in status and in the auditor's export
+		if c := r.fields[field]; mentionsLogin(c.text) || mentionsPassword(c.text) {
+			delete(r.fields, field)
+			u.Warnings = append(u.Warnings, c.where+" seems to hold a password, so it was not stored as "+field)
+		}
+	}
 	pod := o.setAddress(&u, r)
 	o.parseFields(&u, r.fields)
 	u.Err = cmp.Or(u.Err, u.checkFields())
@@ -219,12 +225,15 @@ func (u User) checkFields() error {
 		required = append(required, fieldPassword)
 	}
 	if u.get(fieldStandbyUsername)+u.get(fieldStandbyPassword) != "" {
-		required = append(required, fieldStandbyUsername, fieldStandbyPassword, "directory")
+		required = append(required, fieldStandbyUsername, fieldStandbyPassword)
 	}
 	for _, field := range required {
 		if u.get(field) == "" {
 			return u.errorf(field, "is missing: fill it in, or see --map and --set")
 		}
+	}
+	if u.get(fieldStandbyUsername) != "" && u.get("directory") == "" {
+		return u.errorf("directory", "is missing, but a standby needs one: fill it in, or see --map and --set")
 	}
 	for _, password := range []string{u.get(fieldPassword), u.get(fieldStandbyPassword)} {
 		for _, field := range []string{fieldName, fieldUsername, fieldOwner, fieldDescription} {
