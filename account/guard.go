@@ -230,3 +230,20 @@ func (s Snapshot) Hold(now time.Time) Hold {
 func (s Snapshot) NeedsRelease(now time.Time) bool {
 	return s.Hold(now).Held || s.Barred() || s.TokenRecord().Login == LoginRefused
 }
+
+// AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
+// directory's next report, because an operator usually releases an account right after repairing it.
+func (s Snapshot) AllowRelease(countReset bool, now time.Time) Decision {
+	ledger := s.Ledger
+	if countReset {
+		ledger = ledger.CountReset(s.Policy, now)
+	}
+	decision := Allow(ledger, s.Policy, ByPerson, now)
+	if !s.Hold(now).Held && !s.Integration.Rotation.Open() { // only a token is tested
+		decision = AllowToken(ledger, now)
+	}
+	if decision.Denial != DenyPeopleBudget && decision.Denial != DenyInARow {
+		return Decision{By: ByPerson}
+	}
+	return decision
+}

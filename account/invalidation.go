@@ -92,6 +92,7 @@ type ResetTarget struct {
 	Released    bool        // an operator has told the engine to leave the user alone
 	InUse       bool        // another integration or a directory logs in as this user
 	Ledger      Ledger
+	LoginsEnded bool // the pod seems to accept no passwords, so no login can prove the reset
 }
 
 // Plan decides what to do with the user. It returns ResetPlanned unless the user must be skipped, or was invalidated since before.
@@ -125,6 +126,8 @@ func (t ResetTarget) Plan(before time.Time) Reset {
 	case t.Integration.DirectoryState == DirectoryHeld || t.Integration.DirectoryState == DirectoryRejected:
 		return t.result(ResetPlanned, false, fmt.Sprintf("the password of %s cannot be reset while the directory cannot log in: read directories/%s",
 			t.Username, t.Integration.Directory))
+	case t.LoginsEnded:
+		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+" without a proof, because password logins seem to have ended")
 	case len(t.Ledger.Charges) > 0:
 		return t.result(ResetPlanned, true, "would reset the password of "+t.Username+", but its failed logins may allow no login to prove that")
 	}
@@ -169,8 +172,8 @@ func (t ResetTarget) Proved(v Verification) Reset {
 	case v.Accepted():
 		return t.result(ResetInvalidated, true, "invalidated the password of "+t.Username)
 	case v.Refused():
-		return t.Unverified("the pod refused the new password, so it may not check logins in this directory, or may have ended password logins " +
-			"(then set password_end_date in config)")
+		return t.Unverified("the pod refused the new password; the user may be locked, the pod may check logins in another directory, " +
+			"or it may have ended password logins (then set password_end_date in config)")
 	case v.Decision.Denial != Allowed:
 		return t.Unverified("no login was sent: " + Denied(v.Decision))
 	}
@@ -207,6 +210,13 @@ func (s Snapshot) PodEndedPasswords(found bool, now time.Time) bool {
 	}
 	past := !s.PasswordsEnd.IsZero() && !now.Before(s.PasswordsEnd)
 	return found || past && s.PodLogin.Before(clock.Later(s.PasswordsEnd, now.Add(-UsageWindow)))
+}
+
+// DomainShowsLoginsEnded reports whether PasswordLoginsEnded holds and an identity domain rules out that somebody changed the password.
+// Only then does the finding say anything about the pod's other users.
+func (s Snapshot) DomainShowsLoginsEnded() bool {
+	status, fresh := s.Ledger.Evidence()
+	return s.PasswordLoginsEnded() && fresh && !status.PasswordSet.IsZero()
 }
 
 // WatchedBriefly reports whether reads of a password were recorded for less than UsageWindow, so that a monthly job may be unknown.

@@ -98,8 +98,11 @@ func passwordPath(s Snapshot) string {
 
 // setBy returns a phrase that says who may have changed the password in Oracle.
 func setBy(s Snapshot) string {
-	if s.Integration.Rotation.Kept > 0 {
+	switch r := s.Integration.Rotation; {
+	case r.Kept > 0:
 		return "by a rotation whose result was lost or by somebody else"
+	case r.Phase == PhaseUnverified || r.Error == NotProved:
+		return "by a rotation that no login has verified or by somebody else"
 	}
 	return "by somebody else"
 }

@@ -64,8 +64,11 @@ func (r retirement) invalidate(ctx context.Context, req request) (*logical.Respo
 	}
 	resets := r.engine.PlanInvalidation(req.name, entry, options)
 	if !get(req.fields, "dry_run", false) {
-		var err error
-		if resets, err = r.engine.Invalidate(ctx, req.name, options); err != nil {
+		err := r.engine.ReviewInvalidations(ctx, req.name, options)
+		if err == nil {
+			resets, err = r.engine.Invalidate(ctx, req.name, options)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

@@ -180,7 +180,7 @@ tries a refused password again, within operator_login_budget.
 	}
 }
 
-// adviceToSkipLogin ends the error of a write to an unreachable pod. A move has no such field.
+// adviceToSkipLogin ends the error of a write to an unreachable pod. A move and a retirement have no such field.
 const adviceToSkipLogin = "To store it anyway, send verify_connection=false."
 
 // permittedMove returns the move that a request may carry out.

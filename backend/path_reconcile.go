@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
@@ -55,6 +56,9 @@ func pathReconcile(b *backend) *framework.Path {
 	fields["account"] = &framework.FieldSchema{
 		Type: framework.TypeString, AllowedValues: []any{string(account.SideCurrent), string(account.SideStandby)},
 		Description: "For a pair: the account to reconcile, current (default) or standby.",
+	}
+	fields["dry_run"] = &framework.FieldSchema{
+		Type: framework.TypeBool, Description: "For release: only test whether the login budgets allow the login (default false).",
 	}
 	return &framework.Path{
 		Pattern:      nounReconcile + "/" + namePattern + "$",
@@ -109,6 +113,12 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 	if side == account.SideStandby && snapshot.Standby == nil {
 		return nil, usererror.BadRequest("this integration has no standby account: omit account")
 	}
+	if get(req.fields, "dry_run", false) {
+		if err := planRelease(req.fields, snapshot, side); err != nil {
+			return nil, err
+		}
+		return b.statusOf(req)
+	}
 	if err := b.countReset(ctx, req, snapshot, side); err != nil {
 		return nil, err
 	}
@@ -128,6 +138,20 @@ func (b *backend) reconcile(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 	return b.statusOf(req)
+}
+
+// planRelease is the dry run of action=release.
+func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
+	if get(f, "action", "") != actionRelease {
+		return usererror.BadRequest("dry_run is allowed only with action=release")
+	}
+	if side == account.SideStandby {
+		snapshot = *snapshot.Standby
+	}
+	if decision := snapshot.AllowRelease(get(f, "count_reset", false), time.Now()); decision.Denial != account.Allowed {
+		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", account.Denied(decision))
+	}
+	return nil
 }
 
 // countReset applies count_reset, with which an operator states that Oracle has reset its count of failed logins.

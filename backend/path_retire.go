@@ -3,6 +3,7 @@ package backend
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -64,13 +65,10 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	now, force, invalidate := time.Now().UTC(), get(req.fields, "force", false), get(req.fields, "invalidate", false)
-	remove := func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
-		return mergeIntegration(old, found, fields{"password": nil, "standby_username": nil, "standby_password": nil}, now)
-	}
-	entry := cached.Entry
-	if !entry.NoPassword {
-		change, err := remove(entry, true)
+	now, entry, held := time.Now().UTC(), cached.Entry, !cached.Entry.NoPassword
+	force, invalidate, dryRun := get(req.fields, "force", false), get(req.fields, "invalidate", false), get(req.fields, "dry_run", false)
+	if held {
+		change, err := withoutPasswords(entry, true)
 		if err := cmp.Or(r.checkTokensWork(req.name, now), err); err != nil {
 			return nil, err
 		}
@@ -81,44 +79,69 @@ func (r retirement) retire(ctx context.Context, req request) (*logical.Response,
 		options.Before = now
 	}
 	var resets []account.Reset
+	if invalidate && !dryRun {
+		if err := r.engine.ReviewInvalidations(ctx, req.name, options); err != nil {
+			return nil, err
+		}
+	}
 	if invalidate {
 		resets = r.engine.PlanInvalidation(req.name, entry, options)
 	}
-	if cached.Entry.NoPassword && !hasWork(resets, entry) {
+	if !held && !hasWork(resets, entry) {
 		return r.answer(req.name, "already_retired", resets, nil), nil
 	}
-	if invalidate {
-		if err := r.engine.CheckInvalidate(req.name); err != nil {
-			return nil, err
-		}
+	if err := r.engine.CheckInvalidate(req.name); invalidate && err != nil {
+		return nil, err
 	}
 	readers := r.cache.RecentReaders(req.name, now)
 	warnings := readerWarnings(readers)
-	if !cached.Entry.NoPassword && account.WatchedBriefly(cached.ReadsSince, now) {
+	if held && account.WatchedBriefly(cached.ReadsSince, now) {
 		warnings = append(warnings, account.WatchedBrieflyWarning)
 	}
-	switch {
-	case len(readers) > 0 && !force:
+	if len(readers) > 0 && !force {
 		return r.answer(req.name, "recently_read", nil, warnings), nil
-	case get(req.fields, "dry_run", false):
-		return r.answer(req.name, "would_retire", resets, warnings), nil
-	case !cached.Entry.NoPassword:
-		if _, err := r.engine.Writer().WriteIntegration(ctx, writeOf(req), remove); err != nil {
+	}
+	if held {
+		if err := r.removePasswords(ctx, req); err != nil {
 			return nil, err
 		}
 	}
-	if !invalidate {
+	switch {
+	case dryRun:
+		return r.answer(req.name, "would_retire", resets, warnings), nil
+	case !invalidate:
 		return r.answer(req.name, "retired", nil, append(warnings, stillLogsIn(entry))), nil
 	}
-	resets, err := r.engine.Invalidate(ctx, req.name, options)
+	resets, err := r.invalidateRetired(ctx, req.name, options)
 	if err != nil {
 		return nil, err
 	}
-	if open := account.OpenResets(resets); len(open) > 0 {
-		err := usererror.New(usererror.RotationFailed, "the password is removed from Vault, but %s", strings.Join(open, "; and "))
+	return r.answer(req.name, "retired", resets, warnings), nil
+}
+
+func withoutPasswords(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
+	return mergeIntegration(old, found, fields{"password": nil, "standby_username": nil, "standby_password": nil}, time.Now().UTC())
+}
+
+// removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
+func (r retirement) removePasswords(ctx context.Context, req request) error {
+	_, err := r.engine.Writer().WriteIntegration(ctx, writeOf(req), withoutPasswords)
+	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, adviceToSkipLogin) {
+		reworded := *refusal
+		reworded.Text = strings.Replace(refusal.Text, adviceToSkipLogin, "Then retire it again.", 1)
+		return &reworded
+	}
+	return err
+}
+
+// invalidateRetired invalidates the passwords of an integration that has none stored, and fails if one may still log in.
+func (r retirement) invalidateRetired(ctx context.Context, name string, options rotation.InvalidateOptions) ([]account.Reset, error) {
+	resets, err := r.engine.Invalidate(ctx, name, options)
+	if open := account.OpenResets(resets); err == nil && len(open) > 0 {
+		err = usererror.New(usererror.RotationFailed, "the password is removed from Vault, but %s", strings.Join(open, "; and "))
 		return nil, usererror.ThrottledIf(account.OnlyThrottled(resets), err)
 	}
-	return r.answer(req.name, "retired", resets, warnings), nil
+	return resets, err
 }
 
 // hasWork reports whether an invalidation has a user to reset or to name, or has yet to record that all users are done.

@@ -51,6 +51,26 @@ func (e *Engine) resetTargets(name string, entry store.IntegrationEntry, o Inval
 	return e.cache.ResetTargets(name, entry)
 }
 
+// ReviewInvalidations asks the identity domain about each user whose invalidation would not be repeated. If the domain shows a later
+// password change, the next plan resets that user again.
+func (e *Engine) ReviewInvalidations(ctx context.Context, name string, o InvalidateOptions) error {
+	entry, _ := e.cache.EntryOf(name)
+	policy, _ := e.cache.Policy(entry.Policy)
+	for _, target := range e.resetTargets(name, entry, o) {
+		of := target.Integration
+		if of.DirectoryKind != oracle.IdentityDomain || target.Plan(o.Before).Result != account.ResetAlready {
+			continue
+		}
+		look := Attempt{
+			IntegrationID: of.ID, CredentialVersion: of.CredentialVersion, Policy: policy, Directory: of.DirectoryID, Look: e.directories.Looker(of),
+		}
+		if err := e.verifier.Observe(ctx, of.Account(), look); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 var errStillInvalidating = usererror.New(usererror.RotationOpen,
 	"the invalidation has not finished, so old passwords may still log in: repeat the command in a few minutes")
 
@@ -150,11 +170,10 @@ func (e *Engine) reset(ctx context.Context, name string, target account.ResetTar
 	if outcome.Error != account.NoFailure && outcome.Error != account.AnswerLost {
 		return failedReset(target, outcome), outcome.Error, nil
 	}
-	ended := e.cache.PodEndedPasswords(name, clock.Now())
 	switch blocked := account.ProofBlocked(target.Ledger, seen.Status); {
-	case ended && outcome.Error == account.AnswerLost:
+	case target.LoginsEnded && outcome.Error == account.AnswerLost:
 		return target.Unverified("the directory's answer was lost (" + outcome.Detail + ")"), outcome.Error, nil
-	case ended:
+	case target.LoginsEnded:
 		return target.Untestable(), account.NoFailure, nil
 	case blocked != "":
 		return target.Unverified(blocked), account.LoginHeldBack, nil

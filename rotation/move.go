@@ -6,6 +6,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
+	"vault-plugin-secrets-oracle-financials/oracle"
 	"vault-plugin-secrets-oracle-financials/rotation/jobs"
 	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
@@ -40,6 +41,9 @@ func (w *Writer) Move(ctx context.Context, move store.Move, ref store.Reference,
 }
 
 func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store.Reference, actor string) error {
+	if err := w.pingTarget(ctx, move, ref); err != nil {
+		return err
+	}
 	users := w.movingUsers(move, ref)
 	// Copy the failed logins to the new URL's ledger, because Oracle counts them per user, whichever URL was used.
 	for _, user := range users {
@@ -56,6 +60,24 @@ func (w *Writer) moveWithLedgers(ctx context.Context, move store.Move, ref store
 		}
 	}
 	return err
+}
+
+// pingTarget returns an error if an account would move without a login to an address that does not answer, or with a wrong CA.
+func (w *Writer) pingTarget(ctx context.Context, move store.Move, ref store.Reference) error {
+	if len(w.UntestedUsers(move, ref)) == 0 {
+		return nil
+	}
+	target, _ := move.Target(w.entryOf(ref))
+	limited, cancel := context.WithTimeout(ctx, lookupTimeout)
+	defer cancel()
+	answer := w.oracle.Ping(limited, oracle.Endpoint{
+		ServerURL: target.URL, CACert: target.CACert, Timeout: target.Timeout, AllowedHosts: w.cache.Settings().AllowedHosts,
+	})
+	if answer.Delivery == oracle.Answered {
+		return nil
+	}
+	return usererror.New(usererror.Unreachable, "nothing was stored: %s Then repeat the move.",
+		account.CouldNotAsk(oracle.Findings{Login: oracle.LoginUnproved, Cause: answer}, target.URL))
 }
 
 // UntestedUsers returns the users whose passwords Move would take to the new URL without a login.

@@ -151,7 +151,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 		m.Entry.Modified, m.Entry.Revision = now, seen.Revision+1
 		m.assignRevisions(verifications)
 		before, _ := w.cache.Snapshot(name)
-		if m.RemovesPassword && before.PasswordLoginsEnded() {
+		if m.RemovesPassword && before.DomainShowsLoginsEnded() {
 			m.Entry.LoginsEnded = now
 		}
 		after := w.after(name, before, m, verifications, now)

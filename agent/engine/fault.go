@@ -142,7 +142,7 @@ func (c call) refusal(response *api.ResponseError) *Fault {
 	case response.StatusCode == http.StatusNotFound, response.StatusCode == http.StatusMethodNotAllowed:
 		return fail(NotFound, "%s answered, but not like this engine: check the mount, and check that the engine's version supports %s", c.mount, c.firstSegment())
 	case response.StatusCode == http.StatusBadRequest && message != "":
-		return fail(Refused, "%s", message)
+		return fail(Refused, "%s", login.RefusalText(response))
 	case login.MayBeUnaudited(response):
 		return fail(Broken, "Vault answered 500 for %s (%s): %s", c.fullPath(), message, login.AuditAdvice)
 	}

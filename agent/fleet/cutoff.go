@@ -3,6 +3,7 @@ package fleet
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"time"
@@ -58,7 +59,7 @@ func newPasswords(history []estate.Event, cutoff time.Time) []account.EventKind 
 // in turn, so a count of two means that both passwords are new. If events are missing from the history, the count may be too low, but never
 // too high.
 func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) int {
-	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || neverProved(s) {
+	if s.LastRotation == nil || !s.LastRotation.After(cutoff) || passwordRefused(s) || neverProved(s) || heldAt(s, s.Username, cutoff) {
 		return 0
 	}
 	count := 0
@@ -67,7 +68,22 @@ func rotationsSince(s estate.Status, history []estate.Event, cutoff time.Time) i
 			count = 0
 		}
 	}
+	// The history does not show what happened to the standby's password after its rotation.
+	if side, standby := rotatingAccount(s); side == account.SideStandby && (passwordRefused(standby) || heldAt(s, standby.Username, cutoff)) {
+		return min(count, 1)
+	}
 	return count
+}
+
+// heldAt reports whether Vault first held the stored password of a user at or before the cutoff, even if it was stored again since.
+func heldAt(s estate.Status, username string, cutoff time.Time) bool {
+	var status struct {
+		Users []account.UserFacts `json:"audit_users"`
+	}
+	_ = json.Unmarshal(s.Raw, &status) // an older engine lacks the field, and then only the history counts
+	return slices.ContainsFunc(status.Users, func(user account.UserFacts) bool {
+		return user.Username == username && !user.HeldSince.IsZero() && !user.HeldSince.After(cutoff)
+	})
 }
 
 // passwordRefused reports whether the status suggests that the password in Oracle differs from the stored password.

@@ -25,9 +25,18 @@ func (r Rotator) WithInvalidation(
 	ctx context.Context, selected []estate.Status, action Action, run func(context.Context, []Task) []Result,
 ) []Result {
 	results := run(ctx, Tasks(selected, action))
-	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool {
-		return s.Access != account.AccessToken && len(s.FormerUsernames) == 0
-	})
+	if ctx.Err() != nil {
+		for i, s := range selected {
+			if results[i].Outcome.Succeeded() && hasUnheld(s) {
+				results[i] = results[i].and(Resultf(Unfinished, "no invalidation was started: run the command again"))
+			}
+			if len(results[i].Warnings) == 0 || hasUnheld(s) {
+				results[i] = results[i].naming(usersOf(s))
+			}
+		}
+		return results
+	}
+	unheld := slices.DeleteFunc(slices.Clone(selected), func(s estate.Status) bool { return !hasUnheld(s) })
 	if len(unheld) == 0 {
 		return results
 	}
@@ -36,6 +45,11 @@ func (r Rotator) WithInvalidation(
 		results[i] = results[i].and(next)
 	}
 	return results
+}
+
+// hasUnheld reports whether an integration has a user whose password Vault does not hold.
+func hasUnheld(s estate.Status) bool {
+	return s.Access == account.AccessToken || len(s.FormerUsernames) > 0
 }
 
 func (r Rotator) invalidate(ctx context.Context, s estate.Status, dryRun bool) Result {

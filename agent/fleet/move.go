@@ -101,7 +101,7 @@ func (m Move) Run(ctx context.Context, e *engine.Engine, dryRun bool, progress f
 		}
 		warnings, err := e.Write(ctx, m.Mount, "move/"+m.Name, fields, &page)
 		if err != nil {
-			add("moves/"+m.Name, Failure(fmt.Errorf("the move is not complete: %w", err)))
+			add("moves/"+m.Name, Failure(fmt.Errorf("the move is not complete, and more entries may have moved than are listed, so run the command again: %w", err)))
 			return report
 		}
 		report.Notes = slices.Compact(append(report.Notes, warnings...))
@@ -139,6 +139,9 @@ func (e movedEntry) result(address string) Result {
 	}
 	switch e.Result {
 	case "moved":
+		if len(e.Untested) > 0 {
+			address += " without a login of " + strings.Join(e.Untested, " and ")
+		}
 		return Resultf(Done, "moved to %s", address).withWarnings(warnings...)
 	case "would_move":
 		return Resultf(Planned, "would move to %s", address).withWarnings(warnings...)

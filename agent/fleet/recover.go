@@ -72,6 +72,12 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 		return Resultf(Skipped, "its directory cannot log in").withWarnings(advice).naming(settings.usernames())
 	}
 	result := r.replacePasswords(ctx, s, settings, dryRun)
+	if result.Outcome == Unchanged && settings.HasPassword && !dryRun {
+		// An earlier run did the work. Test whether its passwords still log in, and replace them again if they do not.
+		if s, result = r.check(ctx, s); result.Outcome.Succeeded() {
+			result = r.replacePasswords(ctx, s, settings, dryRun)
+		}
+	}
 	switch {
 	case result.Outcome == Failed:
 		return r.explainFailure(ctx, s, result).naming(settings.usernames())
@@ -86,31 +92,42 @@ func (r Rotator) Recover(ctx context.Context, s estate.Status, dryRun bool) Resu
 	return result.and(r.verifyAccess(ctx, s))
 }
 
-// verifyAccess fails if the user lacks access despite its new password. Refreshing a pod from another pod also overwrites roles.
-func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
-	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
-	// If no rotation ran just now, the status may be outdated. Check again, in case someone has restored the user's access.
-	if err == nil && lacksAccess(s) && s.Version == selected.Version && !s.Held {
-		s, _, err = r.Engine.Check(ctx, s.Mount, s.Name)
-	}
+// check tests an integration in Oracle, and returns its status. It forces the check, which the engine would delay after a refusal.
+func (r Rotator) check(ctx context.Context, s estate.Status) (estate.Status, Result) {
+	checked, warnings, err := writeForStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
 	switch {
 	case err != nil:
+		return s, Failure(err)
+	case checked.NoResult:
+		return checked, Resultf(Unfinished, "the check had no result, so run the command again later: %s", checked.Message).
+			withWarnings(warnings...).throttledIf(checked.Reason == account.ReasonThrottled)
+	}
+	return checked, Result{Outcome: Unchanged}
+}
+
+// verifyAccess fails if a user lacks access despite its new password. Refreshing a pod from another pod also overwrites roles.
+func (r Rotator) verifyAccess(ctx context.Context, selected estate.Status) Result {
+	s, err := r.Engine.Status(ctx, selected.Mount, selected.Name)
+	switch side, standby := rotatingAccount(s); {
+	case err != nil:
 		return Failure(err)
-	case lacksAccess(s):
+	case lacksModule(s) || s.Critical() && !s.Disabled:
 		return Resultf(Failed, "%s", s.Message)
+	case side == account.SideStandby && lacksModule(standby):
+		return Resultf(Failed, "the standby %s lacks access: %s", standby.Username, standby.Message)
 	}
 	return Result{Outcome: Unchanged}
 }
 
-// lacksAccess reports whether Oracle denies the login or access to a module. It reads the module results directly, because the
-// state of a paused integration does not show a denied module.
-func lacksAccess(s estate.Status) bool {
+// lacksModule reports whether Oracle denies access to a module. It reads the module results directly, because the state of a paused
+// integration does not show a denied module.
+func lacksModule(s estate.Status) bool {
 	for _, module := range s.Modules {
 		if !module.Accessible() {
 			return true
 		}
 	}
-	return s.Severity == account.SeverityCritical && !s.Disabled
+	return false
 }
 
 // directoryAdvice returns repair instructions if the integration's directory cannot log in to Oracle, and otherwise "".
@@ -142,24 +159,28 @@ func (r Rotator) explainFailure(ctx context.Context, s estate.Status, result Res
 		"or run vault delete %s/integrations/%s", cmp.Or(missing.Username, s.Username), s.Mount, s.Name)
 }
 
-// verifyToken checks that the integration's tokens work. It forces the check, which the engine would delay after a refused token.
+// verifyToken checks that the integration's tokens work. The result is Unchanged if an earlier run has found that too.
 func (r Rotator) verifyToken(ctx context.Context, s estate.Status, dryRun bool) Result {
 	works := func(token *estate.Token) bool {
 		return token == nil || (s.Disabled || token.Severity != account.SeverityCritical) && token.LastSuccess != nil && token.LastSuccess.After(r.Cutoff)
 	}
+	outcome := Done
+	if works(s.Token) {
+		outcome = Unchanged
+	}
 	switch {
-	case works(s.Token):
-		return Resultf(Unchanged, "tokens work")
+	case dryRun && outcome == Unchanged:
+		return Resultf(Unchanged, "tokens worked after %s", stamp(r.Cutoff))
 	case dryRun:
 		return Resultf(Planned, "would test a token")
 	}
-	s, warnings, err := writeForStatus(ctx, r.Engine, s, "check", engine.Fields{"force": true})
+	checked, result := r.check(ctx, s)
 	switch {
-	case err != nil:
-		return Failure(err)
-	case !works(s.Token):
-		return Resultf(Failed, "no token was verified: %s", s.Token.Message).withWarnings(warnings...).
-			throttledIf(s.Token.Reason == account.ReasonThrottled)
+	case (result.Outcome.Succeeded() || checked.NoResult) && !works(checked.Token):
+		return Resultf(Failed, "no token was verified: %s", checked.Token.Message).withWarnings(result.Warnings...).
+			throttledIf(checked.Token.Reason == account.ReasonThrottled)
+	case !result.Outcome.Succeeded():
+		return result
 	}
-	return Resultf(Done, "tokens work")
+	return Resultf(outcome, "tokens work")
 }

@@ -18,7 +18,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 			return Resultf(Unchanged, "is not held")
 		}
 		if dryRun {
-			return Resultf(Planned, "would test each held account with one login")
+			return planRelease(ctx, e, selected, countReset)
 		}
 		s, err := e.Status(ctx, selected.Mount, selected.Name)
 		if err != nil {
@@ -31,7 +31,7 @@ func Release(e *engine.Engine, countReset bool) Action {
 				continue
 			}
 			var more []string
-			s, more, err = writeForStatus(ctx, e, s, "reconcile", engine.Fields{"action": "release", "account": side, "count_reset": countReset})
+			s, more, err = writeForStatus(ctx, e, s, "reconcile", releaseFields(side, countReset))
 			if err != nil {
 				return Failure(err)
 			}
@@ -45,6 +45,23 @@ func Release(e *engine.Engine, countReset bool) Action {
 		}
 		return Resultf(Done, "released; the state is %s", s.State).withWarnings(warnings...)
 	}
+}
+
+// planRelease is the dry run of Release.
+func planRelease(ctx context.Context, e *engine.Engine, s estate.Status, countReset bool) Result {
+	result := Resultf(Planned, "would test each held account with one login")
+	for _, side := range heldSides(s) {
+		warnings, err := DryRun(e.Write)(ctx, s.Mount, "reconcile/"+s.Name, releaseFields(side, countReset), nil)
+		if err != nil {
+			return Failure(err)
+		}
+		result = result.withWarnings(warnings...)
+	}
+	return result
+}
+
+func releaseFields(side account.Side, countReset bool) engine.Fields {
+	return engine.Fields{"action": "release", "account": side, "count_reset": countReset}
 }
 
 // unproved returns the message of a released password or token that Oracle has not accepted since, or "". A hold also ends if the test

@@ -73,7 +73,9 @@ func (r Result) and(next Result) Result {
 	if r.Outcome.Succeeded() && next.Outcome != Unchanged {
 		r.Outcome, r.throttled = next.Outcome, next.throttled
 	}
-	r.Message = strings.Trim(r.Message+"; "+next.Message, "; ")
+	if next.Message != "" {
+		r.Message = strings.TrimPrefix(strings.TrimSuffix(r.Message, ".")+"; "+next.Message, "; ")
+	}
 	return r.withWarnings(next.Warnings...)
 }
 

@@ -49,7 +49,8 @@ func (r Rotator) replacePasswords(ctx context.Context, s estate.Status, settings
 	if err != nil {
 		return Failure(err)
 	}
-	if len(newPasswords(history, r.Cutoff)) > 0 && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
+	stored := len(newPasswords(history, r.Cutoff)) > 0 && !heldAt(s, s.Username, r.Cutoff)
+	if stored && s.Refused == 0 && s.LastSuccess != nil && s.LastSuccess.After(r.Cutoff) {
 		return Resultf(Unchanged, "another password was stored after %s", stamp(r.Cutoff))
 	}
 	return Resultf(Skipped, "has no directory: set a new password for %s in Fusion, then run vault patch %s/integrations/%s password=@FILE",
@@ -102,7 +103,7 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 func (r Rotator) advance(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
 	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
 	deadline := time.Now().Add(settleTime)
-	for err == nil && rotationOpen(s) && !blocked(s) && time.Now().Before(deadline) && once.Sleep(ctx, settlePoll) {
+	for err == nil && rotationOpen(s) && !blocked(before, s) && time.Now().Before(deadline) && once.Sleep(ctx, settlePoll) {
 		s, err = r.Engine.Status(ctx, before.Mount, before.Name)
 	}
 	switch {
@@ -122,8 +123,10 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 	return s, Resultf(Done, "rotated; the version is %d", s.Version)
 }
 
-// blocked reports whether the lockout guard prevents the login that would verify a rotation's new password.
-func blocked(s estate.Status) bool {
+// blocked reports whether the login that would verify a rotation's new password has to wait for long: the lockout guard prevents it, or
+// Oracle has just refused it, so that the engine waits for unlock_delay.
+func blocked(before, s estate.Status) bool {
+	_, was := rotatingAccount(before)
 	_, rotating := rotatingAccount(s)
-	return s.Phase == account.PhaseUnverified && rotating.Held
+	return s.Phase == account.PhaseUnverified && (rotating.Held || rotating.Refused > was.Refused)
 }

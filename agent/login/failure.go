@@ -190,8 +190,18 @@ func withoutURL(err error) error {
 // maxMessageBytes limits text that is quoted from Vault.
 const maxMessageBytes = 400
 
+// maxRefusalBytes is that limit for a request that the engine refused.
+const maxRefusalBytes = 2000
+
 // ResponseText returns the messages of an error response as one line. It returns "" for a body that is not JSON, such as a proxy's page.
-func ResponseText(response *api.ResponseError) string {
+func ResponseText(response *api.ResponseError) string { return oneLine(messagesOf(response)) }
+
+// RefusalText is like ResponseText, but leaves room for the engine's advice, which may concern several users.
+func RefusalText(response *api.ResponseError) string {
+	return truncatedLine(messagesOf(response), maxRefusalBytes)
+}
+
+func messagesOf(response *api.ResponseError) string {
 	if response.RawError {
 		return ""
 	}
@@ -203,15 +213,17 @@ func ResponseText(response *api.ResponseError) string {
 			messages = append(messages, line)
 		}
 	}
-	return oneLine(strings.Join(messages, "; "))
+	return strings.Join(messages, "; ")
 }
 
 // oneLine joins the lines of untrusted text, removes control characters and truncates the result.
-func oneLine(text string) string {
+func oneLine(text string) string { return truncatedLine(text, maxMessageBytes) }
+
+func truncatedLine(text string, limit int) string {
 	fields := strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) })
 	line := strings.Join(fields, " ")
-	if len(line) > maxMessageBytes {
-		line = strings.ToValidUTF8(line[:maxMessageBytes], "") + "…"
+	if len(line) > limit {
+		line = strings.ToValidUTF8(line[:limit], "") + "…"
 	}
 	return line
 }

@@ -107,7 +107,7 @@ func (p *Pacer) Do(ctx context.Context, send func() error) error {
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.gap == 0 && ctx.Err() != nil {
+	if errors.Is(ctx.Err(), context.Canceled) || p.gap == 0 && ctx.Err() != nil {
 		return ctx.Err()
 	}
 	return &QuotaError{}

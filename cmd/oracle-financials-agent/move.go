@@ -19,8 +19,9 @@ func moveCommand(s *settings) *cobra.Command {
 		Short: "Give a pod the new address or CA that an administrator has permitted",
 		Long: `Carries out the move that an administrator wrote to moves/MOVE, for all integrations and fusion
 directories of the pod. The engine verifies each login at the new address, and leaves an entry
-unchanged if that fails. Nobody reads a password, and passwords keep their age. The command needs
-an operator's token (deploy/policies/operator.hcl).
+unchanged if that fails. A password that is known not to work moves without a login, and the result
+says so. Nobody reads a password, and passwords keep their age. The command needs an operator's
+token (deploy/policies/operator.hcl).
 
 Name the address that you expect with --to, and a new CA with --ca-fingerprint. If the move leads
 elsewhere, nothing is sent. --to is required if MOVE permitted another target in the last seven

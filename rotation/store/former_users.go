@@ -96,7 +96,9 @@ func (c *Cache) ResetTargets(name string, entry IntegrationEntry) (targets []acc
 	for _, user := range entry.FormerUsers() {
 		targets = append(targets, account.ResetTarget{FormerUser: user, InUse: c.usedByOther(entry.accountOf(user), name)})
 	}
+	ended := c.podEndedPasswords(name, time.Now())
 	for i, target := range targets {
+		targets[i].LoginsEnded = ended
 		asUser := entry
 		asUser.Username, asUser.Standby = target.Username, nil
 		targets[i].Integration, targets[i].Ledger = c.SnapshotWith(name, asUser).Integration, c.LedgerOf(entry.accountOf(target.FormerUser))
@@ -117,14 +119,18 @@ func (c *Cache) PasswordInvalidated(entry IntegrationEntry) bool {
 	return entry.Invalidated && (entry.Invalidation.Time.IsZero() || !c.LedgerOf(entry.Account()).SetSinceLogin())
 }
 
-// PodEndedPasswords reports whether the pod of an integration seems to accept no password logins any more.
-func (c *Cache) PodEndedPasswords(name string, now time.Time) bool {
+// podEndedPasswords reports whether the pod of an integration seems to accept no password logins any more.
+func (c *Cache) podEndedPasswords(name string, now time.Time) bool {
 	entry, _ := c.EntryOf(name)
 	snapshot, _ := c.Snapshot(name)
 	retiredAfterEnd := c.NamesWith(func(e IntegrationEntry) bool {
 		return e.ServerURL == entry.ServerURL && e.LoginsEnded.After(snapshot.PodLogin)
 	})
-	return snapshot.PodEndedPasswords(len(retiredAfterEnd)+len(c.endedAt(entry.ServerURL)) > 0, now)
+	found := len(retiredAfterEnd) > 0 || slices.ContainsFunc(c.endedAt(entry.ServerURL), func(other string) bool {
+		s, _ := c.Snapshot(other)
+		return s.DomainShowsLoginsEnded()
+	})
+	return snapshot.PodEndedPasswords(found, now)
 }
 
 // SaveInvalidation stores a step of a user's invalidation together with its audit event. The entry seen is the one on which the

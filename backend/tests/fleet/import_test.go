@@ -107,3 +107,20 @@ func TestRetryOfARefusedPasswordNeverLocks(t *testing.T) {
 		m.Later(account.Day)
 	}
 }
+
+func TestDryRunOfAReleaseKnowsTheBudget(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, plantedPassword))
+		m.Ok(write, "check/gl", nil)
+		for range 2 {
+			m.Ok(write, "reconcile/gl", fields{"action": "release", "dry_run": true})
+			m.Ok(write, "reconcile/gl", fields{"action": "release"})
+		}
+		m.RefusedAs(usererror.LoginHeld, write, "reconcile/gl", fields{"action": "release", "dry_run": true, "count_reset": true})
+		m.RefusedAs(usererror.Invalid, write, "reconcile/gl", fields{"action": "use_current", "dry_run": true})
+		if failed := m.Sim.Pod().FailedInARow(mounttest.User); failed != 3 {
+			t.Errorf("Oracle counts %d failed logins, want 3", failed)
+		}
+	})
+}

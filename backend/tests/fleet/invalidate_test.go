@@ -129,6 +129,32 @@ func TestLaterPasswordChangeEndsTheClaimOfInvalidation(t *testing.T) {
 	})
 }
 
+func TestDomainIsAskedBeforeAnInvalidationIsTrusted(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		m.Ok(write, "retire/gl", fields{"invalidate": true})
+		m.Passes(time.Minute)
+		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, plantedPassword))
+		wantResets(m, "retire/gl", fields{"invalidate": true}, map[string]string{
+			mounttest.User: "already_invalidated true", mounttest.StandbyUser: "invalidated true",
+		})
+		wantLogsIn(m, mounttest.StandbyUser, plantedPassword, false)
+	})
+}
+
+func TestOneChangedPasswordDoesNotSwitchOffTheProof(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		const other = "API_OTHER"
+		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: other, Password: mounttest.Password}))
+		m.Ok(write, "retire/gl", nil)
+		m.Ok(write, "integrations/other", m.Fields(fields{"username": other, "signer": "fin"}))
+		m.Passes(time.Minute)
+		mounttest.Must(t, m.Sim.Pod().SetPassword(other, plantedPassword))
+		mounttest.Shows(t, "the other user", m.Ok(write, "check/other", nil).Data, fields{"reason": "password_logins_ended"})
+		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
+		wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
+	})
+}
+
 func TestInvalidationSendsNoLoginAfterPasswordLoginsEnded(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))

@@ -104,6 +104,16 @@ func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 	m.Rotates()
 }
 
+func TestRefusedPasswordDoesNotMoveToAWrongAuthority(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	m.Write()
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
+	m.Checks()
+	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
+	wantMove(m, nil, "failed")
+}
+
 func TestRewrittenMoveMustBeNamed(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
