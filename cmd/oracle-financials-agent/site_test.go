@@ -56,7 +56,8 @@ func startSite(t *testing.T, storage logical.Storage) commandtest.Site {
 	}
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = storage, hclog.NewNullLogger()
-	engine, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(dial), Jitter: func() float64 { return 1 }})(t.Context(), config)
+	options := backend.Options{Oracle: oracle.NewClientWithDialer(dial), Jitter: func() float64 { return 1 }}
+	engine, err := backend.New(options)(t.Context(), config)
 	must(t, err)
 	must(t, engine.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
 	t.Cleanup(func() {

@@ -39,10 +39,12 @@ func Commands() []Command {
 		rotate   = "rotate --all --before TIME --yes"
 		replace  = "replace *.* --before TIME --yes"
 		restore  = "recover *.* --pod POD --before TIME --yes"
+		force    = "retire *.* --invalidate --force --yes"
 		importIt = "import FILE"
 	)
 	type all = []promise
 	return []Command{
+		// name, command line, situation, true after success, true in any case, where it must succeed
 		{"rotate", rotate, nil, all{rotatesOnce, provesPassword}, nil, canRotate},
 		{"rotate-one", "rotate NAME --yes", nil, all{rotatesOnce, provesPassword}, nil, canRotateToOK},
 
@@ -53,7 +55,7 @@ func Commands() []Command {
 
 		{"retire", "retire --all --yes", stopReading, all{servesOnlyTokens}, all{changesNoPassword}, everywhere},
 		{"retire-invalidate", "retire --all --invalidate --yes", stopReading, all{servesOnlyTokens, endsServed}, nil, canInvalidate},
-		{"retire-force", "retire *.* --invalidate --force --yes", plantPasswords, all{servesOnlyTokens, endsServed, endsPlanted}, nil, canInvalidate},
+		{"retire-force", force, plantPasswords, all{servesOnlyTokens, endsServed, endsPlanted}, nil, canInvalidate},
 
 		{"move", "move pod --yes", permitMove, all{servesNewAddress, provesAccess}, all{changesNoPassword}, everywhere},
 		{"release", "release --all", holdLogins, all{liftsHold}, all{changesNoPassword}, everywhere},
