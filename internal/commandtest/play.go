@@ -112,7 +112,24 @@ func (w *world) rerun(last report) report {
 		}
 		last = w.run("run after a repair")
 	}
+	if last.code != 0 && slices.ContainsFunc(w.integrations, w.forgetExhausted) {
+		last = w.run("run after forget_former_users")
+	}
 	return last
+}
+
+// forgetExhausted resets a former standby by hand and releases it, if the result advises that and the pod has refused three of its
+// logins. The engine then risks no further proof. It reports whether there was such a user.
+func (w *world) forgetExhausted(it *integration) bool {
+	for _, user := range []string{it.first, it.second} {
+		former := user != "" && !slices.Contains(w.readEntry(it).users(), user)
+		if former && w.Pod.FailedInARow(user) >= 3 && strings.Contains(it.result.Message, "forget_former_users="+user) {
+			w.must(w.Pod.SetPassword(user, "Forgotten-Horse-5"))
+			w.patch("integrations/"+it.name, fields{"forget_former_users": user})
+			return true
+		}
+	}
+	return false
 }
 
 // releaseHold resets Oracle's count of failed logins, and says so to the command release.
