@@ -233,7 +233,7 @@ func (s Snapshot) NeedsRelease(now time.Time) bool {
 
 // AllowRelease decides whether the login budgets allow the login of a release. It ignores denials that end by themselves or with the
 // directory's next report, because an operator usually releases an account right after repairing it.
-func (s Snapshot) AllowRelease(countReset bool, now time.Time) Decision {
+func AllowRelease(s Snapshot, countReset bool, now time.Time) Decision {
 	ledger := s.Ledger
 	if countReset {
 		ledger = ledger.CountReset(s.Policy, now)

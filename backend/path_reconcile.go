@@ -148,7 +148,7 @@ func planRelease(f fields, snapshot account.Snapshot, side account.Side) error {
 	if side == account.SideStandby {
 		snapshot = *snapshot.Standby
 	}
-	if decision := snapshot.AllowRelease(get(f, "count_reset", false), time.Now()); decision.Denial != account.Allowed {
+	if decision := account.AllowRelease(snapshot, get(f, "count_reset", false), time.Now()); decision.Denial != account.Allowed {
 		return usererror.New(usererror.LoginHeld, "no login would be sent: %s", account.Denied(decision))
 	}
 	return nil
