@@ -2,6 +2,7 @@ package rotation
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -191,12 +192,18 @@ func (w *Writer) movedDirectory(move store.Move, name string, old store.Director
 
 // movingUsers returns the user names of the entry being moved. It omits users that some entry already uses at the new URL.
 func (w *Writer) movingUsers(move store.Move, ref store.Reference) (users []string) {
-	for _, login := range w.entryOf(ref).Logins() {
-		if !w.cache.UsesAccount(account.IDOf(login.Username, move.To)) {
-			users = append(users, login.Username)
+	entry := w.entryOf(ref)
+	for _, login := range entry.Logins() {
+		users = append(users, login.Username)
+	}
+	if integration, ok := entry.(store.IntegrationEntry); ok {
+		for _, former := range integration.FormerUsers() {
+			if former.ReplacedOn == "" { // an invalidation logs in as a former standby
+				users = append(users, former.Username)
+			}
 		}
 	}
-	return users
+	return slices.DeleteFunc(users, func(user string) bool { return w.cache.UsesAccount(account.IDOf(user, move.To)) })
 }
 
 func (w *Writer) copyCharges(ctx context.Context, from, to account.ID) error {

@@ -87,6 +87,11 @@ func TestIgnoredInvalidationIsUnverifiedAndLocksNobody(t *testing.T) {
 		}
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, true)
+		for _, user := range m.Sim.Pod().States() {
+			if user.Locks > 0 { // a lock may have ended by now
+				t.Errorf("Oracle has locked %s", user.Name)
+			}
+		}
 		m.Passes(2 * day)
 		m.Is("after the failed invalidations", fields{"severity": "ok"})
 	})

@@ -251,3 +251,28 @@ func TestMoveAfterFourRefusalsNeedsACountReset(t *testing.T) {
 	m.Ok(write, "reconcile/gl", fields{"action": "release", "count_reset": true})
 	wantMove(m, nil, "moved")
 }
+
+func TestMoveTakesAlongTheFailedLoginsOfAFormerStandby(t *testing.T) {
+	withSignedPair(t, func(m *mounttest.Mount) {
+		endPair(m)
+		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
+		invalidateOften := func() {
+			for range 5 {
+				wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "unverified false"})
+				m.Passes(2 * time.Hour)
+			}
+		}
+		invalidateOften()
+		m.Ok(write, "config", fields{"allowed_hosts": "localhost,127.0.0.1"})
+		m.Ok(patch, "integrations/gl", fields{"signer": nil})
+		m.Ok(patch, "directories/idm", fields{"allowed_server_hosts": "localhost,127.0.0.1"})
+		from := m.Read("integrations/gl")["server_url"].(string)
+		m.Ok(write, "moves/pod", fields{"server_url": from, "new_server_url": strings.Replace(from, "127.0.0.1", "localhost", 1)})
+		wantMove(m, nil, "moved")
+		invalidateOften()
+		if state, err := m.Sim.Pod().State(mounttest.StandbyUser); err != nil || state.Locks > 0 || state.RefusedInARowMax > 4 {
+			t.Errorf("the former standby had %d locks and %d failed logins in a row (%v), want none and at most 4",
+				state.Locks, state.RefusedInARowMax, err)
+		}
+	})
+}
