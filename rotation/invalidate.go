@@ -1,6 +1,7 @@
 package rotation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -78,20 +79,19 @@ var errStillInvalidating = usererror.New(usererror.RotationOpen,
 // user it sets a random password, proves it by one login, and discards it. No application needs these passwords, so it is safe to call
 // Invalidate again after a crash or a lost answer.
 func (e *Engine) Invalidate(ctx context.Context, name string, o InvalidateOptions) ([]account.Reset, error) {
-	done := make(chan []account.Reset, 1)
+	done := make(chan []account.Reset, 1) // stays empty after an error, which may come just after runDetached has stopped waiting
 	_, err := e.runDetached(ctx, func(ctx context.Context) (Outcome, error) {
 		resets, err := e.invalidateAll(ctx, name, o)
-		done <- resets
+		if err == nil {
+			done <- resets
+		}
 		return Outcome{}, err
 	})
 	select {
 	case resets := <-done:
-		return resets, err
+		return resets, nil
 	default:
-		if err == nil {
-			err = errStillInvalidating
-		}
-		return nil, err
+		return nil, cmp.Or(err, errStillInvalidating)
 	}
 }
 
