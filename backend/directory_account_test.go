@@ -33,14 +33,14 @@ func TestARefusedWriteSaysWhatTheDirectorySays(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, "")
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 			mounttest.Must(t, tt.arrange(m.Sim.Pod()))
 			text := m.Refused(400, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"directory": "domain"}))
 			if !strings.Contains(text, tt.says) || !strings.Contains(text, "nothing was stored") {
 				t.Errorf("it says %q, not %q", text, tt.says)
 			}
 			m.Refused(404, logical.ReadOperation, "integrations/gl", nil)
-			m.Spent(tt.logins)
+			m.AssertLogins(tt.logins)
 		})
 	}
 }
@@ -48,22 +48,22 @@ func TestARefusedWriteSaysWhatTheDirectorySays(t *testing.T) {
 // An integration may be of the very user that a directory logs in as: one login ledger for both.
 func TestADirectorysUserThatIsAnIntegration(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.Domain(map[string]any{"allowed_usernames": "VAULT_*"}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_usernames": "VAULT_*"}))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret, "directory": "domain"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.AdminUser))
-	m.Is("locked", map[string]any{"state": "locked"})
+	m.CheckAndAssert("locked", map[string]any{"state": "locked"})
 	m.Ok(logical.DeleteOperation, "directories/fusion", nil)
-	mounttest.Shows(t, "with the other directory gone", m.Read("status/gl"), map[string]any{"state": "locked"})
+	mounttest.AssertFields(t, "with the other directory gone", m.Read("status/gl"), map[string]any{"state": "locked"})
 	m.Restart()
-	mounttest.Shows(t, "after a restart", m.Read("status/gl"), map[string]any{"state": "locked"})
+	mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{"state": "locked"})
 }
 
 func TestBothSpendOneBudget(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"username": mounttest.AdminUser, "password": mounttest.AdminSecret})
 	for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/fusion", map[string]any{"password": wrong})
@@ -73,19 +73,19 @@ func TestBothSpendOneBudget(t *testing.T) {
 	if len(m.Sim.Pod().Logins(mounttest.AdminUser)) != 0 {
 		t.Errorf("it says %q", text)
 	}
-	mounttest.Shows(t, "the stored one is good", m.Read("directories/fusion"), map[string]any{"state": "ok"})
-	mounttest.Shows(t, "both count", m.Read("status/gl"), map[string]any{"held": false, "refused_logins": 2})
+	mounttest.AssertFields(t, "the stored one is good", m.Read("directories/fusion"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "both count", m.Read("status/gl"), map[string]any{"held": false, "refused_logins": 2})
 	for _, path := range []string{"directories/fusion", "integrations/gl"} {
 		m.Ok(logical.DeleteOperation, path, nil)
 	}
-	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/fusion", m.Fusion(nil), "operator_login_budget")
+	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/fusion", m.FusionFields(nil), "operator_login_budget")
 }
 
 // Where nothing protects the user any more, nothing is left of the account of a deleted directory.
 func TestNothingIsLeftOfADirectory(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	for kind, fields := range m.Kinds() {
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	for kind, fields := range m.DirectoryKinds() {
 		m.Ok(logical.UpdateOperation, "directories/"+kind, fields)
 		m.Ok(logical.DeleteOperation, "directories/"+kind, nil)
 	}
@@ -106,13 +106,13 @@ func TestAnAnswerOfTheDirectoryBeforeIsDropped(t *testing.T) {
 		"deleted": func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "directories/d", nil) },
 		"deleted and created": func(m *mounttest.Mount) {
 			m.Ok(logical.DeleteOperation, "directories/d", nil)
-			m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 			store := backend.EngineOf(m.Backend).Store()
 			seen, _, _, err := store.LoadDirectory(t.Context(), "d")
 			mounttest.Must(t, err)

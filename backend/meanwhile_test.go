@@ -20,11 +20,11 @@ import (
 func TestTwoWritesAtOnceDoNotOverwriteEachOther(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
-		pod.Set(func(p *mounttest.ClockedPod) {
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		pod.Set(func(p *mounttest.FakePod) {
 			p.During = func() { m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7}) }
 		})
 		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
@@ -70,17 +70,17 @@ func TestAResultOfThePasswordBeforeIsDropped(t *testing.T) {
 func TestANewPasswordIsTriedOnceThoughTheEngineWaits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login, p.Logins = oracle.LoginRefused, nil })
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		pod.Set(func(p *mounttest.FakePod) { p.Login, p.Logins = oracle.LoginRefused, nil })
 		time.Sleep(48 * time.Hour) // the engine has spent its budget
 		if pod.Count() != 2 {
 			t.Fatalf("the engine spent %d logins", pod.Count())
 		}
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginAccepted })
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		time.Sleep(time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" || pod.Count() != 3 {
 			t.Errorf("after %d logins status answered %v", pod.Count(), status)
@@ -91,10 +91,10 @@ func TestANewPasswordIsTriedOnceThoughTheEngineWaits(t *testing.T) {
 func TestInitializeTwiceRunsOneSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		mounttest.Must(t, m.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
 		m.Backend.Cleanup(t.Context())
 		time.Sleep(48 * time.Hour)
 		if pod.Count() != 1 {

@@ -49,7 +49,7 @@ func TestAPasswordBeyondASCII(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, "fusion")
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 			warnings := strings.Join(m.Ok(test.operation, test.path, test.data(m)).Warnings, "\n")
 			if warned := strings.Contains(warnings, "UTF-8"); warned != (test.names != "") || !strings.Contains(warnings, test.names) {
 				t.Errorf("it warns %q", warnings)
@@ -64,10 +64,10 @@ func TestAPasswordBeyondASCII(t *testing.T) {
 // A refused login with such a password says so, too: nobody shall look for a wrong password only.
 func TestARefusedPasswordBeyondASCII(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	for path, data := range map[string]map[string]any{
 		"integrations/gl": m.Fields(map[string]any{"password": umlauts}),
-		"directories/idm": m.Fusion(map[string]any{"password": umlauts}),
+		"directories/idm": m.FusionFields(map[string]any{"password": umlauts}),
 	} {
 		text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, path, data, "UTF-8")
 		if strings.Contains(text, umlauts) {

@@ -30,7 +30,7 @@ func TestRotationsKeepTheDomainsRules(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 			m.VaultPolicy("oracle", func() (string, error) {
 				return anyOf("abcdefghijkmnopqrstuvwxyzABCDEFGHJKLMNPQRSTUVWXYZ23456789#@-_", 24), nil
 			})
@@ -38,12 +38,12 @@ func TestRotationsKeepTheDomainsRules(t *testing.T) {
 				m.Ok(logical.UpdateOperation, "policies/default", test.policy)
 			}
 			m.Sim.Pod().Domain.SetDomainRules(test.checked)
-			m.Checks()
+			m.Check()
 			if test.rotated != nil {
 				m.Sim.Pod().Domain.SetDomainRules(*test.rotated)
 			}
 			for range 3 {
-				m.Rotates()
+				m.Rotate()
 			}
 		})
 	}

@@ -21,9 +21,9 @@ func TestAPolicyRotatesNothingByDefault(t *testing.T) {
 		"rotation_period": nil, "rotation_schedule": nil, "rotation_window": nil, "rotate_before_expiry": int64(0),
 		"disable_automated_rotation": false, "password_policy": nil, "password_length": 24,
 	}
-	mounttest.HasFields(t, m.Read("policies/default"), byDefault)
+	mounttest.AssertExactFields(t, m.Read("policies/default"), byDefault)
 	m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
-	mounttest.HasFields(t, m.Read("policies/p"), byDefault)
+	mounttest.AssertExactFields(t, m.Read("policies/p"), byDefault)
 }
 
 func TestAPolicySaysWhenToRotate(t *testing.T) {
@@ -105,9 +105,9 @@ func TestAPolicySaysWhenToRotate(t *testing.T) {
 	for _, step := range steps {
 		m.Ok(step.operation, "policies/p", step.sent)
 		t.Run(step.name, func(t *testing.T) {
-			mounttest.HasFields(t, m.Read("policies/p"), step.want)
+			mounttest.AssertExactFields(t, m.Read("policies/p"), step.want)
 			m.Restart() // what is shown is what is stored
-			mounttest.HasFields(t, m.Read("policies/p"), step.want)
+			mounttest.AssertExactFields(t, m.Read("policies/p"), step.want)
 		})
 	}
 }

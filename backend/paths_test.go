@@ -5,11 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
@@ -157,8 +156,8 @@ func TestReportPagesAndChanges(t *testing.T) {
 	}
 	first := m.Ok(logical.ReadOperation, "report", map[string]any{"limit": "2"}).Data
 	second := m.Ok(logical.ReadOperation, "report", map[string]any{"limit": "2", "after": "i1"}).Data
-	if mounttest.Names(first) != "i0 i1" || mounttest.Names(second) != "i2 i3" || first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
-		t.Errorf("pages: %s | %s, counts %v", mounttest.Names(first), mounttest.Names(second), first["counts"])
+	if mounttest.ReportNames(first) != "i0 i1" || mounttest.ReportNames(second) != "i2 i3" || first["full"] != true || first["counts"].(map[string]any)["ok"] != 5 {
+		t.Errorf("pages: %s | %s, counts %v", mounttest.ReportNames(first), mounttest.ReportNames(second), first["counts"])
 	}
 	if row := first["integrations"].([]any)[0].(map[string]any); row["username"] != "API_0" || row["policy"] != "default" || fmt.Sprint(row["modules_selected"]) != "[GL]" {
 		t.Errorf("a row is %v", row)
@@ -166,12 +165,12 @@ func TestReportPagesAndChanges(t *testing.T) {
 	m.Ok(logical.DeleteOperation, "integrations/i4", nil)
 	m.Ok(logical.UpdateOperation, "check/i2", nil)
 	changed := m.ReadSince(first["revision"])
-	if mounttest.Names(changed) != "i2" || fmt.Sprint(changed["deleted"]) != "[i4]" || changed["full"] != false {
-		t.Errorf("changed: %s, deleted %v", mounttest.Names(changed), changed["deleted"])
+	if mounttest.ReportNames(changed) != "i2" || fmt.Sprint(changed["deleted"]) != "[i4]" || changed["full"] != false {
+		t.Errorf("changed: %s, deleted %v", mounttest.ReportNames(changed), changed["deleted"])
 	}
 	m.Restart()
-	if after := m.ReadSince(first["revision"]); after["full"] != true || mounttest.Names(after) != "i0 i1 i2 i3" {
-		t.Errorf("after a restart: full %v, %s", after["full"], mounttest.Names(after))
+	if after := m.ReadSince(first["revision"]); after["full"] != true || mounttest.ReportNames(after) != "i0 i1 i2 i3" {
+		t.Errorf("after a restart: full %v, %s", after["full"], mounttest.ReportNames(after))
 	}
 	for range 20 { // more changes than the first process had made: its numbers must still not be taken for ours
 		m.Ok(logical.UpdateOperation, "check/i2", nil)

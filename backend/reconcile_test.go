@@ -36,23 +36,23 @@ func TestAReleaseSpendsOneLoginOfAPerson(t *testing.T) {
 	m.Write()
 	pod := m.Sim.Pod()
 	mounttest.Must(t, pod.Lock(mounttest.User))
-	m.Checks()
+	m.Check()
 	mounttest.Must(t, pod.Unlock(mounttest.User))
 	pod.AdvanceClock(2 * time.Hour)
 	pod.ResetLogs()
-	mounttest.Shows(t, "a check is held back", m.Checks(), map[string]any{"state": "rejected", "held": true})
+	mounttest.AssertFields(t, "a check is held back", m.Check(), map[string]any{"state": "rejected", "held": true})
 	answer := m.As(logical.Request{DisplayName: "token-ada", EntityID: "e-1"}, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
-	mounttest.Shows(t, "released", answer.Data, map[string]any{"state": "ok", "held": false, "refused_logins": 0})
+	mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "held": false, "refused_logins": 0})
 	if n := len(pod.Logins(mounttest.User)); n != 1 || len(answer.Warnings) != 0 {
 		t.Errorf("%d logins, warnings %v", n, answer.Warnings)
 	}
 	events := m.Events()
 	last := events[len(events)-1]
-	mounttest.Shows(t, "its event", last, map[string]any{"kind": "release", "from_state": "rejected", "to_state": "ok", "reason": "logged_in", "actor": "token-ada", "seq": m.Read("status/gl")["event_seq"], "credential_version": 1})
+	mounttest.AssertFields(t, "its event", last, map[string]any{"kind": "release", "from_state": "rejected", "to_state": "ok", "reason": "logged_in", "actor": "token-ada", "seq": m.Read("status/gl")["event_seq"], "credential_version": 1})
 	// One that changes nothing is an event all the same: a login was spent by somebody.
 	m.As(logical.Request{EntityID: "e-1"}, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 	events = m.Events()
-	mounttest.Shows(t, "the second", events[len(events)-1], map[string]any{"kind": "release", "from_state": "ok", "to_state": "ok", "actor": "e-1", "seq": m.Read("status/gl")["event_seq"]})
+	mounttest.AssertFields(t, "the second", events[len(events)-1], map[string]any{"kind": "release", "from_state": "ok", "to_state": "ok", "actor": "e-1", "seq": m.Read("status/gl")["event_seq"]})
 }
 
 // A release says that the account was unlocked, so that Oracle's API may lag. A password that is sent does not say so.
@@ -69,7 +69,7 @@ func TestOnlyAReleaseIsTriedAgainAfterTheLag(t *testing.T) {
 		if _, err := m.Do(logical.UpdateOperation, "reconcile/gl", data); err != nil {
 			t.Fatal(err)
 		}
-		mounttest.Shows(t, action, m.Read("status/gl"), map[string]any{"state": "rejected", "reason": reason, "held": true})
+		mounttest.AssertFields(t, action, m.Read("status/gl"), map[string]any{"state": "rejected", "reason": reason, "held": true})
 	}
 }
 
@@ -85,10 +85,10 @@ func TestPeopleStayWithinTheirBudget(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			m.Write()
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-			m.Checks()
+			m.Check()
 			var last *logical.Response
 			for range 5 {
 				last = ask(m)
@@ -104,7 +104,7 @@ func TestPeopleStayWithinTheirBudget(t *testing.T) {
 			if after := fmt.Sprint(m.Events()); before != after {
 				t.Errorf("what was denied is in history:\n%s\n%s", before, after)
 			}
-			m.Later(61 * time.Minute)
+			m.SkipTime(61 * time.Minute)
 			ask(m)
 			if n := m.Sim.Pod().FailedInARow(mounttest.User); n != 4 {
 				t.Errorf("an hour later %d failed logins in a row", n)
@@ -115,15 +115,15 @@ func TestPeopleStayWithinTheirBudget(t *testing.T) {
 
 func TestADirectoryThatDeniesARelease(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 	m.Sim.Pod().ResetLogs()
 	answer := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
-	mounttest.Shows(t, "locked", answer.Data, map[string]any{"state": "locked"})
+	mounttest.AssertFields(t, "locked", answer.Data, map[string]any{"state": "locked"})
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no login was sent: the directory shows that the account is locked") {
 		t.Errorf("it warns %q", text)
 	}
-	m.Spent(0)
+	m.AssertLogins(0)
 }
 
 // Each account of a pair is told of its own last password that logged in, and of no other's.
@@ -160,10 +160,10 @@ func TestACheckCatchesUpWithAnotherProcess(t *testing.T) {
 	m.Write()
 	pod, first := m.Sim.Pod(), m.Backend
 	mounttest.Must(t, pod.SetPassword(mounttest.User, "Another-Horse-4"))
-	mounttest.Shows(t, "refused", m.Checks(), map[string]any{"state": "rejected"})
+	mounttest.AssertFields(t, "refused", m.Check(), map[string]any{"state": "rejected"})
 	m.Restart()
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Another-Horse-4"})
 	m.Backend = first
-	mounttest.Shows(t, "checked by the first process", m.Checks(), map[string]any{"state": "ok"})
-	mounttest.Shows(t, "its status", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2})
+	mounttest.AssertFields(t, "checked by the first process", m.Check(), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "its status", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2})
 }

@@ -87,7 +87,7 @@ func managed(t *testing.T, v logical.SystemView) *mounttest.Mount {
 	m := &mounttest.Mount{T: t, Storage: &logical.InmemStorage{}}
 	m.Config = logical.TestBackendConfig()
 	m.Config.StorageView, m.Config.Logger, m.Config.System = m.Storage, log.NewNullLogger(), v
-	b, err := backend.New(backend.Options{Oracle: &mounttest.ClockedPod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
+	b, err := backend.New(backend.Options{Oracle: &mounttest.FakePod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
 	mounttest.Must(t, err)
 	t.Cleanup(func() { b.Cleanup(context.Background()) })
 	m.Backend = b
@@ -137,7 +137,7 @@ func TestTheManagerIsToldOfSchedules(t *testing.T) {
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": 1})
 	m.Refused(404, logical.PatchOperation, "policies/p", map[string]any{"rotation_period": "30d"})
 	m.Ok(logical.UpdateOperation, "policies/p", nil)
-	m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"policy": "p"}))
+	m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"policy": "p"}))
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "policies/p", nil)
 	if got := v.heard(); len(got) != 0 {
 		t.Errorf("for what was not stored it was asked %q", got)
@@ -165,7 +165,7 @@ func TestAManagerThatDoesNotTakeAScheduleIsAWarning(t *testing.T) {
 			v := enterprise(failsWith(tt.err))
 			m := managed(t, v)
 			m.Config.Logger = log.New(&log.LoggerOptions{Output: &logged})
-			b, err := backend.New(backend.Options{Oracle: &mounttest.ClockedPod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
+			b, err := backend.New(backend.Options{Oracle: &mounttest.FakePod{Login: oracle.LoginAccepted}, OnError: mounttest.RecordCode})(t.Context(), m.Config)
 			mounttest.Must(t, err)
 			m.Backend = b
 			answer := m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"rotation_period": "30d"})
@@ -175,11 +175,11 @@ func TestAManagerThatDoesNotTakeAScheduleIsAWarning(t *testing.T) {
 			if n := strings.Count(logged.String(), "[WARN]"); n != 1 || !strings.Contains(logged.String(), tt.want) {
 				t.Errorf("the log holds %d warnings: %s", n, logged.String())
 			}
-			mounttest.HasFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600)})
+			mounttest.AssertExactFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600)})
 			if answer := m.Ok(logical.PatchOperation, "policies/p", map[string]any{"check_period": "2h"}); len(answer.Warnings) != 0 || len(v.heard()) != 1 {
 				t.Errorf("the next write, which says nothing of rotation, warned with %q", answer.Warnings)
 			}
-			answer = m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)}))
+			answer = m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"policy": "p", "password_set_time": time.Now().Format(time.RFC3339)}))
 			if len(answer.Warnings) != 1 || !strings.Contains(answer.Warnings[0], "self_managed") || len(v.heard()) != 0 {
 				t.Errorf("the write of an integration without a directory warned with %q", answer.Warnings)
 			}
@@ -253,7 +253,7 @@ func TestAManagerThatHangsHoldsNothingUp(t *testing.T) {
 				}()
 				synctest.Wait()
 				m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
-				m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"policy": "p"}))
+				m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"policy": "p"}))
 				if took := time.Since(began); took != 0 {
 					t.Errorf("another write waited for %v", took)
 				}
@@ -264,7 +264,7 @@ func TestAManagerThatHangsHoldsNothingUp(t *testing.T) {
 				if v.silent != (len(answer.Warnings) == 0) {
 					t.Errorf("it warned with %q", answer.Warnings)
 				}
-				mounttest.HasFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600), "check_period": int64(7200)})
+				mounttest.AssertExactFields(t, m.Read("policies/p"), map[string]any{"rotation_period": int64(30 * 24 * 3600), "check_period": int64(7200)})
 			})
 		})
 	}

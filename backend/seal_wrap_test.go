@@ -14,7 +14,7 @@ import (
 // Vault Enterprise wraps once more what a plugin says holds secrets: that must be every entry that does.
 func TestEveryEntryWithASecretIsSealWrapped(t *testing.T) {
 	t.Parallel()
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})

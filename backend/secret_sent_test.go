@@ -14,10 +14,10 @@ import (
 // A secret with a character that nobody sees costs no login, wherever it is written, and the answer says what it is.
 func TestAnUnseenCharacterInASecretCostsNoLogin(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_B", Password: mounttest.Password}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
-	m.Ok(logical.UpdateOperation, "directories/domain", m.Domain(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
 	m.Write(map[string]any{"directory": "fusion"})
 	m.Sim.Pod().ResetLogs()
 	for char, name := range map[string]string{
@@ -50,12 +50,12 @@ func TestAnUnseenCharacterInASecretCostsNoLogin(t *testing.T) {
 // A user whose name holds what nobody sees does not exist, and each login as him is a refused one.
 func TestAnUnseenCharacterInAUserName(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for path, fields := range map[string]map[string]any{
 		"integrations/gl": m.Fields(map[string]any{"username": "API\u200B_GL"}),
-		"directories/f":   m.Fusion(map[string]any{"username": "VAULT\u00A0ADMIN"}),
-		"directories/d":   m.Domain(map[string]any{"client_id": "0a\u200B1b2c"}),
-		"directories/u":   m.Fusion(map[string]any{"allowed_usernames": "API\u00AD_*"}),
+		"directories/f":   m.FusionFields(map[string]any{"username": "VAULT\u00A0ADMIN"}),
+		"directories/d":   m.DomainFields(map[string]any{"client_id": "0a\u200B1b2c"}),
+		"directories/u":   m.FusionFields(map[string]any{"allowed_usernames": "API\u00AD_*"}),
 	} {
 		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, path, fields, "(U+")
 	}
@@ -72,7 +72,7 @@ func TestAByteOrderMarkIsNoPartOfAFile(t *testing.T) {
 	m.Write(map[string]any{
 		"password": mark + mounttest.Password, "username": mark + mounttest.User, "ca_cert": mark + string(m.Sim.CACertPEM()), "modules": mark + "GL,AP",
 	})
-	mounttest.HasFields(t, m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "username": mounttest.User})
+	mounttest.AssertExactFields(t, m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "username": mounttest.User})
 	if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) != 2 {
 		t.Errorf("the write spent %d requests with a password, want one of each module", len(logins))
 	}

@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Who may ask and change users: an administrator of the pod, and a client of the identity domain.
+// The credentials that may look up and change users: an administrator of the pod, and a client of the identity domain.
 const (
 	AdminUser   = "VAULT_ADMIN"
 	AdminSecret = "Admin-Horse-77"
@@ -26,8 +26,8 @@ const (
 	ClientKey   = "Client-Horse-55"
 )
 
-// NewGuardedMount is a mount beside a pod with an identity domain and an administrator.
-func NewGuardedMount(t *testing.T, switches oraclesim.Switches) *Mount {
+// NewDomainMount starts an engine, and a pod that has an identity domain and an administrator. The mount has no entries yet.
+func NewDomainMount(t *testing.T, switches oraclesim.Switches) *Mount {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{
 		Switches: switches, Domain: true,
@@ -46,56 +46,56 @@ func NewGuardedMount(t *testing.T, switches oraclesim.Switches) *Mount {
 	return m
 }
 
-// Fusion are the fields of a directory on the pod.
-func (m *Mount) Fusion(more map[string]any) map[string]any {
-	return Laid(map[string]any{
+// FusionFields returns the fields of a directory of type fusion, overridden by more.
+func (m *Mount) FusionFields(more map[string]any) map[string]any {
+	return Merge(map[string]any{
 		"type": "fusion", "url": m.podURL(), "username": AdminUser, "password": AdminSecret,
 		"allowed_usernames": "API_*", "ca_cert": string(m.Sim.CACertPEM()),
 	}, more)
 }
 
-// Domain are the fields of a directory at the identity domain.
-func (m *Mount) Domain(more map[string]any) map[string]any {
-	return Laid(map[string]any{
+// DomainFields returns the fields of a directory of type identity_domain, overridden by more.
+func (m *Mount) DomainFields(more map[string]any) map[string]any {
+	return Merge(map[string]any{
 		"type": "identity_domain", "url": m.domainURL(), "client_id": ClientID, "client_secret": ClientKey,
 		"allowed_usernames": "API_*", "allowed_server_hosts": m.host(), "ca_cert": string(m.Sim.CACertPEM()),
 	}, more)
 }
 
-// Laid lays more fields over some.
-func Laid(fields, more map[string]any) map[string]any {
+// Merge copies more into fields, and returns fields.
+func Merge(fields, more map[string]any) map[string]any {
 	for name, value := range more {
 		fields[name] = value
 	}
 	return fields
 }
 
-// Kinds are both types of directory.
-func (m *Mount) Kinds() map[string]map[string]any {
-	return map[string]map[string]any{"fusion": m.Fusion(nil), "identity_domain": m.Domain(nil)}
+// DirectoryKinds returns the fields of a directory of each type, by type.
+func (m *Mount) DirectoryKinds() map[string]map[string]any {
+	return map[string]map[string]any{"fusion": m.FusionFields(nil), "identity_domain": m.DomainFields(nil)}
 }
 
-// Settled is what is stored but for the login ledgers, which remember what Oracle counted.
-func (m *Mount) Settled() map[string]string {
+// StoredWithoutLedgers is like Stored, but omits the login ledgers, which change even when a login is refused.
+func (m *Mount) StoredWithoutLedgers() map[string]string {
 	m.T.Helper()
 	all := m.Stored()
 	maps.DeleteFunc(all, func(key, _ string) bool { return strings.HasPrefix(key, "ledger/") })
 	return all
 }
 
-// Requests counts those that reached the pod or the domain.
-func (m *Mount) Requests(fits func(oraclesim.Request) bool) int {
+// CountRequests counts the matching requests that reached the pod or the identity domain.
+func (m *Mount) CountRequests(matches func(oraclesim.Request) bool) int {
 	n := 0
 	for _, request := range m.Sim.Pod().Requests() {
-		if fits(request) {
+		if matches(request) {
 			n++
 		}
 	}
 	return n
 }
 
-// Request is one that somebody else makes to the pod, and its status.
-func (m *Mount) Request(method, path, name, secret, body string) int {
+// PodRequest sends a request to the pod as another client would, and returns its HTTP status.
+func (m *Mount) PodRequest(method, path, name, secret, body string) int {
 	m.T.Helper()
 	req, err := http.NewRequestWithContext(m.T.Context(), method, m.podURL()+path, strings.NewReader(body))
 	Must(m.T, err)
@@ -111,25 +111,25 @@ func (m *Mount) Request(method, path, name, secret, body string) int {
 	return answer.StatusCode
 }
 
-// SetsPassword is an administrator who sets the user's password over SCIM.
-func (m *Mount) SetsPassword(name, secret string) {
+// SetPasswordAsAdmin sets a user's password over SCIM, as the pod's administrator.
+func (m *Mount) SetPasswordAsAdmin(name, secret string) {
 	m.T.Helper()
 	state, err := m.Sim.Pod().State(name)
 	Must(m.T, err)
 	body := `{"schemas":["urn:scim:schemas:core:2.0:User"],"password":"` + secret + `"}`
-	if status := m.Request(http.MethodPatch, "/hcmRestApi/scim/Users/"+state.ID, AdminUser, AdminSecret, body); status != http.StatusOK {
+	if status := m.PodRequest(http.MethodPatch, "/hcmRestApi/scim/Users/"+state.ID, AdminUser, AdminSecret, body); status != http.StatusOK {
 		m.T.Fatalf("setting a password over SCIM answers %d", status)
 	}
 }
 
 var storedTime = regexp.MustCompile(`"2\d\d\d-\d\d-\d\dT[0-9:.]+Z"`)
 
-// Later lets time pass for the pod, and for the engine: everything that it stored lies that much further
-// back, and its process is another one.
-func (m *Mount) Later(d time.Duration) {
+// SkipTime lets d pass for the pod and the engine. In fake time it is Advance. Otherwise it moves every stored time back by d, and
+// restarts the engine.
+func (m *Mount) SkipTime(d time.Duration) {
 	m.T.Helper()
-	if m.Stage != nil {
-		m.Passes(d)
+	if m.SharedPod != nil {
+		m.Advance(d)
 		return
 	}
 	m.Sim.Pod().AdvanceClock(d)
@@ -144,8 +144,8 @@ func (m *Mount) Later(d time.Duration) {
 	m.Restart()
 }
 
-// Shows holds some fields of an answer against what they must be.
-func Shows(t *testing.T, what string, got, want map[string]any) {
+// AssertFields checks that each field of want prints the same in got. what labels a failure.
+func AssertFields(t *testing.T, what string, got, want map[string]any) {
 	t.Helper()
 	for name, value := range want {
 		if fmt.Sprint(got[name]) != fmt.Sprint(value) {
@@ -154,28 +154,29 @@ func Shows(t *testing.T, what string, got, want map[string]any) {
 	}
 }
 
-// Checks gl now.
-func (m *Mount) Checks() map[string]any {
+// Check checks the integration gl, and returns its status.
+func (m *Mount) Check() map[string]any {
 	m.T.Helper()
 	return m.Ok(logical.UpdateOperation, "check/gl", nil).Data
 }
 
-// RefusedLogins are somebody else's, with a password that is wrong.
-func (m *Mount) RefusedLogins(name string, n int) {
+// FailLogins makes n logins with a wrong password, as another client would.
+func (m *Mount) FailLogins(name string, n int) {
 	m.T.Helper()
 	for range n {
-		if status := m.Request("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", name, "Foreign-Horse-1", ""); status != 401 {
+		if status := m.PodRequest("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", name, "Foreign-Horse-1", ""); status != 401 {
 			m.T.Fatalf("somebody else's login answers %d", status)
 		}
 	}
 }
 
-// Watched is a mount whose integration gl has the directory "domain" or "fusion"; both exist.
-func Watched(t *testing.T, switches oraclesim.Switches, directory string) *Mount {
+// NewDirectoryMount returns a mount with the directories "domain" and "fusion". If directory names one of them, the mount also has the
+// integration gl, which uses it.
+func NewDirectoryMount(t *testing.T, switches oraclesim.Switches, directory string) *Mount {
 	t.Helper()
-	m := NewGuardedMount(t, switches)
-	m.Ok(logical.UpdateOperation, "directories/domain", m.Domain(nil))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m := NewDomainMount(t, switches)
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	if directory != "" {
 		m.Write(map[string]any{"directory": directory})
 	}
@@ -183,9 +184,9 @@ func Watched(t *testing.T, switches oraclesim.Switches, directory string) *Mount
 	return m
 }
 
-// Agrees checks that a new process shows the same directories, integrations and statuses as the running one. The warning about failing
-// storage is the exception, because it exists only in memory.
-func (m *Mount) Agrees(what string) {
+// AssertSameAfterRestart checks that a new process shows the same directories, integrations and statuses as the running one. The
+// warning about failing storage is the exception, because it exists only in memory.
+func (m *Mount) AssertSameAfterRestart(what string) {
 	m.T.Helper()
 	before := m.readAll()
 	m.Restart()
@@ -225,14 +226,14 @@ func (m *Mount) readAll() map[string]map[string]string {
 	return all
 }
 
-// Listed are the names at a path.
+// Listed lists a path, and returns the keys as text.
 func (m *Mount) Listed(path string) string {
 	m.T.Helper()
 	return fmt.Sprint(m.Ok(logical.ListOperation, path, nil).Data["keys"])
 }
 
-// RejectionsOf are the fingerprints in every login ledger.
-func (m *Mount) RejectionsOf() []string {
+// RejectedFingerprints returns the fingerprints of the rejected passwords in all login ledgers.
+func (m *Mount) RejectedFingerprints() []string {
 	m.T.Helper()
 	var all []string
 	for key, text := range m.Stored() {

@@ -14,25 +14,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// InFakeTime plays a story on a mount whose engine does by itself what is due, beside a pod with an identity domain: a year takes
-// a moment. The integration gl is there.
-func InFakeTime(t *testing.T, switches oraclesim.Switches, story func(*Mount)) {
+// InFakeTime runs body in a synctest bubble, on a mount that has the integration gl and whose sweep is running. The pod has an
+// identity domain.
+func InFakeTime(t *testing.T, switches oraclesim.Switches, body func(*Mount)) {
 	t.Helper()
-	stage := NewStage(t, "")
-	stage.Play(t, stage.Began, switches, &logical.InmemStorage{}, func(m *Mount) {
+	pod := NewSharedPod(t, "")
+	pod.Run(t, pod.Start, switches, &logical.InmemStorage{}, func(m *Mount) {
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "1d"})
 		m.Write()
-		story(m)
+		body(m)
 	})
 }
 
-// Play plays a story from an instant on, with a storage, and the pod's users as they were made.
-func (s *Stage) Play(t *testing.T, at time.Time, switches oraclesim.Switches, storage logical.Storage, story func(*Mount)) {
+// Run runs body in a synctest bubble that starts at the given time, on a new mount with the given storage. It first resets the pod's
+// users.
+func (s *SharedPod) Run(t *testing.T, at time.Time, switches oraclesim.Switches, storage logical.Storage, body func(*Mount)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		time.Sleep(time.Until(at))
-		s.Tick()
+		s.SyncClock()
 		Must(t, s.Pod.SetSwitches(switches))
 		for _, state := range s.Pod.States() {
 			Must(t, s.Pod.RemoveUser(state.Name))
@@ -42,160 +43,161 @@ func (s *Stage) Play(t *testing.T, at time.Time, switches oraclesim.Switches, st
 		} {
 			Must(t, s.Pod.AddUser(user))
 		}
-		m := &Mount{T: t, Sim: s.Sim, Stage: s, Storage: storage}
+		m := &Mount{T: t, Sim: s.Sim, SharedPod: s, Storage: storage}
 		m.Restart()
-		story(m)
+		body(m)
 	})
 }
 
-// Tick tells the pod what time it is.
-func (s *Stage) Tick() { s.Clock.Store(time.Now().UnixNano()) }
+// SyncClock sets the pod's clock to the time in the caller's bubble.
+func (s *SharedPod) SyncClock() { s.Clock.Store(time.Now().UnixNano()) }
 
-// Passes lets time pass, and the engine do what is due.
-func (m *Mount) Passes(d time.Duration) {
+// Advance lets fake time pass, and waits until the engine has done what became due.
+func (m *Mount) Advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
-	m.Stage.Tick()
+	m.SharedPod.SyncClock()
 }
 
-// Call is one of the things that the engine asks of Oracle.
+// Call is a kind of request that the engine makes to Oracle.
 type Call string
 
-// The calls that speak of tokens and certificates.
+// The kinds of call.
 const (
-	CallToken    Call = "token"
-	CallByToken  Call = "survey by token"
-	CallImport   Call = "import"
-	CallWithdraw Call = "removal"
-	CallLogin    Call = "login"
-	CallOther    Call = "look-up or change"
+	CallToken   Call = "token"
+	CallByToken Call = "survey by token"
+	CallImport  Call = "import"
+	CallRemove  Call = "removal"
+	CallLogin   Call = "login"
+	CallOther   Call = "look-up or change"
 )
 
-// Wire is Oracle as the engine of a mount in fake time sees it: the real client, which tells the pod what time it is.
-type Wire struct {
+// OracleSpy is the Oracle client of a mount in fake time. It wraps the real client, updates the pod's clock before each call, and lets
+// a test count, observe and delay calls.
+type OracleSpy struct {
 	*oracle.Client
-	stage *Stage
+	pod *SharedPod
 
-	mu    sync.Mutex
-	made  map[Call]int
-	hangs Call
-	asked func(Call)
-	was   func(Call)
-	disk  *Disk // of the same process, where a test can end that; nil: it lives
+	mu      sync.Mutex
+	counts  map[Call]int
+	hangs   Call
+	before  func(Call)
+	after   func(Call)
+	process *ProcessStorage // if not nil, no call is sent once its process is dead
 }
 
-// Made counts the calls of a kind.
-func (w *Wire) Made(what Call) int {
+// Count returns the number of calls of a kind so far.
+func (w *OracleSpy) Count(kind Call) int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.made[what]
+	return w.counts[kind]
 }
 
-// Hang lets calls of a kind wait until they are called off; empty: none.
-func (w *Wire) Hang(what Call) {
+// Hang makes calls of a kind block until their context ends. An empty kind turns that off.
+func (w *OracleSpy) Hang(kind Call) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.hangs = what
+	w.hangs = kind
 }
 
-// Asked is called before each call, in the goroutine that makes it; nil: nothing is.
-func (w *Wire) Asked(f func(Call)) {
+// BeforeCall sets a function that runs before each call, in the caller's goroutine. It may be nil.
+func (w *OracleSpy) BeforeCall(f func(Call)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.asked = f
+	w.before = f
 }
 
-// Was is called after each call.
-func (w *Wire) Was(f func(Call)) {
+// AfterCall sets a function that runs after each call. It may be nil.
+func (w *OracleSpy) AfterCall(f func(Call)) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.was = f
+	w.after = f
 }
 
-// around makes a call, unless the process is dead.
-func (w *Wire) around(ctx context.Context, what Call, act func()) {
+// around makes a call between its hooks, unless the process is dead.
+func (w *OracleSpy) around(ctx context.Context, kind Call, act func()) {
 	w.mu.Lock()
-	if w.made == nil {
-		w.made = map[Call]int{}
+	if w.counts == nil {
+		w.counts = map[Call]int{}
 	}
-	w.made[what]++
-	hangs, asked, was := w.hangs == what, w.asked, w.was
+	w.counts[kind]++
+	hangs, before, after := w.hangs == kind, w.before, w.after
 	w.mu.Unlock()
-	if asked != nil {
-		asked(what)
+	if before != nil {
+		before(kind)
 	}
 	if hangs {
 		<-ctx.Done()
 	}
-	if w.disk != nil && w.disk.IsDead() {
+	if w.process != nil && w.process.IsDead() {
 		return
 	}
-	w.stage.Tick()
+	w.pod.SyncClock()
 	act()
-	if was != nil {
-		was(what)
+	if after != nil {
+		after(kind)
 	}
 }
 
 // UserToken implements rotation.Oracle.
-func (w *Wire) UserToken(ctx context.Context, r oracle.TokenRequest) (token oracle.UserToken, refusal oracle.Refusal, answer oracle.Answer) {
-	answer = Gone()
+func (w *OracleSpy) UserToken(ctx context.Context, r oracle.TokenRequest) (token oracle.UserToken, refusal oracle.Refusal, answer oracle.Answer) {
+	answer = NoConnection()
 	w.around(ctx, CallToken, func() { token, refusal, answer = w.Client.UserToken(ctx, r) })
 	return token, refusal, answer
 }
 
 // SurveyByToken implements rotation.Oracle.
-func (w *Wire) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings {
-	findings := oracle.Findings{Login: oracle.LoginUnproved, Cause: Gone()}
+func (w *OracleSpy) SurveyByToken(ctx context.Context, endpoint oracle.Endpoint, token secret.Value, plans []oracle.Plan) oracle.Findings {
+	findings := oracle.Findings{Login: oracle.LoginUnproved, Cause: NoConnection()}
 	w.around(ctx, CallByToken, func() { findings = w.Client.SurveyByToken(ctx, endpoint, token, plans) })
 	return findings
 }
 
 // ImportCertificate implements rotation.Oracle.
-func (w *Wire) ImportCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool) {
-	answer, done := Gone(), true
+func (w *OracleSpy) ImportCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool) {
+	answer, done := NoConnection(), true
 	w.around(ctx, CallImport, func() { answer, done = w.Client.ImportCertificate(ctx, directory, certificate) })
 	return answer, done
 }
 
 // RemoveCertificate implements rotation.Oracle.
-func (w *Wire) RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool) {
-	answer, done := Gone(), true
-	w.around(ctx, CallWithdraw, func() { answer, done = w.Client.RemoveCertificate(ctx, directory, certificate) })
+func (w *OracleSpy) RemoveCertificate(ctx context.Context, directory oracle.Directory, certificate oracle.Certificate) (oracle.Answer, bool) {
+	answer, done := NoConnection(), true
+	w.around(ctx, CallRemove, func() { answer, done = w.Client.RemoveCertificate(ctx, directory, certificate) })
 	return answer, done
 }
 
 // Survey implements rotation.Oracle.
-func (w *Wire) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings {
-	findings := oracle.Findings{Login: oracle.LoginUnproved, Cause: Gone()}
+func (w *OracleSpy) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings {
+	findings := oracle.Findings{Login: oracle.LoginUnproved, Cause: NoConnection()}
 	w.around(ctx, CallLogin, func() { findings = w.Client.Survey(ctx, endpoint, login, plans) })
 	return findings
 }
 
 // LookUp implements rotation.Oracle.
-func (w *Wire) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp {
-	look := oracle.LookUp{Login: oracle.LoginUnproved, Answer: Gone()}
+func (w *OracleSpy) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp {
+	look := oracle.LookUp{Login: oracle.LoginUnproved, Answer: NoConnection()}
 	w.around(ctx, CallOther, func() { look = w.Client.LookUp(ctx, directory, username) })
 	return look
 }
 
 // LookUpByToken implements rotation.Oracle.
-func (w *Wire) LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool) {
-	look, answered := oracle.LookUp{Login: oracle.LoginUnproved, Answer: Gone()}, true
+func (w *OracleSpy) LookUpByToken(ctx context.Context, directory oracle.Directory, username string) (oracle.LookUp, bool) {
+	look, answered := oracle.LookUp{Login: oracle.LoginUnproved, Answer: NoConnection()}, true
 	w.around(ctx, CallOther, func() { look, answered = w.Client.LookUpByToken(ctx, directory, username) })
 	return look, answered
 }
 
 // SetPassword implements rotation.Oracle.
-func (w *Wire) SetPassword(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) oracle.Setting {
-	setting := oracle.Setting{Login: oracle.LoginUnproved, Answer: Gone(), Result: oracle.SetNotDone}
+func (w *OracleSpy) SetPassword(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) oracle.Setting {
+	setting := oracle.Setting{Login: oracle.LoginUnproved, Answer: NoConnection(), Result: oracle.SetNotDone}
 	w.around(ctx, CallOther, func() { setting = w.Client.SetPassword(ctx, directory, id, username, password) })
 	return setting
 }
 
 // SetPasswordByToken implements rotation.Oracle.
-func (w *Wire) SetPasswordByToken(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) (oracle.Setting, bool) {
-	setting, done := oracle.Setting{Login: oracle.LoginUnproved, Answer: Gone(), Result: oracle.SetNotDone}, true
+func (w *OracleSpy) SetPasswordByToken(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) (oracle.Setting, bool) {
+	setting, done := oracle.Setting{Login: oracle.LoginUnproved, Answer: NoConnection(), Result: oracle.SetNotDone}, true
 	w.around(ctx, CallOther, func() { setting, done = w.Client.SetPasswordByToken(ctx, directory, id, username, password) })
 	return setting, done
 }

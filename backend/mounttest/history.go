@@ -9,22 +9,21 @@ import (
 	"sync"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/account"
-
 	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-// Bus is Vault's event bus.
+// Bus is a fake of Vault's event bus, which records the events.
 type Bus struct {
 	mu   sync.Mutex
 	Fail error
 	sent []SentEvent
 }
 
-// SentEvent is one of them.
+// SentEvent is an event that a Bus has received.
 type SentEvent struct {
 	Kind string
 	Data map[string]any
@@ -39,7 +38,7 @@ func (b *Bus) SendEvent(_ context.Context, kind logical.EventType, event *logica
 	return b.Fail
 }
 
-// Take gives what was sent since it was last asked.
+// Take returns the events that were sent since the last call.
 func (b *Bus) Take() []SentEvent {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -48,8 +47,8 @@ func (b *Bus) Take() []SentEvent {
 	return sent
 }
 
-// Heard restarts the engine with a bus.
-func (m *Mount) Heard() *Bus {
+// RestartWithBus restarts the engine with a new Bus, and returns it.
+func (m *Mount) RestartWithBus() *Bus {
 	m.T.Helper()
 	b := &Bus{}
 	m.restartWith(b)
@@ -66,8 +65,9 @@ func (m *Mount) restartWith(b *Bus) {
 	m.Backend = engine
 }
 
-// AsEarlier stores the events as the engine did before they were stored with the record: all of them in the history.
-func (m *Mount) AsEarlier() {
+// UseOldHistoryLayout rewrites gl's entries in the layout of earlier releases, with all events in the history and none in the record,
+// and restarts the engine.
+func (m *Mount) UseOldHistoryLayout() {
 	m.T.Helper()
 	record := m.Entry("record/gl")
 	var earlier []any
@@ -76,39 +76,40 @@ func (m *Mount) AsEarlier() {
 	}
 	events := append(earlier, record["events"].([]any)...)
 	delete(record, "events")
-	m.Puts("record/gl", record)
+	m.PutEntry("record/gl", record)
 	id := record["record"].(map[string]any)["of"].(map[string]any)["integration_id"]
-	m.Puts("history/gl", map[string]any{"storage_version": 1, "history": map[string]any{"integration_id": id, "events": events}})
+	m.PutEntry("history/gl", map[string]any{"storage_version": 1, "history": map[string]any{"integration_id": id, "events": events}})
 	m.Restart()
 }
 
-// Puts stores an entry.
-func (m *Mount) Puts(key string, content any) {
+// PutEntry stores content as JSON under a key.
+func (m *Mount) PutEntry(key string, content any) {
 	m.T.Helper()
 	entry, err := logical.StorageEntryJSON(key, content)
 	Must(m.T, err)
 	Must(m.T, m.Storage.Put(m.T.Context(), entry))
 }
 
-// Kept holds that the full record's events are told, each once, and what was done too if it was acknowledged.
-func (m *Mount) Kept(what string, events []map[string]any, acknowledged bool, more int) {
+// AssertEventsKept checks the events after an operation that adds more of them to a full record. The earlier events must all be there,
+// numbered from 1 without gaps, and so must the new ones if the operation was acknowledged.
+func (m *Mount) AssertEventsKept(what string, events []map[string]any, acknowledged bool, more int) {
 	m.T.Helper()
 	want := account.MaxRecent
 	if acknowledged {
 		want += more
 	}
 	if len(events) < want || len(events) > account.MaxRecent+more {
-		m.T.Errorf("%s, acknowledged %v: told are %v", what, acknowledged, events)
+		m.T.Errorf("%s, acknowledged %v: the events are %v", what, acknowledged, events)
 	}
 	for i, event := range events {
 		if event["seq"] != int64(i+1) {
-			m.T.Errorf("%s: told are %v", what, events)
+			m.T.Errorf("%s: the events are %v", what, events)
 		}
 	}
 }
 
-// Seqs are the numbers and outcomes of events.
-func (m *Mount) Seqs(events []map[string]any) string {
+// FormatEvents returns the number, kind, state and reason of each event as text.
+func (m *Mount) FormatEvents(events []map[string]any) string {
 	var lines []string
 	for _, event := range events {
 		lines = append(lines, fmt.Sprint(event["seq"], event["kind"], event["to_state"], event["reason"]))
@@ -116,24 +117,24 @@ func (m *Mount) Seqs(events []map[string]any) string {
 	return strings.Join(lines, ", ")
 }
 
-// Happens makes a number of events.
-func (m *Mount) Happens(events int) {
+// AddEvents causes the given number of events, by changing gl's description.
+func (m *Mount) AddEvents(events int) {
 	m.T.Helper()
 	for range events {
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"description": rand.Text()})
 	}
 }
 
-// Entry is what storage holds under a key; the fields are those of every version.
+// Entry returns the JSON object that is stored under a key.
 func (m *Mount) Entry(key string) (content map[string]any) {
 	m.T.Helper()
 	Must(m.T, json.Unmarshal([]byte(m.Stored()[key]), &content))
 	return content
 }
 
-// Told holds gl's history against itself: every number once and in turn, each event beginning where the one
-// before it ended, and the last being the one that status counts.
-func (m *Mount) Told(what string) []map[string]any {
+// ConsistentEvents returns gl's events. It checks that their numbers are consecutive, that each starts in the state in which the
+// previous one ended, and that the last one matches the status. what labels a failure.
+func (m *Mount) ConsistentEvents(what string) []map[string]any {
 	m.T.Helper()
 	events, status := m.Events(), m.Read("status/gl")
 	for i, event := range events {
@@ -154,15 +155,15 @@ func (m *Mount) Told(what string) []map[string]any {
 	if len(events) == 0 {
 		m.T.Fatalf("%s: no events", what)
 	}
-	Shows(m.T, what, events[len(events)-1], map[string]any{"seq": status["event_seq"], "to_state": status["state"], "reason": status["reason"]})
+	AssertFields(m.T, what, events[len(events)-1], map[string]any{"seq": status["event_seq"], "to_state": status["state"], "reason": status["reason"]})
 	return events
 }
 
-// Stamped is a time as answers have it.
-func Stamped(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+// FormatTime formats a time as the engine's responses do.
+func FormatTime(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 
-// Reported is what a report says.
-func (m *Mount) Reported(since any) (names, deleted []string, counts map[string]any, revision string) {
+// Report reads the report: in full if since is nil, and otherwise the changes since that revision.
+func (m *Mount) Report(since any) (names, deleted []string, counts map[string]any, revision string) {
 	m.T.Helper()
 	fields := map[string]any{"limit": 1000}
 	if since != nil {
@@ -175,8 +176,8 @@ func (m *Mount) Reported(since any) (names, deleted []string, counts map[string]
 	return names, data["deleted"].([]string), data["counts"].(map[string]any), data["revision"].(string)
 }
 
-// Counted counts the states that a full report shows.
-func (m *Mount) Counted() map[string]any {
+// CountStates counts the integrations of the full report by state.
+func (m *Mount) CountStates() map[string]any {
 	m.T.Helper()
 	counts := map[string]any{}
 	for _, row := range m.Ok(logical.ReadOperation, "report", map[string]any{"limit": 1000}).Data["integrations"].([]any) {

@@ -1,5 +1,4 @@
-// Package mounttest is one mount of the engine beside a simulated Oracle, for the tests that use it as Vault does. What they
-// share is here; each of their folders has one subject.
+// Package mounttest starts a mount of the engine and a simulated Oracle, for tests that call the engine as Vault does.
 package mounttest
 
 import (
@@ -23,13 +22,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// The integration user.
+// The credentials of the integration user.
 const (
 	User     = "API_GL"
 	Password = "Correct-Horse-9"
 )
 
-// Mount is one mount of the engine beside a simulated pod.
+// Mount is a mount of the engine, with its simulated pod.
 type Mount struct {
 	T       *testing.T
 	Sim     *oraclesim.Server
@@ -37,25 +36,25 @@ type Mount struct {
 	Storage logical.Storage
 	Config  *logical.BackendConfig
 
-	// Of a mount in fake time: what it plays on, and its engine's way to Oracle.
-	Stage *Stage
-	Wire  *Wire
-	ended func()
+	// SharedPod and Spy are set only for a mount in fake time.
+	SharedPod *SharedPod
+	Spy       *OracleSpy
+	stop      func()
 
-	// Log and Bus get what the engine logs and tells from the next Restart on; nil: nobody does.
+	// Log and Bus, if not nil, receive the engine's log and events from the next Restart on.
 	Log io.Writer
 	Bus *Bus
 }
 
-// podURL is the address of the pod; in fake time one without a name.
+// podURL returns the URL of the pod. In fake time its host is an IP address.
 func (m *Mount) podURL() string {
-	if m.Stage != nil {
-		return m.Stage.PodURL()
+	if m.SharedPod != nil {
+		return m.SharedPod.PodURL()
 	}
 	return m.Sim.URL()
 }
 
-// host is the name or address in podURL.
+// host returns the host of podURL.
 func (m *Mount) host() string {
 	address, err := url.Parse(m.podURL())
 	Must(m.T, err)
@@ -63,13 +62,13 @@ func (m *Mount) host() string {
 }
 
 func (m *Mount) domainURL() string {
-	if m.Stage != nil {
-		return m.Stage.DomainURL()
+	if m.SharedPod != nil {
+		return m.SharedPod.DomainURL()
 	}
 	return m.Sim.DomainURL()
 }
 
-// NewMount starts an engine and a pod with one user who may use everything.
+// NewMount starts an engine, and a pod with the given users. The default is User, who may use every module.
 func NewMount(t *testing.T, users ...oraclesim.User) *Mount {
 	t.Helper()
 	if len(users) == 0 {
@@ -86,7 +85,7 @@ func NewMount(t *testing.T, users ...oraclesim.User) *Mount {
 	return m
 }
 
-// Restart gives a new engine on the same storage, as after a process died. Its sweep runs in fake time only.
+// Restart starts a new engine on the same storage, as after a crash. Its sweep runs only if the mount is in fake time.
 func (m *Mount) Restart() {
 	m.T.Helper()
 	m.Config = logical.TestBackendConfig()
@@ -99,39 +98,38 @@ func (m *Mount) Restart() {
 		m.Config.EventsSender = m.Bus
 	}
 	options := backend.Options{Version: backend.Version{Name: "test", Version: "v1.2.3"}, OnError: RecordCode}
-	if m.Stage != nil {
-		m.End()
-		m.Wire = &Wire{Client: oracle.NewClient(), stage: m.Stage}
-		m.Wire.disk, _ = m.Storage.(*Disk)
-		options.Oracle = m.Wire
+	if m.SharedPod != nil {
+		m.Stop()
+		m.Spy = &OracleSpy{Client: oracle.NewClient(), pod: m.SharedPod}
+		m.Spy.process, _ = m.Storage.(*ProcessStorage)
+		options.Oracle = m.Spy
 	}
 	b, err := backend.New(options)(m.T.Context(), m.Config)
 	if err != nil {
 		m.T.Fatal(err)
 	}
 	m.Backend = b
-	if m.Stage == nil {
+	if m.SharedPod == nil {
 		m.T.Cleanup(func() { b.Cleanup(context.Background()) })
 		return
 	}
-	wire := m.Wire
-	m.ended = sync.OnceFunc(func() {
+	spy := m.Spy
+	m.stop = sync.OnceFunc(func() {
 		b.Cleanup(context.Background())
-		wire.Close()
+		spy.Close()
 	})
-	m.T.Cleanup(m.ended)
+	m.T.Cleanup(m.stop)
 	Must(m.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: m.Storage}))
 }
 
-// End ends the engine of a mount in fake time.
-func (m *Mount) End() {
-	if m.ended != nil {
-		m.ended()
+// Stop stops the engine of a mount in fake time.
+func (m *Mount) Stop() {
+	if m.stop != nil {
+		m.stop()
 	}
 }
 
-// Do makes a request as Vault would: writes are asked about existence first, answers are held against the
-// path's response schema.
+// Do makes a request as Vault would, with an existence check before a write. It validates the response against the path's schema.
 func (m *Mount) Do(operation logical.Operation, path string, data map[string]any) (*logical.Response, error) {
 	m.T.Helper()
 	return m.do(m.T.Context(), operation, path, data)
@@ -156,7 +154,7 @@ func (m *Mount) do(ctx context.Context, operation logical.Operation, path string
 	return answer, err
 }
 
-// Bench makes a request that must succeed.
+// Bench makes a request that must succeed, without the existence check and the validation of Do.
 func (m *Mount) Bench(ctx context.Context, b *testing.B, operation logical.Operation, path string, data map[string]any) *logical.Response {
 	b.Helper()
 	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{
@@ -179,7 +177,7 @@ func (m *Mount) validate(req *logical.Request, answer *logical.Response) {
 	schema.ValidateResponse(m.T, schema.GetResponseSchema(m.T, router.Route(req.Path), req.Operation), answer, true)
 }
 
-// Ok makes a request that must succeed, and gives its data.
+// Ok makes a request that must succeed, and returns its response, which is never nil.
 func (m *Mount) Ok(operation logical.Operation, path string, data map[string]any) *logical.Response {
 	m.T.Helper()
 	answer, err := m.Do(operation, path, data)
@@ -192,18 +190,18 @@ func (m *Mount) Ok(operation logical.Operation, path string, data map[string]any
 	return answer
 }
 
-// Refused makes a request that must be refused with a status and gives the sentence.
+// Refused makes a request that must fail with the given HTTP status, and returns the error's text.
 func (m *Mount) Refused(status int, operation logical.Operation, path string, data map[string]any) string {
 	m.T.Helper()
-	got, text := m.Answered(operation, path, data)
+	got, text := m.StatusOf(operation, path, data)
 	if got != status {
 		m.T.Fatalf("%s %s: got %d %q, want %d", operation, path, got, text, status)
 	}
 	return text
 }
 
-// Answered makes a request, and gives the status of its answer with the sentence of a refusal.
-func (m *Mount) Answered(operation logical.Operation, path string, data map[string]any) (status int, text string) {
+// StatusOf makes a request, and returns its HTTP status and the text of its error, if any.
+func (m *Mount) StatusOf(operation logical.Operation, path string, data map[string]any) (status int, text string) {
 	m.T.Helper()
 	return statusOf(m.Do(operation, path, data))
 }
@@ -224,7 +222,7 @@ func statusOf(answer *logical.Response, err error) (status int, text string) {
 	return 200, ""
 }
 
-// Fields are those of an integration on the simulated pod.
+// Fields returns the fields of an integration on the simulated pod, overridden by more.
 func (m *Mount) Fields(more ...map[string]any) map[string]any {
 	fields := map[string]any{
 		"server_url": m.podURL(), "username": User, "password": Password, "ca_cert": string(m.Sim.CACertPEM()),
@@ -244,12 +242,13 @@ func (m *Mount) Write(more ...map[string]any) *logical.Response {
 	return m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(more...))
 }
 
+// Read reads a path, which must succeed, and returns the data.
 func (m *Mount) Read(path string) map[string]any {
 	m.T.Helper()
 	return m.Ok(logical.ReadOperation, path, nil).Data
 }
 
-// Stored is everything in the mount's storage, as text.
+// Stored returns the content of the mount's storage, by key.
 func (m *Mount) Stored() map[string]string {
 	m.T.Helper()
 	keys, err := logical.CollectKeys(m.T.Context(), m.Storage)
@@ -267,8 +266,8 @@ func (m *Mount) Stored() map[string]string {
 	return all
 }
 
-// HasFields complains about fields of an answer that differ from what is wanted; nil wants one to be absent.
-func HasFields(t *testing.T, got, want map[string]any) {
+// AssertExactFields checks that each field of want has the same type and value in got. A nil value means that it must be absent.
+func AssertExactFields(t *testing.T, got, want map[string]any) {
 	t.Helper()
 	for name, value := range want {
 		if found, shown := got[name]; found != value || shown != (value != nil) {
@@ -277,7 +276,7 @@ func HasFields(t *testing.T, got, want map[string]any) {
 	}
 }
 
-// VaultPolicy gives the mount's Vault a password policy.
+// VaultPolicy adds a password policy to the mount's Vault.
 func (m *Mount) VaultPolicy(name string, draw func() (string, error)) {
 	m.T.Helper()
 	system, ok := m.Config.System.(*logical.StaticSystemView)
@@ -287,7 +286,7 @@ func (m *Mount) VaultPolicy(name string, draw func() (string, error)) {
 	system.SetPasswordPolicy(name, draw)
 }
 
-// SomeUsers gives a pod n users with the same password, API_0 to API_n-1.
+// SomeUsers returns n users with the same password, API_0 to API_n-1.
 func SomeUsers(n int) []oraclesim.User {
 	users := make([]oraclesim.User, n)
 	for i := range users {
@@ -296,8 +295,8 @@ func SomeUsers(n int) []oraclesim.User {
 	return users
 }
 
-// Names are the integrations of a report.
-func Names(report map[string]any) string {
+// ReportNames returns the names of a report's integrations, separated by spaces.
+func ReportNames(report map[string]any) string {
 	var list []string
 	for _, row := range report["integrations"].([]any) {
 		list = append(list, row.(map[string]any)["name"].(string))
@@ -305,7 +304,7 @@ func Names(report map[string]any) string {
 	return strings.Join(list, " ")
 }
 
-// Canary is a text that must show nowhere.
+// Canary is a secret that tests search for in output, where it must never appear.
 const Canary = "Canary-7Qx9"
 
 // Faults of the pod: a login page in place of an answer, and maintenance.
@@ -314,7 +313,7 @@ var (
 	Unavailable = oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503}
 )
 
-// Must ends a test that could not be set up.
+// Must fails the test at once if err is not nil.
 func Must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -322,7 +321,7 @@ func Must(t *testing.T, err error) {
 	}
 }
 
-// AsJSON is an answer as a client sends it back.
+// AsJSON returns data after a round trip through JSON, as a client would send it back.
 func AsJSON(t *testing.T, data map[string]any) map[string]any {
 	t.Helper()
 	text, err := json.Marshal(data)

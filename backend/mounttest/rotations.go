@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// As makes a request of somebody.
+// As makes a request that must succeed, with the identity of the caller in who.
 func (m *Mount) As(who logical.Request, operation logical.Operation, path string, data map[string]any) *logical.Response {
 	m.T.Helper()
 	who.Operation, who.Path, who.Data, who.Storage, who.MountPoint = operation, path, data, m.Storage, "oracle-financials/"
@@ -23,7 +23,7 @@ func (m *Mount) As(who logical.Request, operation logical.Operation, path string
 	return answer
 }
 
-// Events are gl's, the oldest first.
+// Events returns gl's events, oldest first.
 func (m *Mount) Events() []map[string]any {
 	m.T.Helper()
 	var all []map[string]any
@@ -33,14 +33,15 @@ func (m *Mount) Events() []map[string]any {
 	return all
 }
 
-// Sweeps lets the engine's own clock do what is due.
-func (m *Mount) Sweeps() {
+// Sweep starts the engine's sweep, and waits until it has done what is due.
+func (m *Mount) Sweep() {
 	m.T.Helper()
 	Must(m.T, m.Backend.Initialize(m.T.Context(), &logical.InitializationRequest{Storage: m.Storage}))
 	m.Ok(logical.UpdateOperation, "sweep", map[string]any{"wait": 10})
 }
 
-// RefusedAsReplaced writes a password that a rotation has replaced: no login leaves, and the sentence names what to do.
+// RefusedAsReplaced writes a password that a rotation has replaced. It checks that the write is refused without a request to the pod,
+// and that the error contains the date and each of names.
 func (m *Mount) RefusedAsReplaced(path string, fields map[string]any, names ...string) {
 	m.T.Helper()
 	before := len(m.Sim.Pod().Requests())
@@ -50,49 +51,51 @@ func (m *Mount) RefusedAsReplaced(path string, fields map[string]any, names ...s
 	}
 }
 
-// FirstOf is the password with which the account was made that applications read now.
-func (m *Mount) FirstOf(name string) string {
+// InitialPassword returns the first password of the account that an integration currently serves.
+func (m *Mount) InitialPassword(name string) string {
 	if m.Read("creds/" + name)["username"] == StandbyUser {
 		return StandbyPassword
 	}
 	return Password
 }
 
-// The other account of a pair.
+// The credentials of the standby account of a pair.
 const (
 	StandbyUser     = "API_GL_B"
 	StandbyPassword = "Standby-Horse-3"
 )
 
-// Way sets up an integration whose password can be set: through a kind of directory, by itself, or as a pair.
-type Way string
+// RotationMode is how an integration's password is set: through one type of directory, by the user itself, or for a pair of accounts.
+type RotationMode string
 
-// The ways.
+// The rotation modes.
 const (
-	ThroughFusion Way = "fusion"
-	ThroughDomain Way = "identity_domain"
-	ByItself      Way = "self_managed"
-	AsPair        Way = "pair"
+	ThroughFusion RotationMode = "fusion"
+	ThroughDomain RotationMode = "identity_domain"
+	SelfManaged   RotationMode = "self_managed"
+	AsPair        RotationMode = "pair"
 )
 
-// Ways lists them.
-func Ways() []Way { return []Way{ThroughFusion, ThroughDomain, ByItself, AsPair} }
+// RotationModes returns all rotation modes.
+func RotationModes() []RotationMode {
+	return []RotationMode{ThroughFusion, ThroughDomain, SelfManaged, AsPair}
+}
 
-// NewRotatingMount is a mount with the integration gl, which can be rotated.
-func NewRotatingMount(t *testing.T, w Way, switches oraclesim.Switches) *Mount {
+// NewRotatingMount returns a mount whose integration gl can be rotated in the given mode.
+func NewRotatingMount(t *testing.T, mode RotationMode, switches oraclesim.Switches) *Mount {
 	t.Helper()
-	m := NewGuardedMount(t, switches)
+	m := NewDomainMount(t, switches)
 	Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: StandbyUser, Password: StandbyPassword}))
 	more := map[string]any{}
-	switch w {
+	switch mode {
 	case ThroughFusion, ThroughDomain:
-		m.Ok(logical.UpdateOperation, "directories/idm", m.Kinds()[string(w)])
+		m.Ok(logical.UpdateOperation, "directories/idm", m.DirectoryKinds()[string(mode)])
 		more["directory"] = "idm"
-	case ByItself:
+	case SelfManaged:
 		Must(t, m.Sim.Pod().SetIdentityAdmin(User, true))
 		more["self_managed"], more["accept_broad_privilege"] = true, true
 	case AsPair:
-		m.Ok(logical.UpdateOperation, "directories/idm", m.Fusion(nil))
+		m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
 		more["directory"], more["standby_username"], more["standby_password"] = "idm", StandbyUser, StandbyPassword
 	}
 	m.Write(more)
@@ -100,8 +103,8 @@ func NewRotatingMount(t *testing.T, w Way, switches oraclesim.Switches) *Mount {
 	return m
 }
 
-// Rotates rotates gl and expects no warning, except about the ttl of the password that Rotates itself has just read.
-func (m *Mount) Rotates() {
+// Rotate rotates gl and expects no warning, except about the ttl of the password that Rotate itself has just read.
+func (m *Mount) Rotate() {
 	m.T.Helper()
 	before := m.Read("creds/gl")["password"]
 	answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
@@ -111,50 +114,50 @@ func (m *Mount) Rotates() {
 	}
 }
 
-// Aged gives the integration a password of some days.
-func (m *Mount) Aged(days int) {
+// SetPasswordAge records that gl's password was set the given number of days ago.
+func (m *Mount) SetPasswordAge(days int) {
 	m.T.Helper()
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password_set_time": time.Now().AddDate(0, 0, -days).Format(time.RFC3339)})
 }
 
-// Is checks gl and holds the status against what it must be.
-func (m *Mount) Is(what string, want map[string]any) map[string]any {
+// CheckAndAssert checks gl, compares its status with want as AssertFields does, and returns the status.
+func (m *Mount) CheckAndAssert(what string, want map[string]any) map[string]any {
 	m.T.Helper()
-	status := m.Checks()
-	Shows(m.T, what, status, want)
+	status := m.Check()
+	AssertFields(m.T, what, status, want)
 	return status
 }
 
-// Spent holds the logins of the user since the story began against what they must be.
-func (m *Mount) Spent(want int) {
+// AssertLogins checks the number of User's logins since the pod's logs were last reset.
+func (m *Mount) AssertLogins(want int) {
 	m.T.Helper()
 	if logins := m.Sim.Pod().Logins(User); len(logins) != want {
 		m.T.Errorf("%d logins were spent, not %d: %v", len(logins), want, logins)
 	}
 }
 
-// Unlocks lets the engine see the user locked and then unlocked.
-func (m *Mount) Unlocks() {
+// LockAndUnlock locks User and then unlocks it, and checks gl after each step.
+func (m *Mount) LockAndUnlock() {
 	m.T.Helper()
 	Must(m.T, m.Sim.Pod().Lock(User))
-	m.Checks()
+	m.Check()
 	Must(m.T, m.Sim.Pod().Unlock(User))
-	m.Is("unlocked", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
+	m.CheckAndAssert("unlocked", map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 }
 
-// Tries checks gl until the engine waits for a person, a day between.
-func (m *Mount) Tries(days int) map[string]any {
+// CheckDaily checks gl once every 25 hours, the given number of times, and returns its final status.
+func (m *Mount) CheckDaily(days int) map[string]any {
 	m.T.Helper()
 	for range days {
-		m.Checks()
-		m.Later(25 * time.Hour)
+		m.Check()
+		m.SkipTime(25 * time.Hour)
 	}
 	return m.Read("status/gl")
 }
 
-// AtMostDaily is for refusals that the pod does not count, and the directory shows so: none locks, and there
-// is at most one in each hold_period.
-func (m *Mount) AtMostDaily(days int) {
+// AssertAtMostDailyLogins checks that User was never locked, has no failed logins counted, and had at most one login a day, which is
+// one in each hold_period. It is for refusals that the pod does not count, as the directory shows.
+func (m *Mount) AssertAtMostDailyLogins(days int) {
 	m.T.Helper()
 	if n := len(m.Sim.Pod().Logins(User)); n > days {
 		m.T.Errorf("in %d days %d logins were spent", days, n)

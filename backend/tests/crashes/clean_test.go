@@ -14,10 +14,10 @@ import (
 // nothing running, which the bubble of fake time holds; the next process settles what it finds.
 func TestCleanEndsARotationWithinASecond(t *testing.T) {
 	t.Parallel()
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			verified := newScene(t, mounttest.NewStage(t, string(w)), w, oraclesim.Switches{}, rotatesAll)
+			verified := newScene(t, mounttest.NewSharedPod(t, string(w)), w, oraclesim.Switches{}, rotatesAll)
 			for _, at := range []call{callLook, callSet, callSurvey} {
 				verified.play(t, func(tr *trial) { cleanedAt(t, tr, at) })
 			}

@@ -12,7 +12,7 @@ import (
 )
 
 // ofDirectories are the triggers of a fusion directory's own password.
-func ofDirectories(t *testing.T, s *mounttest.Stage) []trigger {
+func ofDirectories(t *testing.T, s *mounttest.SharedPod) []trigger {
 	t.Helper()
 	first := newScene(t, s, mounttest.ThroughFusion, oraclesim.Switches{}, func(*trial) {})
 	unresolved := newScene(t, s, mounttest.ThroughFusion, oraclesim.Switches{}, leavesDirectoryUnresolved)

@@ -19,7 +19,7 @@ func (tr *trial) charges(name string) []account.Charge {
 	for _, key := range keys {
 		entry, err := under.Get(context.Background(), key)
 		mounttest.Must(tr.T, err)
-		if user, ledger, found := mounttest.LedgerIn(entry); found && strings.EqualFold(mounttest.UserOf(user), name) {
+		if user, ledger, found := mounttest.DecodeLedger(entry); found && strings.EqualFold(mounttest.UserOf(user), name) {
 			return ledger.Charges
 		}
 	}

@@ -23,11 +23,11 @@ func (tr *trial) follow() string {
 	status := tr.Read("status/gl")
 	h, _, _ := tr.owner("integration/gl")
 	user, keys, shown := "current", h.storedKeys, status
-	if h.Standby != nil && (h.Rotation.Turn.Phase != "" || mounttest.Accepted(status)) {
+	if h.Standby != nil && (h.Rotation.Turn.Phase != "" || mounttest.LoginAccepted(status)) {
 		user, keys, shown = "standby", *h.Standby, status["standby"].(map[string]any)
 	}
 	live := tr.live(keys.Username)
-	if h.Rotation.Turn.Phase == "" && mounttest.Accepted(shown) && live == keys.Password {
+	if h.Rotation.Turn.Phase == "" && mounttest.LoginAccepted(shown) && live == keys.Password {
 		return ""
 	}
 	message := fmt.Sprint(status["message"], " ", shown["message"])

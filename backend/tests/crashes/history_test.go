@@ -32,7 +32,7 @@ func TestHistoryOutlivesItsProcess(t *testing.T) {
 		"a release": {
 			func(m *mounttest.Mount) {
 				refuse(m)
-				m.Checks()
+				m.Check()
 				mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
 			},
 			func(m *mounttest.Mount) (*logical.Response, error) {
@@ -52,7 +52,7 @@ func TestHistoryOutlivesItsProcess(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			var acknowledged bool
-			mounttest.Dies(t, func(m *mounttest.Mount) {
+			mounttest.ForEachCrashPoint(t, func(m *mounttest.Mount) {
 				m.Write()
 				tt.arrange(m)
 			}, func(m *mounttest.Mount) {
@@ -63,9 +63,9 @@ func TestHistoryOutlivesItsProcess(t *testing.T) {
 				if acknowledged && strings.HasPrefix(name, "a") && before["event_seq"].(int64) < 2 {
 					m.T.Errorf("%s: what was acknowledged is not counted: %v", point, before)
 				}
-				m.Checks()
+				m.Check()
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
-				m.Told(point)
+				m.ConsistentEvents(point)
 				if after := m.Read("status/gl"); after["event_seq"].(int64) <= before["event_seq"].(int64) {
 					m.T.Errorf("%s: the count went from %v to %v", point, before["event_seq"], after["event_seq"])
 				}
@@ -75,16 +75,16 @@ func TestHistoryOutlivesItsProcess(t *testing.T) {
 }
 
 func TestACreateThatDies(t *testing.T) {
-	mounttest.Dies(t, func(*mounttest.Mount) {}, func(m *mounttest.Mount) {
+	mounttest.ForEachCrashPoint(t, func(*mounttest.Mount) {}, func(m *mounttest.Mount) {
 		req := &logical.Request{Operation: logical.CreateOperation, Path: "integrations/gl", Data: m.Fields(), Storage: m.Storage}
 		_, _ = m.Backend.HandleRequest(m.T.Context(), req)
 	}, func(m *mounttest.Mount, point string) {
 		if _, err := m.Do(logical.ReadOperation, "integrations/gl", nil); err != nil {
 			m.Write()
 		}
-		m.Checks()
+		m.Check()
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
-		m.Told(point)
-		mounttest.Shows(m.T, point, m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+		m.ConsistentEvents(point)
+		mounttest.AssertFields(m.T, point, m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 	})
 }

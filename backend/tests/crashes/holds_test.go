@@ -107,13 +107,13 @@ func (tr *trial) unrest() string {
 	status := tr.Read("status/gl")
 	h, _, _ := tr.owner("integration/gl")
 	switch {
-	case status["rotation_phase"] != "idle", !mounttest.Accepted(status):
+	case status["rotation_phase"] != "idle", !mounttest.LoginAccepted(status):
 		return fmt.Sprintf("rotation_phase %v, %v (%v): %v", status["rotation_phase"], status["state"], status["reason"], status["message"])
 	case !tr.pod().HasPassword(h.Username, h.Password):
 		return "what applications read does not log in"
 	case h.Standby != nil && !tr.pod().HasPassword(h.Standby.Username, h.Standby.Password):
 		return "the stored password of the standby does not log in"
-	case h.Standby != nil && !mounttest.Accepted(status["standby"].(map[string]any)):
+	case h.Standby != nil && !mounttest.LoginAccepted(status["standby"].(map[string]any)):
 		return fmt.Sprintf("the standby is %v", status["standby"])
 	}
 	if d, _, found := tr.owner("directory/idm"); found && tr.way != mounttest.ThroughDomain {

@@ -11,7 +11,7 @@ import (
 )
 
 // keeping are the triggers of what was settled as not applied, and is kept because Oracle may still apply it.
-func keeping(t *testing.T, s *mounttest.Stage, w mounttest.Way) []trigger {
+func keeping(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) []trigger {
 	t.Helper()
 	kept := newScene(t, s, w, oraclesim.Switches{}, leavesKept)
 	applied := newScene(t, s, w, oraclesim.Switches{}, func(tr *trial) {
@@ -30,7 +30,7 @@ func leavesKept(tr *trial) {
 	rotatesAll(tr)
 	fault := oraclesim.Fault{Kind: oraclesim.FaultLate, Method: "PATCH", Path: "/hcmRestApi/scim", Count: 2}
 	switch tr.way {
-	case mounttest.ByItself:
+	case mounttest.SelfManaged:
 		fault.Count = 1
 	case mounttest.ThroughDomain:
 		fault = oraclesim.Fault{Kind: oraclesim.FaultLate, Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1}

@@ -14,12 +14,12 @@ import (
 // one all the same, whoever began it, and no account comes near to a lock.
 func TestTheFirstRotationOnALateEnvironment(t *testing.T) {
 	t.Parallel()
-	for _, w := range []mounttest.Way{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.ByItself} {
+	for _, w := range []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.SelfManaged} {
 		for _, by := range []string{"a person", "the schedule"} {
 			t.Run(string(w)+", by "+by, func(t *testing.T) {
 				t.Parallel()
 				late := oraclesim.Switches{PasswordDelay: 4 * time.Second}
-				newScene(t, mounttest.NewStage(t, string(w)), w, late, func(tr *trial) {
+				newScene(t, mounttest.NewSharedPod(t, string(w)), w, late, func(tr *trial) {
 					if by == "a person" {
 						tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
 					} else {

@@ -8,7 +8,7 @@ import (
 )
 
 // mishap is what happens at one instant of a run.
-type mishap = mounttest.Mishap
+type mishap = mounttest.Fault
 
 // What happens at the n-th request to the pod, or to the identity domain.
 const (
@@ -50,7 +50,7 @@ func netMishaps() map[mishap]netMishap {
 
 // networkMishaps lists them in order.
 func networkMishaps() []mishap {
-	if !mounttest.Soaks() { // one of each sort
+	if !mounttest.Soaking() { // one of each sort
 		return []mishap{replyLost, lateByMinutes, diesAnswered}
 	}
 	return []mishap{
@@ -86,7 +86,7 @@ func (tr *trial) arm(p point) {
 }
 
 // struck does what comes with a trouble of the network that was just met: the process dies, a request arrives late.
-func (tr *trial) struck(d *mounttest.Disk) {
+func (tr *trial) struck(d *mounttest.ProcessStorage) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if tr.armed == nil || len(tr.pod().Faults()) > 0 {

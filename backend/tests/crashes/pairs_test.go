@@ -25,10 +25,10 @@ func TestNoPasswordIsLostByTwoMishaps(t *testing.T) {
 	if soak, err := strconv.Atoi(os.Getenv("RAPID_CHECKS")); err == nil {
 		number, seed = soak, rand.Uint64()
 	}
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			s := mounttest.NewStage(t, string(w))
+			s := mounttest.NewSharedPod(t, string(w))
 			d := dice{rand.New(rand.NewPCG(seed, 0)), triggers(t, s, w), map[string]int{}}
 			excuses, sum := map[string]int{}, outcomes{}
 			for sum.points < number {
@@ -58,7 +58,7 @@ func (d dice) key(tg trigger, p point) string {
 	return fmt.Sprint(tg.name, ofNetwork, p.domain)
 }
 
-func (d dice) draw(w mounttest.Way) (tg trigger, first, second point) {
+func (d dice) draw(w mounttest.RotationMode) (tg trigger, first, second point) {
 	tg, first, second = d.triggers[d.IntN(len(d.triggers))], d.point(w), d.point(w)
 	if end := d.ends[d.key(tg, first)]; end > 1 {
 		first.n = 1 + first.n%(end-1)
@@ -67,11 +67,11 @@ func (d dice) draw(w mounttest.Way) (tg trigger, first, second point) {
 }
 
 // point draws an instant that is mostly reached.
-func (d dice) point(w mounttest.Way) point {
+func (d dice) point(w mounttest.RotationMode) point {
 	if d.IntN(3) > 0 {
 		all := networkMishaps()
 		return point{what: all[d.IntN(len(all))], domain: w == mounttest.ThroughDomain && d.IntN(2) > 0, n: 1 + d.IntN(4)}
 	}
-	all := mounttest.StorageMishaps()
+	all := mounttest.WriteFaults()
 	return point{what: all[d.IntN(len(all))], n: 1 + d.IntN(12)}
 }

@@ -29,10 +29,10 @@ type trigger struct {
 // one password was sent.
 func TestNoPasswordIsLostAtAnyCrashPoint(t *testing.T) {
 	t.Parallel()
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			s := mounttest.NewStage(t, string(w))
+			s := mounttest.NewSharedPod(t, string(w))
 			for _, tg := range triggers(t, s, w) {
 				var sum outcomes
 				tg.sweepPoints(t, &sum)
@@ -47,7 +47,7 @@ func TestNoPasswordIsLostAtAnyCrashPoint(t *testing.T) {
 func (tg trigger) sweepPoints(t *testing.T, sum *outcomes) {
 	t.Helper()
 	turns := 3
-	if mounttest.Soaks() || tg.name == "rotate" {
+	if mounttest.Soaking() || tg.name == "rotate" {
 		turns = 1
 	}
 	stride := turns
@@ -69,9 +69,9 @@ func (tg trigger) sweepPoints(t *testing.T, sum *outcomes) {
 	}
 }
 
-func firstPoints(w mounttest.Way) []point {
+func firstPoints(w mounttest.RotationMode) []point {
 	var all []point
-	for _, what := range mounttest.StorageMishaps() {
+	for _, what := range mounttest.WriteFaults() {
 		all = append(all, point{what: what, n: 1})
 	}
 	for _, what := range networkMishaps() {
@@ -138,7 +138,7 @@ func pulls(path string, data map[string]any) func(*trial) {
 	return func(tr *trial) { _, _ = tr.Do(logical.UpdateOperation, path, data) }
 }
 
-func triggers(t *testing.T, s *mounttest.Stage, w mounttest.Way) []trigger {
+func triggers(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) []trigger {
 	t.Helper()
 	first := newScene(t, s, w, oraclesim.Switches{}, func(*trial) {})
 	verified := newScene(t, s, w, oraclesim.Switches{}, rotatesAll)

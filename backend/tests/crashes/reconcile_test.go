@@ -14,7 +14,7 @@ import (
 const handPassword = "By-Hand-Horse-8"
 
 // stating are the triggers of people who settle what the engine may not: what is live in Oracle, and what they say.
-func stating(t *testing.T, s *mounttest.Stage, w mounttest.Way) []trigger {
+func stating(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) []trigger {
 	t.Helper()
 	unresolved := newScene(t, s, w, oraclesim.Switches{}, leavesUnresolved)
 	unverified := newScene(t, s, w, oraclesim.Switches{}, leavesUnverified)
@@ -64,7 +64,7 @@ func leavesUnresolved(tr *trial) {
 	rotatesAll(tr)
 	fault := oraclesim.Fault{Kind: oraclesim.FaultLostReply, Method: "PATCH", Path: "/hcmRestApi/scim", Count: 2}
 	switch tr.way {
-	case mounttest.ByItself:
+	case mounttest.SelfManaged:
 		fault.Count = 1
 	case mounttest.ThroughDomain:
 		fault = oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1}

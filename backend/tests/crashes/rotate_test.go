@@ -14,7 +14,7 @@ import (
 
 func TestARotationIsVerifiedAndServed(t *testing.T) {
 	t.Parallel()
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
@@ -47,7 +47,7 @@ func TestARotationIsVerifiedAndServed(t *testing.T) {
 // The first request of a password is lost, the second sets it, and two rotations later the first is carried out: the
 // password is live again, and has to be known still.
 func TestALateRequestIsKeptBesideItsOwnPassword(t *testing.T) {
-	plays(t, oraclesim.Switches{}, []mounttest.Way{mounttest.ThroughFusion}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughFusion}, func(t *testing.T, tr *trial) {
 		tr.setFails(oraclesim.FaultLate, 1)
 		tr.rotates()
 		tr.shows("the request is lost", map[string]any{"rotation_phase": "sent"})

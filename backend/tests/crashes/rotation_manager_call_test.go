@@ -47,10 +47,10 @@ func (tr *trial) asks() (requests, sets int) {
 // A rotation that is due is made by the engine's own rules, whoever's clock is first; and only one.
 func TestTheManagersCallRotatesWhatIsDueOnce(t *testing.T) {
 	t.Parallel()
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			due := newScene(t, mounttest.NewStage(t, string(w)), w, oraclesim.Switches{}, func(tr *trial) {
+			due := newScene(t, mounttest.NewSharedPod(t, string(w)), w, oraclesim.Switches{}, func(tr *trial) {
 				awaitsRotation(tr)
 				tr.Ok(logical.UpdateOperation, "policies/other", map[string]any{"rotation_period": "4d"})
 			})
@@ -115,7 +115,7 @@ func rotatesOnce(tr *trial, sweeps bool) {
 // Whatever holds the engine's own schedule back holds the manager back, and is no reason for it to call again.
 func TestTheManagersCallGoesThroughTheGuard(t *testing.T) {
 	t.Parallel()
-	overdue := newScene(t, mounttest.NewStage(t, string(mounttest.ThroughFusion)), mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
+	overdue := newScene(t, mounttest.NewSharedPod(t, string(mounttest.ThroughFusion)), mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
 		rotatesAll(tr)
 		tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
 		tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "60d", "rotation_period": "4d"})
@@ -125,7 +125,7 @@ func TestTheManagersCallGoesThroughTheGuard(t *testing.T) {
 		"a refused login, whose hold lasts": func(tr *trial) {
 			tr.setsByHand(mounttest.User, handPassword)
 			tr.Ok(logical.UpdateOperation, "check/gl", nil)
-			mounttest.HasFields(tr.T, tr.Read("status/gl"), map[string]any{"held": true})
+			mounttest.AssertExactFields(tr.T, tr.Read("status/gl"), map[string]any{"held": true})
 		},
 		"a pause": func(tr *trial) {
 			tr.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
@@ -174,7 +174,7 @@ func TestTheManagersCallFailsOnlyWhenNothingCouldBeSeen(t *testing.T) {
 		_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.RotationOperation, Path: "policies/default", Storage: m.Storage})
 		return err
 	}
-	if err := call(); !errors.Is(err, mounttest.ErrDisk) {
+	if err := call(); !errors.Is(err, mounttest.ErrStorage) {
 		t.Errorf("with a storage that cannot be read it answered %v", err)
 	}
 	view, _ := m.Config.System.(*logical.StaticSystemView)
@@ -188,7 +188,7 @@ func TestTheManagersCallFailsOnlyWhenNothingCouldBeSeen(t *testing.T) {
 type unreadable struct{ logical.Storage }
 
 func (unreadable) Get(context.Context, string) (*logical.StorageEntry, error) {
-	return nil, mounttest.ErrDisk
+	return nil, mounttest.ErrStorage
 }
 
-func (unreadable) List(context.Context, string) ([]string, error) { return nil, mounttest.ErrDisk }
+func (unreadable) List(context.Context, string) ([]string, error) { return nil, mounttest.ErrStorage }

@@ -14,8 +14,8 @@ import (
 
 // scene is an instant of a mount from which many trials begin.
 type scene struct {
-	stage    *mounttest.Stage
-	way      mounttest.Way
+	stage    *mounttest.SharedPod
+	way      mounttest.RotationMode
 	switches oraclesim.Switches
 	at       time.Time
 	entries  []*logical.StorageEntry
@@ -24,12 +24,12 @@ type scene struct {
 }
 
 // newScene plays what comes before, once.
-func newScene(t *testing.T, s *mounttest.Stage, w mounttest.Way, switches oraclesim.Switches, before func(*trial)) *scene {
+func newScene(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode, switches oraclesim.Switches, before func(*trial)) *scene {
 	t.Helper()
 	made := &scene{stage: s, way: w, switches: switches}
 	synctest.Test(t, func(t *testing.T) {
 		tr := made.begin(t)
-		tr.addUser(oraclesim.User{Name: mounttest.User, Password: mounttest.Password, IdentityAdmin: w == mounttest.ByItself})
+		tr.addUser(oraclesim.User{Name: mounttest.User, Password: mounttest.Password, IdentityAdmin: w == mounttest.SelfManaged})
 		tr.addUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword})
 		tr.addUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true})
 		tr.restart()
@@ -64,7 +64,7 @@ func (s *scene) keep(tr *trial) {
 // begin gives a trial with an empty storage and a pod without users, at the time of the scene.
 func (s *scene) begin(t *testing.T) *trial {
 	t.Helper()
-	time.Sleep(time.Until(s.stage.Began))
+	time.Sleep(time.Until(s.stage.Start))
 	time.Sleep(time.Until(s.at))
 	s.stage.Clock.Store(time.Now().UnixNano())
 	pod := s.stage.Pod
@@ -94,7 +94,7 @@ func (s *scene) play(t *testing.T, act func(*trial)) {
 			mounttest.Must(t, tr.Storage.Put(context.Background(), entry))
 		}
 		for name, live := range s.live {
-			tr.addUser(oraclesim.User{Name: name, Password: live, IdentityAdmin: name == mounttest.AdminUser || name == mounttest.User && s.way == mounttest.ByItself})
+			tr.addUser(oraclesim.User{Name: name, Password: live, IdentityAdmin: name == mounttest.AdminUser || name == mounttest.User && s.way == mounttest.SelfManaged})
 			tr.secret[name] = append(tr.secret[name], s.secret[name]...)
 		}
 		time.Sleep(30 * time.Second) // or a directory would date what is set next alike
@@ -114,7 +114,7 @@ func (tr *trial) writesAll() {
 		"server_url": tr.stage.PodURL(), "username": mounttest.User, "password": mounttest.Password, "ca_cert": ca, "retry_attempts": 0,
 	}
 	switch tr.way {
-	case mounttest.ByItself:
+	case mounttest.SelfManaged:
 		fields["self_managed"], fields["accept_broad_privilege"] = true, true
 	case mounttest.AsPair:
 		fields["standby_username"], fields["standby_password"] = mounttest.StandbyUser, mounttest.StandbyPassword

@@ -13,7 +13,7 @@ import (
 
 // The directory showed a lock and went away; the new password logs in since: that is what is the case.
 func TestTrap11AnOldViewOfALock(t *testing.T) {
-	plays(t, oraclesim.Switches{LockDuration: 200 * time.Hour, NoAPILockLag: true}, []mounttest.Way{mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{LockDuration: 200 * time.Hour, NoAPILockLag: true}, []mounttest.RotationMode{mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
 		tr.locked = true
 		mounttest.Must(t, tr.pod().Lock(mounttest.User))
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
@@ -37,11 +37,11 @@ func TestTrap12AcceptedWithoutEffect(t *testing.T) {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			switches := oraclesim.Switches{ScimPasswordIgnored: true, DomainNotLoginStore: true}
-			newScene(t, mounttest.NewStage(t, string(w)), w, switches, withoutEffect)
+			newScene(t, mounttest.NewSharedPod(t, string(w)), w, switches, withoutEffect)
 		})
 	}
 	t.Run("a pair, also after a rotation was verified", func(t *testing.T) {
-		plays(t, oraclesim.Switches{}, []mounttest.Way{mounttest.AsPair}, func(_ *testing.T, tr *trial) {
+		plays(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.AsPair}, func(_ *testing.T, tr *trial) {
 			mounttest.Must(tr.T, tr.pod().SetSwitches(oraclesim.Switches{ScimPasswordIgnored: true}))
 			withoutEffect(tr)
 		})
@@ -78,7 +78,7 @@ func withoutEffect(tr *trial) {
 // A directory that stops being where passwords are checked, after a rotation over it was verified: Oracle's word is
 // enough then, and what applications read is dead until a person says so. What was live is kept.
 func TestAVerifiedDirectoryThatDoesNothingAnyMore(t *testing.T) {
-	plays(t, oraclesim.Switches{}, []mounttest.Way{mounttest.ThroughFusion}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughFusion}, func(t *testing.T, tr *trial) {
 		mounttest.Must(t, tr.pod().SetSwitches(oraclesim.Switches{ScimPasswordIgnored: true}))
 		tr.rotates()
 		tr.passes(48 * time.Hour)

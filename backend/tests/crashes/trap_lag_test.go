@@ -12,14 +12,14 @@ import (
 )
 
 // overDirectories are the ways in which somebody else than the user sets the password.
-func overDirectories() []mounttest.Way {
-	return []mounttest.Way{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.AsPair}
+func overDirectories() []mounttest.RotationMode {
+	return []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.AsPair}
 }
 
 // An administrator unlocks, and the API goes on refusing for an hour: a verification in that time costs a healthy account
 // its budget.
 func TestTrap04ALoginInTheLagOfAnUnlock(t *testing.T) {
-	plays(t, oraclesim.Switches{LockDuration: 200 * time.Hour}, []mounttest.Way{mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{LockDuration: 200 * time.Hour}, []mounttest.RotationMode{mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
 		mounttest.Must(t, tr.pod().Lock(mounttest.User))
 		tr.locked = true
 		tr.Ok(logical.UpdateOperation, "check/gl", nil) // the domain shows the lock
@@ -55,7 +55,7 @@ func TestTrap08TheRightPasswordRefusedInTheLag(t *testing.T) {
 		})
 	})
 	t.Run("of a person", func(t *testing.T) {
-		plays(t, oraclesim.Switches{}, mounttest.Ways(), func(t *testing.T, tr *trial) {
+		plays(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 			name := tr.target().Username
 			tr.setsByHand(name, handPassword)
 			tr.unlocksNow(name)
@@ -84,7 +84,7 @@ func (tr *trial) unlocksNow(name string) {
 
 // Oracle accepts a password, and the guard allows no login that would verify it: it must not be stuck there.
 func TestTrap13NoVerificationIsAllowed(t *testing.T) {
-	plays(t, oraclesim.Switches{LockThreshold: 10}, []mounttest.Way{mounttest.ThroughFusion, mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{LockThreshold: 10}, []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain}, func(t *testing.T, tr *trial) {
 		lost := map[string]any{"action": "release"}
 		tr.setsByHand(mounttest.User, handPassword)
 		tr.passes(6*time.Hour + time.Minute) // the engine's first

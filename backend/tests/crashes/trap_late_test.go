@@ -13,9 +13,9 @@ import (
 // A process stops after it sent; the next one settles: the new password is refused, the one before logs in; then the
 // request of the first is carried out. The password that is live by then must not have been thrown away.
 func TestTrap01LateApplicationOfASettledRotation(t *testing.T) {
-	plays(t, oraclesim.Switches{}, mounttest.Ways(), func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		before := tr.target()
-		lost := map[mounttest.Way]int{mounttest.ThroughFusion: 2, mounttest.ThroughDomain: 1, mounttest.ByItself: 1, mounttest.AsPair: 2} // over fusion it is sent again
+		lost := map[mounttest.RotationMode]int{mounttest.ThroughFusion: 2, mounttest.ThroughDomain: 1, mounttest.SelfManaged: 1, mounttest.AsPair: 2} // over fusion it is sent again
 		tr.setFails(oraclesim.FaultLate, lost[tr.way])
 		tr.listen(nil, func(of *wire, what call, _ string) {
 			if what == callSet {
@@ -27,7 +27,7 @@ func TestTrap01LateApplicationOfASettledRotation(t *testing.T) {
 		tr.revive()
 		tr.passes(10 * time.Minute)
 		tr.mustRest("settled by the next process")
-		settled := map[mounttest.Way]string{mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "", mounttest.ByItself: "+-+", mounttest.AsPair: "-+"}
+		settled := map[mounttest.RotationMode]string{mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+"}
 		tr.mustLogin("settled", before.Username, settled[tr.way])
 		if tr.live(before.Username) != before.Password {
 			t.Fatal("it was applied already")
@@ -39,7 +39,7 @@ func TestTrap01LateApplicationOfASettledRotation(t *testing.T) {
 		}
 		tr.passes(6*time.Hour + time.Minute)
 		tr.mustRest("a check period after it was applied late")
-		applied := map[mounttest.Way]string{mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "-+", mounttest.ByItself: "+-+", mounttest.AsPair: "-+"}
+		applied := map[mounttest.RotationMode]string{mounttest.ThroughFusion: "-+", mounttest.ThroughDomain: "-+", mounttest.SelfManaged: "+-+", mounttest.AsPair: "-+"}
 		tr.mustLogin("applied late", before.Username, applied[tr.way])
 	})
 }
@@ -47,7 +47,7 @@ func TestTrap01LateApplicationOfASettledRotation(t *testing.T) {
 // The request is lost, and somebody else sets a password: that the directory says 'set since' is no reason to take a
 // password for live that never was.
 func TestTrap02SomebodyElseSetsThePassword(t *testing.T) {
-	plays(t, oraclesim.Switches{}, mounttest.Ways(), func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		before, serves := tr.target(), tr.Read("creds/gl")["password"].(string)
 		tr.setFails(oraclesim.FaultReset, 1)
 		tr.rotates()
@@ -75,9 +75,9 @@ func TestTrap02SomebodyElseSetsThePassword(t *testing.T) {
 // Twice refused; somebody sets a password; a third login on that news locks the account: also when the ones to try
 // are those of a rotation.
 func TestTrap03ANewlySetPasswordIsNoEvidence(t *testing.T) {
-	plays(t, oraclesim.Switches{LockThreshold: 3}, mounttest.Ways(), func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{LockThreshold: 3}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		before := tr.target()
-		leaves := map[mounttest.Way]int{mounttest.ThroughFusion: 2, mounttest.ThroughDomain: 1, mounttest.ByItself: 1, mounttest.AsPair: 2}
+		leaves := map[mounttest.RotationMode]int{mounttest.ThroughFusion: 2, mounttest.ThroughDomain: 1, mounttest.SelfManaged: 1, mounttest.AsPair: 2}
 		tr.setFails(oraclesim.FaultLate, leaves[tr.way])
 		tr.rotates()
 		tr.passes(time.Hour) // settled: the one before is live, and the new one kept
@@ -108,7 +108,7 @@ func TestTrap06OneOutageOfRequestAndSettling(t *testing.T) {
 	for _, kind := range []oraclesim.FaultKind{oraclesim.FaultReset, oraclesim.FaultLostReply} {
 		for _, long := range []time.Duration{10 * time.Minute, 24 * time.Hour} {
 			t.Run(string(kind)+" "+long.String(), func(t *testing.T) {
-				plays(t, oraclesim.Switches{}, mounttest.Ways(), func(t *testing.T, tr *trial) { outage(t, tr, kind, long) })
+				plays(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) { outage(t, tr, kind, long) })
 			})
 		}
 	}
@@ -153,7 +153,7 @@ func (tr *trial) nobodyAnswers() {
 // A late application after the next rotation was verified is found without a person: the password whose request may still
 // be carried out is kept, also when it was sent again in the meantime and has served.
 func TestALateApplicationAfterTheNextRotation(t *testing.T) {
-	plays(t, oraclesim.Switches{}, []mounttest.Way{mounttest.ThroughDomain, mounttest.ByItself}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
 		tr.setFails(oraclesim.FaultLate, 1)
 		tr.rotates()
 		tr.passes(10 * time.Minute)

@@ -12,7 +12,7 @@ import (
 
 // Two unverified writes push the live password out of storage, unless the last one that logged in is kept.
 func TestTrap09TwoUnverifiedWrites(t *testing.T) {
-	plays(t, oraclesim.Switches{}, mounttest.Ways(), func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		field := map[bool]string{false: "password", true: "standby_password"}[tr.way == mounttest.AsPair]
 		live := tr.target()
 		for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
@@ -36,7 +36,7 @@ func TestTrap09TwoUnverifiedWrites(t *testing.T) {
 // A window that begins anew at its edge lets people spend twice their budget around it: so do statements about a
 // rotation, one after the other.
 func TestTrap10PeoplesWindow(t *testing.T) {
-	plays(t, oraclesim.Switches{NeverLocks: true}, []mounttest.Way{mounttest.ThroughDomain, mounttest.ByItself}, func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{NeverLocks: true}, []mounttest.RotationMode{mounttest.ThroughDomain, mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
 		tr.setFails(oraclesim.FaultLostReply, 1)
 		tr.rotates()
 		tr.setsByHand(mounttest.User, handPassword)

@@ -16,13 +16,13 @@ import (
 // the whole engine over the whole simulator. Those that need no rotation are with the rules of the guard, too.
 
 // plays plays a trap over ways of setting a password, from an integration on whose accounts one rotation was verified.
-func plays(t *testing.T, switches oraclesim.Switches, over []mounttest.Way, act func(*testing.T, *trial)) {
+func plays(t *testing.T, switches oraclesim.Switches, over []mounttest.RotationMode, act func(*testing.T, *trial)) {
 	t.Helper()
 	t.Parallel()
 	for _, w := range over {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			newScene(t, mounttest.NewStage(t, string(w)), w, switches, func(tr *trial) {
+			newScene(t, mounttest.NewSharedPod(t, string(w)), w, switches, func(tr *trial) {
 				rotatesAll(tr)
 				tr.pod().ResetLogs()
 				act(tr.T, tr)
@@ -57,7 +57,7 @@ func (tr *trial) shows(when string, want map[string]any) {
 	if _, about := want["rotation_phase"]; tr.way == mounttest.AsPair && !about {
 		status = status["standby"].(map[string]any)
 	}
-	mounttest.Shows(tr.T, string(tr.way)+", "+when, status, want)
+	mounttest.AssertFields(tr.T, string(tr.way)+", "+when, status, want)
 }
 
 // mustRest holds what must be so after a trap: applications read what is live, and nothing is under way.

@@ -15,7 +15,7 @@ import (
 func TestTrap05AStoppedProcessGoesOn(t *testing.T) {
 	for _, at := range []call{callSurvey, callSet, callLook} {
 		t.Run(string(at), func(t *testing.T) {
-			plays(t, oraclesim.Switches{LockThreshold: 3}, mounttest.Ways(), func(t *testing.T, tr *trial) { stopped(t, tr, at) })
+			plays(t, oraclesim.Switches{LockThreshold: 3}, mounttest.RotationModes(), func(t *testing.T, tr *trial) { stopped(t, tr, at) })
 		})
 	}
 }
@@ -53,7 +53,7 @@ func stopped(t *testing.T, tr *trial, at call) {
 // Processes die between the charge of a login and its answer, until the budgets are spent: the guard is closed, and
 // the state must not go on saying ok.
 func TestTrap07DeathsAtALogin(t *testing.T) {
-	plays(t, oraclesim.Switches{}, mounttest.Ways(), func(t *testing.T, tr *trial) {
+	plays(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
 		name, deaths := tr.target().Username, 0
 		tr.listen(nil, func(of *wire, what call, username string) {
 			if what == callSurvey && username == name && (tr.way != mounttest.ThroughDomain || deaths < 4) {
@@ -94,7 +94,7 @@ func TestTrap07DeathsAtALogin(t *testing.T) {
 func TestTrap14AChangeThatWasRefusedAndNotAnswered(t *testing.T) {
 	for threshold, locks := range map[int]int{3: 1, 5: 0} {
 		t.Run(fmt.Sprintf("it locks after %d", threshold), func(t *testing.T) {
-			plays(t, oraclesim.Switches{LockThreshold: threshold}, []mounttest.Way{mounttest.ByItself}, func(t *testing.T, tr *trial) {
+			plays(t, oraclesim.Switches{LockThreshold: threshold}, []mounttest.RotationMode{mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
 				tr.locked = true
 				tr.setFails(oraclesim.FaultLostReply, 1)
 				tr.listen(func(_ *wire, what call, _ string) {

@@ -20,12 +20,12 @@ import (
 // trial is one mount beside a pod in a bubble of fake time. Storage and pod outlive the processes that serve it.
 type trial struct {
 	*mounttest.Mount // of the process that runs
-	stage            *mounttest.Stage
-	way              mounttest.Way
+	stage            *mounttest.SharedPod
+	way              mounttest.RotationMode
 	began            time.Time
 
 	base logical.Storage // beneath every process
-	disk *mounttest.Disk
+	disk *mounttest.ProcessStorage
 	wire *wire
 	late sync.WaitGroup // requests that arrive late, and processes that were stopped
 
@@ -45,7 +45,7 @@ type trial struct {
 // hook is told which process asks what, as whom or about whom.
 type hook func(of *wire, what call, username string)
 
-func newTrial(t *testing.T, s *mounttest.Stage, w mounttest.Way) *trial {
+func newTrial(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) *trial {
 	t.Helper()
 	tr := &trial{stage: s, way: w, secret: map[string][]string{}}
 	tr.listen(nil, nil)
@@ -59,7 +59,7 @@ func newTrial(t *testing.T, s *mounttest.Stage, w mounttest.Way) *trial {
 func (tr *trial) restart() {
 	tr.T.Helper()
 	under := tr.under()
-	d := &mounttest.Disk{Storage: under, Wrote: func(string) { tr.holds("after a write") }}
+	d := mounttest.NewProcessStorage(under, func(string) { tr.holds("after a write") })
 	w := &wire{Client: oracle.NewClient(), tr: tr, disk: d}
 	config := logical.TestBackendConfig()
 	config.StorageView = d

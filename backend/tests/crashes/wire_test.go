@@ -23,7 +23,7 @@ const (
 type wire struct {
 	*oracle.Client
 	tr   *trial
-	disk *mounttest.Disk // of the same process
+	disk *mounttest.ProcessStorage // of the same process
 	// hangs are the calls that wait until they are called off.
 	hangs call
 }
@@ -50,21 +50,21 @@ func (w *wire) around(ctx context.Context, what call, username string, act func(
 
 // Ping implements rotation.Oracle.
 func (w *wire) Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer {
-	answer := mounttest.Gone()
+	answer := mounttest.NoConnection()
 	w.around(ctx, callKnock, "", func() { answer = w.Client.Ping(ctx, endpoint) })
 	return answer
 }
 
 // Survey implements rotation.Oracle.
 func (w *wire) Survey(ctx context.Context, endpoint oracle.Endpoint, login oracle.Login, plans []oracle.Plan) oracle.Findings {
-	findings := oracle.Findings{Login: oracle.LoginUnproved, Cause: mounttest.Gone()}
+	findings := oracle.Findings{Login: oracle.LoginUnproved, Cause: mounttest.NoConnection()}
 	w.around(ctx, callSurvey, login.Username, func() { findings = w.Client.Survey(ctx, endpoint, login, plans) })
 	return findings
 }
 
 // LookUp implements rotation.Oracle.
 func (w *wire) LookUp(ctx context.Context, directory oracle.Directory, username string) oracle.LookUp {
-	look := oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.Gone()}
+	look := oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection()}
 	w.around(ctx, callLook, username, func() { look = w.Client.LookUp(ctx, directory, username) })
 	return look
 }
@@ -74,14 +74,14 @@ func (w *wire) LookUpByToken(ctx context.Context, directory oracle.Directory, us
 	if directory.Kind == oracle.FusionDirectory {
 		return oracle.LookUp{}, false // it has no tokens
 	}
-	look, answered := oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.Gone()}, true
+	look, answered := oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection()}, true
 	w.around(ctx, callLook, username, func() { look, answered = w.Client.LookUpByToken(ctx, directory, username) })
 	return look, answered
 }
 
 // SetPassword implements rotation.Oracle.
 func (w *wire) SetPassword(ctx context.Context, directory oracle.Directory, id, username string, password secret.Value) oracle.Setting {
-	setting := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.Gone(), Result: oracle.SetNotDone}
+	setting := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}
 	w.around(ctx, callSet, username, func() {
 		w.tr.noted(username, password.Reveal())
 		setting = w.Client.SetPassword(ctx, directory, id, username, password)
@@ -94,7 +94,7 @@ func (w *wire) SetPasswordByToken(ctx context.Context, directory oracle.Director
 	if directory.Kind == oracle.FusionDirectory {
 		return oracle.Setting{}, false // it has no tokens
 	}
-	setting, done := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.Gone(), Result: oracle.SetNotDone}, true
+	setting, done := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}, true
 	w.around(ctx, callSet, username, func() {
 		if setting, done = w.Client.SetPasswordByToken(ctx, directory, id, username, password); done {
 			w.tr.noted(username, password.Reveal())

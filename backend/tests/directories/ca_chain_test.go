@@ -33,7 +33,7 @@ func authority(t *testing.T) string {
 // However the files of a chain were saved and put together, each certificate of it is trusted.
 func TestEveryCertificateOfAChainIsRead(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	pod, other := string(m.Sim.CACertPEM()), authority(t)
 	for name, chain := range map[string]string{
 		"whole":                         other + pod,
@@ -45,16 +45,16 @@ func TestEveryCertificateOfAChainIsRead(t *testing.T) {
 		"with spaces for line breaks":   strings.ReplaceAll(other+pod, "\n", " "),
 		"indented, as copied from YAML": "    " + strings.ReplaceAll(other+pod, "\n", "\n    "),
 	} {
-		for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.Fusion(nil)} {
-			if warnings := m.Ok(logical.UpdateOperation, path, mounttest.Laid(fields, map[string]any{"ca_cert": chain})).Warnings; strings.Contains(fmt.Sprint(warnings), "ca_cert") {
+		for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
+			if warnings := m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"ca_cert": chain})).Warnings; strings.Contains(fmt.Sprint(warnings), "ca_cert") {
 				t.Errorf("%s: %s warns %q", name, path, warnings)
 			}
 			m.Ok(logical.DeleteOperation, path, nil)
 		}
 	}
 	broken := strings.Replace(other, "\nMI", "\nMJ", 1)
-	for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.Fusion(nil)} {
-		answer := m.Ok(logical.UpdateOperation, path, mounttest.Laid(fields, map[string]any{"ca_cert": pod + broken + other}))
+	for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
+		answer := m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"ca_cert": pod + broken + other}))
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "2 of the 3 certificates") {
 			t.Errorf("%s, with one that is broken, warns %q", path, text)
 		}

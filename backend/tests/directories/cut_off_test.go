@@ -13,8 +13,8 @@ import (
 // A list of hosts is replaced by a write, not extended: whoever forgets one is told whom that cuts off.
 func TestHostsThatAreCutOffAreNamed(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
 	m.Write()
 	for _, step := range []struct {
 		operation logical.Operation

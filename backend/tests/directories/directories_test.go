@@ -16,8 +16,8 @@ import (
 
 func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	for kind, fields := range m.Kinds() {
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	for kind, fields := range m.DirectoryKinds() {
 		answer := m.Ok(logical.UpdateOperation, "directories/"+kind, fields)
 		if answer.Data["state"] != "ok" || len(answer.Warnings) != 0 {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
@@ -60,10 +60,10 @@ func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
 
 func TestADirectoryReadMayBeWrittenBack(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	for kind, fields := range m.Kinds() {
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	for kind, fields := range m.DirectoryKinds() {
 		path := "directories/" + kind
-		m.Ok(logical.UpdateOperation, path, mounttest.Laid(fields, map[string]any{"timeout": "7s", "allowed_usernames": []any{"API_*", "INT_1"}}))
+		m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"timeout": "7s", "allowed_usernames": []any{"API_*", "INT_1"}}))
 		m.Sim.Pod().ResetLogs()
 		before := m.Read(path)
 		for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
@@ -80,8 +80,8 @@ func TestADirectoryReadMayBeWrittenBack(t *testing.T) {
 
 func TestADirectoryWriteKeepsWhatIsLeftOut(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 	for _, operation := range []logical.Operation{logical.UpdateOperation, logical.PatchOperation} {
 		m.Ok(operation, "directories/d", map[string]any{"timeout": 9})
 		m.Ok(operation, "directories/d", map[string]any{"allowed_usernames": "INT_*, API_*"})
@@ -102,13 +102,13 @@ func TestADirectoryWriteKeepsWhatIsLeftOut(t *testing.T) {
 
 func TestDirectoryNames(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.RefusedAs(usererror.NotFound, logical.ReadOperation, "directories/no", nil, `"no"`)
 	m.Refused(404, logical.PatchOperation, "directories/no", map[string]any{"timeout": 5})
 	m.Ok(logical.DeleteOperation, "directories/no", nil)
 	for path, want := range map[string]bool{"directories/d": true, "directories/no": false} {
 		if want {
-			m.Ok(logical.UpdateOperation, path, m.Fusion(nil))
+			m.Ok(logical.UpdateOperation, path, m.FusionFields(nil))
 		}
 		req := &logical.Request{Operation: logical.UpdateOperation, Path: path, Storage: m.Storage, Data: map[string]any{"password": []any{mounttest.Canary}}}
 		if found, exists, err := m.Backend.HandleExistenceCheck(t.Context(), req); err != nil || !found || exists != want {
@@ -119,8 +119,8 @@ func TestDirectoryNames(t *testing.T) {
 
 func TestADirectoryInUseIsNotDeleted(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
@@ -139,21 +139,21 @@ func TestADirectoryInUseIsNotDeleted(t *testing.T) {
 
 func TestADirectoryThatCannotBeReadCanBeDeleted(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/good", m.Domain(nil))
-	m.Ok(logical.UpdateOperation, "directories/bad", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/good", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "directories/bad", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "good"})
-	m.Spoil("directory/bad")
-	m.Spoil("health/good")
+	m.Corrupt("directory/bad")
+	m.Corrupt("health/good")
 	if got := m.Read("directories/good"); got["state"] != "unchecked" {
 		t.Errorf("with a spoilt note of its health the other one reads %v", got)
 	}
 	m.Refused(404, logical.ReadOperation, "directories/bad", nil)
-	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.Fusion(nil)); !strings.Contains(text, "delete the name") {
+	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.FusionFields(nil)); !strings.Contains(text, "delete the name") {
 		t.Errorf("a write says %q", text)
 	}
 	m.Ok(logical.DeleteOperation, "directories/bad", nil)
-	m.Ok(logical.UpdateOperation, "directories/bad", m.Fusion(nil))
+	m.Ok(logical.UpdateOperation, "directories/bad", m.FusionFields(nil))
 	m.Ok(logical.UpdateOperation, "check/gl", nil)
 	if got := m.Read("directories/good"); got["state"] != "ok" {
 		t.Errorf("after a check it reads %v", got)

@@ -20,7 +20,7 @@ import (
 
 // toldPod is a pod in fake time with a domain that says what a test says.
 type toldPod struct {
-	mounttest.ClockedPod
+	mounttest.FakePod
 
 	told    sync.Mutex
 	view    oracle.UserStatus
@@ -69,8 +69,8 @@ func told(t *testing.T, body func(*testing.T, *mounttest.Mount, *toldPod)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &toldPod{ClockedPod: mounttest.ClockedPod{Login: oracle.LoginAccepted}, view: calm()}
-		m := &mounttest.Mount{T: t, Storage: &mounttest.Wavering{Storage: &logical.InmemStorage{}}}
+		pod := &toldPod{FakePod: mounttest.FakePod{Login: oracle.LoginAccepted}, view: calm()}
+		m := &mounttest.Mount{T: t, Storage: mounttest.NewStorage(nil, nil)}
 		m.Config = logical.TestBackendConfig()
 		m.Config.StorageView, m.Config.Logger = m.Storage, log.NewNullLogger()
 		b, err := backend.New(backend.Options{Oracle: pod, OnError: mounttest.RecordCode})(t.Context(), m.Config)
@@ -81,8 +81,8 @@ func told(t *testing.T, body func(*testing.T, *mounttest.Mount, *toldPod)) {
 			"type": "identity_domain", "url": "https://idcs.identity.oraclecloud.com", "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey,
 			"allowed_usernames": "API_*", "allowed_server_hosts": "pod.oraclecloud.com",
 		})
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"directory": "d"}))
-		pod.Set(func(p *mounttest.ClockedPod) { p.Logins = nil })
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"directory": "d"}))
+		pod.Set(func(p *mounttest.FakePod) { p.Logins = nil })
 		body(t, m, pod)
 		m.Backend.Cleanup(t.Context())
 	})
@@ -94,7 +94,7 @@ func TestTwoWritesOfADirectoryAtOnce(t *testing.T) {
 			p.whenAsk = func() { m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": 7}) }
 		})
 		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
-		mounttest.Shows(t, "kept", m.Read("directories/d"), map[string]any{"timeout": 7, "state": "ok"})
+		mounttest.AssertFields(t, "kept", m.Read("directories/d"), map[string]any{"timeout": 7, "state": "ok"})
 	})
 }
 
@@ -120,10 +120,10 @@ func TestADirectoryThatWentWhileAnIntegrationWasVerified(t *testing.T) {
 					"type": "identity_domain", "url": "https://idcs.identity.oraclecloud.com", "client_id": "other", "client_secret": mounttest.ClientKey,
 					"allowed_usernames": "API_*", "allowed_server_hosts": "pod.oraclecloud.com",
 				})
-				pod.Set(func(p *mounttest.ClockedPod) { p.During = func() { change(m) } })
+				pod.Set(func(p *mounttest.FakePod) { p.During = func() { change(m) } })
 				m.RefusedAs(code, logical.PatchOperation, "integrations/gl", map[string]any{"directory": "e", "password": "Second-Horse-9"}, "directory")
-				mounttest.Shows(t, "kept", m.Read("creds/gl"), map[string]any{"password": mounttest.Password})
-				mounttest.Shows(t, "kept", m.Read("integrations/gl"), map[string]any{"directory": "d"})
+				mounttest.AssertFields(t, "kept", m.Read("creds/gl"), map[string]any{"password": mounttest.Password})
+				mounttest.AssertFields(t, "kept", m.Read("integrations/gl"), map[string]any{"directory": "d"})
 			})
 		})
 	}
@@ -136,7 +136,7 @@ func TestTheSweepFollowsALockToItsEnd(t *testing.T) {
 		locked.Locked = oracle.Yes
 		pod.tell(func(p *toldPod) { p.view = locked })
 		time.Sleep(2 * time.Hour)
-		mounttest.Shows(t, "locked", m.Read("status/gl"), map[string]any{"state": "locked", "held": true})
+		mounttest.AssertFields(t, "locked", m.Read("status/gl"), map[string]any{"state": "locked", "held": true})
 		asked := pod.asked()
 		time.Sleep(10 * time.Hour)
 		if pod.Count() != 0 || pod.asked() < asked+10 {
@@ -145,19 +145,19 @@ func TestTheSweepFollowsALockToItsEnd(t *testing.T) {
 		pod.tell(func(p *toldPod) { p.view = calm() })
 		time.Sleep(62 * time.Minute)
 		status := m.Read("status/gl")
-		mounttest.Shows(t, "unlocked", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
+		mounttest.AssertFields(t, "unlocked", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 		due, err := time.Parse(time.RFC3339, fmt.Sprint(status["next_check_time"]))
 		mounttest.Must(t, err)
 		if pod.Count() != 0 || time.Until(due) > time.Hour {
 			t.Errorf("after %d logins the next check is due at %v", pod.Count(), due)
 		}
 		time.Sleep(62 * time.Minute)
-		mounttest.Shows(t, "recovered", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
+		mounttest.AssertFields(t, "recovered", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 		if pod.Count() != 1 {
 			t.Errorf("the recovery took %d logins", pod.Count())
 		}
 		var kinds []string
-		for _, event := range m.Told("its end") {
+		for _, event := range m.ConsistentEvents("its end") {
 			kinds = append(kinds, fmt.Sprint(event["kind"], " ", event["to_state"], " ", event["actor"]))
 		}
 		if text := strings.Join(kinds, ", "); text != "write ok unknown, check locked engine, check rejected engine, check ok engine" {
@@ -170,14 +170,14 @@ func TestADomainThatIsSilentChangesNothing(t *testing.T) {
 	told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
 		pod.tell(func(p *toldPod) { p.silent = true })
 		time.Sleep(48 * time.Hour)
-		mounttest.Shows(t, "its user", m.Read("status/gl"), map[string]any{"state": "ok"})
-		mounttest.Shows(t, "the directory", m.Read("directories/d"), map[string]any{"state": "unreachable"})
+		mounttest.AssertFields(t, "its user", m.Read("status/gl"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "unreachable"})
 		if n := pod.Count(); n < 45 {
 			t.Errorf("in two days the user logged in %d times", n)
 		}
 		pod.tell(func(p *toldPod) { p.silent = false })
 		time.Sleep(2 * time.Hour)
-		mounttest.Shows(t, "the directory", m.Read("directories/d"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "ok"})
 	})
 }
 
@@ -185,22 +185,20 @@ func TestADomainThatIsSilentChangesNothing(t *testing.T) {
 func TestADirectoryIsNotDeletedUnderAWrite(t *testing.T) {
 	told(t, func(t *testing.T, m *mounttest.Mount, _ *toldPod) {
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
-		disk := m.Storage.(*mounttest.Wavering)
+		disk := m.Storage.(*mounttest.Storage)
 		tried := false
-		disk.Decide(func(key string, write func() error) error {
-			if key == "integration/gl" {
-				tried = true
-				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
-				defer cancel()
-				req := &logical.Request{Operation: logical.DeleteOperation, Path: "directories/d", Storage: m.Storage}
-				if answer, err := m.Backend.HandleRequest(ctx, req); err == nil && !answer.IsError() {
-					t.Error("it was deleted")
-				}
+		disk.SetHook(mounttest.On(mounttest.Put, "integration/gl", func(op *mounttest.Op) error {
+			tried = true
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			defer cancel()
+			req := &logical.Request{Operation: logical.DeleteOperation, Path: "directories/d", Storage: m.Storage}
+			if answer, err := m.Backend.HandleRequest(ctx, req); err == nil && !answer.IsError() {
+				t.Error("it was deleted")
 			}
-			return write()
-		})
+			return op.Do()
+		}))
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "d"})
-		disk.Decide(nil)
+		disk.SetHook(nil)
 		text := m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/d", nil, "gl")
 		if !tried {
 			t.Errorf("afterwards it says %q", text)

@@ -42,18 +42,18 @@ func TestWhomADirectoryServes(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-			for kind, fields := range m.Kinds() {
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			for kind, fields := range m.DirectoryKinds() {
 				if strings.Contains(tt.says, "own user") && kind == "identity_domain" {
 					continue // its client is no user
 				}
-				m.Ok(logical.UpdateOperation, "directories/d-"+kind, mounttest.Laid(fields, tt.directory))
+				m.Ok(logical.UpdateOperation, "directories/d-"+kind, mounttest.Merge(fields, tt.directory))
 				before := m.Stored()
 				m.Sim.Pod().ResetLogs()
-				send := mounttest.Laid(m.Fields(map[string]any{"directory": "d-" + kind}), tt.send(m))
+				send := mounttest.Merge(m.Fields(map[string]any{"directory": "d-" + kind}), tt.send(m))
 				if tt.code == "" {
 					m.Ok(logical.UpdateOperation, "integrations/gl", send)
-					mounttest.Shows(t, kind, m.Read("status/gl"), map[string]any{"state": "ok"})
+					mounttest.AssertFields(t, kind, m.Read("status/gl"), map[string]any{"state": "ok"})
 					if m.Read("status/gl")["directory_view"] == nil || m.Read("integrations/gl")["directory"] != "d-"+kind {
 						t.Errorf("%s: it was not asked", kind)
 					}
@@ -61,7 +61,7 @@ func TestWhomADirectoryServes(t *testing.T) {
 					continue
 				}
 				for _, more := range []map[string]any{nil, {"verify_connection": false}} {
-					text := m.RefusedAs(tt.code, logical.UpdateOperation, "integrations/gl", mounttest.Laid(send, more), tt.says)
+					text := m.RefusedAs(tt.code, logical.UpdateOperation, "integrations/gl", mounttest.Merge(send, more), tt.says)
 					if strings.Contains(text, mounttest.Canary) {
 						t.Errorf("%s: it repeats a value: %q", kind, text)
 					}
@@ -79,15 +79,15 @@ func TestADirectoryIsTakenOffAnIntegration(t *testing.T) {
 	for name, empty := range map[string]any{"null": nil, "empty": ""} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 			m.Write(map[string]any{"directory": "d"})
 			mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-			mounttest.Shows(t, "locked", m.Checks(), map[string]any{"state": "locked"})
+			mounttest.AssertFields(t, "locked", m.Check(), map[string]any{"state": "locked"})
 			m.Sim.Pod().ResetLogs()
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": empty})
 			status := m.Read("status/gl")
-			mounttest.Shows(t, "without it", status, map[string]any{"state": "unchecked", "directory_view": nil, "attempts_left": nil, "foreign_failed_logins": nil, "password_set_source": "assumed"})
+			mounttest.AssertFields(t, "without it", status, map[string]any{"state": "unchecked", "directory_view": nil, "attempts_left": nil, "foreign_failed_logins": nil, "password_set_source": "assumed"})
 			if source := status["rules"].(map[string]any)["source"]; source != "policy" || m.Read("integrations/gl")["directory"] != nil {
 				t.Errorf("the rules come from %v", source)
 			}
@@ -100,16 +100,16 @@ func TestADirectoryIsTakenOffAnIntegration(t *testing.T) {
 
 func TestOthersFailuresAreTheDirectorysWord(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.Domain(nil))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "domain"})
 	for _, next := range []any{"fusion", nil} {
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
-		m.RefusedLogins(mounttest.User, 2)
-		mounttest.Shows(t, "over the domain", m.Checks(), map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 2})
+		m.FailLogins(mounttest.User, 2)
+		mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 2})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": next})
-		mounttest.Shows(t, "without it", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "reason": "logged_in", "foreign_failed_logins": nil})
+		mounttest.AssertFields(t, "without it", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "reason": "logged_in", "foreign_failed_logins": nil})
 	}
 }
 
@@ -118,8 +118,8 @@ func TestAPermissionThatWasWithdrawn(t *testing.T) {
 	for _, kind := range []string{"fusion", "identity_domain"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.Kinds()[kind])
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			m.Ok(logical.UpdateOperation, "directories/d", m.DirectoryKinds()[kind])
 			m.Write(map[string]any{"directory": "d"})
 			answer := m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_usernames": "INT_*"})
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, "no longer serves gl") {
@@ -128,11 +128,11 @@ func TestAPermissionThatWasWithdrawn(t *testing.T) {
 			observed := m.Read("status/gl")["directory_view"]
 			mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 			m.Sim.Pod().ResetLogs()
-			status := m.Checks()
-			if n := m.Requests(lookUps); n != 0 {
+			status := m.Check()
+			if n := m.CountRequests(lookUps); n != 0 {
 				t.Errorf("%d look-ups of a user who is not permitted", n)
 			}
-			mounttest.Shows(t, "a refused login", status, map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed"})
+			mounttest.AssertFields(t, "a refused login", status, map[string]any{"state": "rejected", "reason": "login_refused", "confidence": "confirmed"})
 			if text := status["message"].(string); !strings.Contains(text, "allowed_usernames") {
 				t.Errorf("the message is %q", text)
 			}
@@ -141,29 +141,29 @@ func TestAPermissionThatWasWithdrawn(t *testing.T) {
 			}
 			m.RefusedAs(usererror.NotPermitted, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 5}, "allowed_usernames")
 			m.Ok(logical.PatchOperation, "directories/d", map[string]any{"allowed_usernames": "API_*"})
-			mounttest.Shows(t, "permitted again", m.Checks(), map[string]any{"state": "disabled", "reason": "inactive"})
+			mounttest.AssertFields(t, "permitted again", m.Check(), map[string]any{"state": "disabled", "reason": "inactive"})
 		})
 	}
 }
 
 func TestWhatAnotherDirectorySaidIsNoWord(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/domain", m.Domain(nil))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "domain"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-	mounttest.Shows(t, "over the domain", m.Checks(), map[string]any{"state": "locked"})
+	mounttest.AssertFields(t, "over the domain", m.Check(), map[string]any{"state": "locked"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "fusion"})
-	mounttest.Shows(t, "switched", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil, "attempts_left": nil})
-	status := m.Checks()
-	mounttest.Shows(t, "over fusion", status, map[string]any{"state": "rejected", "reason": "login_refused", "attempts_left": nil})
+	mounttest.AssertFields(t, "switched", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil, "attempts_left": nil})
+	status := m.Check()
+	mounttest.AssertFields(t, "over fusion", status, map[string]any{"state": "rejected", "reason": "login_refused", "attempts_left": nil})
 	if view := status["directory_view"].(map[string]any); view["locked"] != nil || view["active"] != true {
 		t.Errorf("fusion is reported to have said %v", view)
 	}
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
-	if status := m.Checks(); status["state"] == "locked" || status["directory_view"].(map[string]any)["locked"] != false {
+	if status := m.Check(); status["state"] == "locked" || status["directory_view"].(map[string]any)["locked"] != false {
 		t.Errorf("back at the domain status answered %v", status)
 	}
 }
@@ -171,23 +171,23 @@ func TestWhatAnotherDirectorySaidIsNoWord(t *testing.T) {
 // A directory of the same name that is another one, as after storage was restored, is not taken for it.
 func TestTheWordOfADirectorysNamesakeIsNone(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-	mounttest.Shows(t, "before", m.Checks(), map[string]any{"state": "locked"})
+	mounttest.AssertFields(t, "before", m.Check(), map[string]any{"state": "locked"})
 	renamed := regexp.MustCompile(`"id":"[^"]*"`).ReplaceAllString(m.Stored()["directory/d"], `"id":"another"`)
 	mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: "directory/d", Value: []byte(renamed)}))
 	m.Restart()
-	mounttest.Shows(t, "its namesake", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil})
-	mounttest.Shows(t, "its namesake's health", m.Read("directories/d"), map[string]any{"state": "unchecked", "last_success_time": nil})
-	mounttest.Shows(t, "asked", m.Checks(), map[string]any{"state": "locked"})
+	mounttest.AssertFields(t, "its namesake", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil})
+	mounttest.AssertFields(t, "its namesake's health", m.Read("directories/d"), map[string]any{"state": "unchecked", "last_success_time": nil})
+	mounttest.AssertFields(t, "asked", m.Check(), map[string]any{"state": "locked"})
 }
 
 func TestAChangedDirectoryServesItsUsersAnew(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 	for i := range 12 {
 		name := fmt.Sprintf("API_%d", i)
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))

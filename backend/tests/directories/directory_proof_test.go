@@ -54,10 +54,10 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/old", m.Kinds()[tt.kind])
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			m.Ok(logical.UpdateOperation, "directories/old", m.DirectoryKinds()[tt.kind])
 			m.Restart()
-			before := m.Settled()
+			before := m.StoredWithoutLedgers()
 			if tt.arrange != nil {
 				tt.arrange(m)
 			}
@@ -66,13 +66,13 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 				if path == "directories/new" && tt.held {
 					code, names = usererror.LoginHeld, nil
 				}
-				text := m.RefusedAs(code, logical.UpdateOperation, path, mounttest.Laid(m.Kinds()[tt.kind], tt.send), names...)
+				text := m.RefusedAs(code, logical.UpdateOperation, path, mounttest.Merge(m.DirectoryKinds()[tt.kind], tt.send), names...)
 				if strings.Contains(text, "Wrong-Horse-9") || strings.Contains(text, mounttest.AdminSecret) || strings.Contains(text, mounttest.ClientKey) {
 					t.Errorf("%s: it repeats the secret: %q", path, text)
 				}
 			}
 			m.Refused(404, logical.ReadOperation, "directories/new", nil)
-			if after := m.Settled(); !cmp.Equal(before, after) {
+			if after := m.StoredWithoutLedgers(); !cmp.Equal(before, after) {
 				t.Errorf("storage changed:\n%s", cmp.Diff(before, after))
 			}
 		})
@@ -81,10 +81,10 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 
 func TestADirectoryStoredWithoutALogin(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	for kind, fields := range m.Kinds() {
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	for kind, fields := range m.DirectoryKinds() {
 		m.Sim.Pod().ResetLogs()
-		answer := m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Laid(fields, map[string]any{"verify_connection": false}))
+		answer := m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
 		if answer.Data["state"] != "unchecked" || !strings.Contains(strings.Join(answer.Warnings, " "), "stored without a login") {
 			t.Errorf("%s: the write answered %v %v", kind, answer.Data, answer.Warnings)
 		}
@@ -98,7 +98,7 @@ func TestADirectoryStoredWithoutALogin(t *testing.T) {
 		}
 		// The same secret again, and nobody wants it verified: nothing is known worse than before.
 		m.Sim.Pod().ResetLogs()
-		m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Laid(fields, map[string]any{"verify_connection": false}))
+		m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
 		if got := m.Read("directories/" + kind); got["state"] != "ok" || len(m.Sim.Pod().Requests()) != 0 {
 			t.Errorf("%s: after %d requests it reads %v", kind, len(m.Sim.Pod().Requests()), got)
 		}
@@ -107,9 +107,9 @@ func TestADirectoryStoredWithoutALogin(t *testing.T) {
 
 func TestADirectoryOfEveryUserWarns(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for pattern, warns := range map[string]bool{"*": true, "API_*,**": true, "API_*": false, "*A*": false} {
-		answer := m.Ok(logical.UpdateOperation, "directories/d", m.Domain(map[string]any{"allowed_usernames": pattern}))
+		answer := m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(map[string]any{"allowed_usernames": pattern}))
 		if got := strings.Contains(strings.Join(answer.Warnings, " "), "matches every user"); got != warns {
 			t.Errorf("%s: it warns %v", pattern, answer.Warnings)
 		}
@@ -118,24 +118,24 @@ func TestADirectoryOfEveryUserWarns(t *testing.T) {
 
 func TestADirectoryIsHeldLikeAnyUser(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		path := "directories/" + kind
-		m.Ok(logical.UpdateOperation, path, m.Kinds()[kind])
+		m.Ok(logical.UpdateOperation, path, m.DirectoryKinds()[kind])
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": kind})
 		for _, wrong := range []string{"Wrong-Horse-1", "Wrong-Horse-2"} {
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: wrong})
 		}
 		m.Sim.Pod().ResetLogs()
-		for _, fields := range []map[string]any{{secret: "Wrong-Horse-3"}, m.Kinds()[kind]} {
+		for _, fields := range []map[string]any{{secret: "Wrong-Horse-3"}, m.DirectoryKinds()[kind]} {
 			m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, fields, "operator_login_budget")
 		}
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
 		m.Ok(logical.DeleteOperation, path, nil)
 		m.Restart()
-		m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, m.Kinds()[kind], "operator_login_budget")
-		if n := m.Requests(lookUps); n != 0 {
+		m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, path, m.DirectoryKinds()[kind], "operator_login_budget")
+		if n := m.CountRequests(lookUps); n != 0 {
 			t.Errorf("%s: beyond the budget %d requests were made", kind, n)
 		}
 	}
@@ -143,22 +143,22 @@ func TestADirectoryIsHeldLikeAnyUser(t *testing.T) {
 
 func TestTheRightSecretLiftsTheHold(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		path := "directories/" + kind
-		m.Ok(logical.UpdateOperation, path, m.Kinds()[kind])
+		m.Ok(logical.UpdateOperation, path, m.DirectoryKinds()[kind])
 		refuses := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401, Count: 1}
 		if kind == "identity_domain" {
 			refuses.Domain, refuses.Path = true, "/oauth2"
 		}
 		mounttest.Must(t, m.Sim.Pod().Inject(refuses))
-		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: m.Kinds()[kind][secret]})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, map[string]any{secret: m.DirectoryKinds()[kind][secret]})
 		held := m.Read(path)
 		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["message"].(string), path) {
 			t.Errorf("%s: held it reads %v", kind, held)
 		}
 		// It is the one that is stored.
-		if answer := m.Ok(logical.PatchOperation, path, map[string]any{secret: m.Kinds()[kind][secret]}); answer.Data["state"] != "ok" {
+		if answer := m.Ok(logical.PatchOperation, path, map[string]any{secret: m.DirectoryKinds()[kind][secret]}); answer.Data["state"] != "ok" {
 			t.Errorf("%s: the write answered %v", kind, answer.Data)
 		}
 		if lifted := m.Read(path); lifted["state"] != "ok" || lifted["held_since"] != nil {

@@ -77,20 +77,20 @@ var directoryRefusals = map[string]struct {
 
 func TestDirectoryRefusals(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	for kind := range m.Kinds() {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, m.Kinds()[kind])
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	for kind := range m.DirectoryKinds() {
+		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
 	}
 	m.Sim.Pod().ResetLogs()
 	before := m.Stored()
 	for name, tt := range directoryRefusals {
-		for kind := range m.Kinds() {
+		for kind := range m.DirectoryKinds() {
 			if tt.kind != "" && tt.kind != kind {
 				continue
 			}
 			t.Run(fmt.Sprintf("%s, %s", name, kind), func(t *testing.T) {
 				for _, path := range []string{"directories/new", "directories/" + kind} {
-					text := m.RefusedAs(tt.code, logical.UpdateOperation, path, mounttest.Laid(m.Kinds()[kind], tt.data), tt.field)
+					text := m.RefusedAs(tt.code, logical.UpdateOperation, path, mounttest.Merge(m.DirectoryKinds()[kind], tt.data), tt.field)
 					for _, value := range []string{mounttest.Canary, strings.ToLower(mounttest.Canary), "7799551133", mounttest.AdminSecret, mounttest.ClientKey} {
 						if strings.Contains(text, value) {
 							t.Errorf("%s: it repeats a value: %q", path, text)
@@ -110,17 +110,17 @@ func TestDirectoryRefusals(t *testing.T) {
 
 func TestWhatANewDirectoryNeeds(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	needs := map[string][]string{
 		"fusion":          {"type", "url", "username", "password", "allowed_usernames"},
 		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", "allowed_server_hosts"},
 	}
 	for kind, list := range needs {
 		for _, field := range list {
-			fields := m.Kinds()[kind]
+			fields := m.DirectoryKinds()[kind]
 			delete(fields, field)
 			m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "directories/d", fields, field)
-			m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "directories/d", mounttest.Laid(m.Kinds()[kind], map[string]any{field: nil}))
+			m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "directories/d", mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{field: nil}))
 		}
 	}
 }
@@ -128,17 +128,17 @@ func TestWhatANewDirectoryNeeds(t *testing.T) {
 // A null that a patch sends would else be a way to keep a secret and yet change where it is sent.
 func TestNullIsRefusedForWhatADirectoryNeeds(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, list := range map[string][]string{
 		"fusion":          {"type", "url", "username", "password", "allowed_usernames"},
 		"identity_domain": {"type", "url", "client_id", "client_secret", "allowed_usernames", "allowed_server_hosts"},
 	} {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, m.Kinds()[kind])
+		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()
 		before := m.Stored()
 		for _, field := range list {
 			for _, more := range []map[string]any{nil, {"timeout": 5}, {"verify_connection": false}} {
-				m.RefusedAs(usererror.Invalid, logical.PatchOperation, "directories/"+kind, mounttest.Laid(map[string]any{field: nil}, more), field)
+				m.RefusedAs(usererror.Invalid, logical.PatchOperation, "directories/"+kind, mounttest.Merge(map[string]any{field: nil}, more), field)
 			}
 		}
 		if after := m.Stored(); !cmp.Equal(before, after) || len(m.Sim.Pod().Requests()) != 0 {
@@ -149,27 +149,27 @@ func TestNullIsRefusedForWhatADirectoryNeeds(t *testing.T) {
 
 func TestTheTypeOfADirectoryStays(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Fusion(nil))
-	for _, fields := range []map[string]any{m.Domain(nil), {"type": "identity_domain"}} {
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
+	for _, fields := range []map[string]any{m.DomainFields(nil), {"type": "identity_domain"}} {
 		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "directories/d", fields, "type")
 	}
 }
 
 func TestASecretIsSentAgainWhenItsWayChanges(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	elsewhere := func(url string) string { return strings.Replace(url, "localhost", "127.0.0.1", 1) }
 	for kind, ways := range map[string]map[string]any{
 		"fusion":          {"url": elsewhere(m.Sim.URL()), "username": "OTHER", "ca_cert": nil},
 		"identity_domain": {"url": elsewhere(m.Sim.DomainURL()), "client_id": "other", "ca_cert": nil},
 	} {
-		m.Ok(logical.UpdateOperation, "directories/"+kind, m.Kinds()[kind])
+		m.Ok(logical.UpdateOperation, "directories/"+kind, m.DirectoryKinds()[kind])
 		m.Sim.Pod().ResetLogs()
 		secret := map[string]string{"fusion": "password", "identity_domain": "client_secret"}[kind]
 		for field, value := range ways {
 			for _, more := range []map[string]any{nil, {"verify_connection": false}} {
-				m.RefusedAs(usererror.SecretRequired, logical.PatchOperation, "directories/"+kind, mounttest.Laid(map[string]any{field: value}, more), secret)
+				m.RefusedAs(usererror.SecretRequired, logical.PatchOperation, "directories/"+kind, mounttest.Merge(map[string]any{field: value}, more), secret)
 			}
 			m.RefusedAs(usererror.Invalid, logical.PatchOperation, "directories/"+kind, map[string]any{field: value, secret: nil}, secret)
 		}

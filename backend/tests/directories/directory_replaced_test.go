@@ -20,13 +20,13 @@ func TestARefusedSecretDoesNotStopTheStoredOne(t *testing.T) {
 		for _, written := range []string{"idm", "other"} { // to the directory itself, or to another one of the same user
 			t.Run(kind+", "+written, func(t *testing.T) {
 				t.Parallel()
-				m := mounttest.NewRotatingMount(t, mounttest.Way(kind), oraclesim.Switches{})
-				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Laid(m.Kinds()[kind], map[string]any{secret: slip}))
-				mounttest.Shows(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
+				m := mounttest.NewRotatingMount(t, mounttest.RotationMode(kind), oraclesim.Switches{})
+				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{secret: slip}))
+				mounttest.AssertFields(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
 				m.Sim.Pod().Domain.RevokeTokens()
-				m.Later(2 * time.Hour)
+				m.SkipTime(2 * time.Hour)
 				answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-				mounttest.Shows(t, "rotated", answer.Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
+				mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
 			})
 		}
 	}
@@ -39,14 +39,14 @@ func TestADirectorysReplacedPassword(t *testing.T) {
 	for range 4 {
 		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret}, "password", "directories/idm/reconcile action=adopt")
 		m.RefusedAsReplaced("directories/idm", map[string]any{"password": mounttest.AdminSecret, "verify_connection": false})
-		m.RefusedAsReplaced("directories/other", m.Fusion(nil))
-		m.Later(26 * time.Hour)
+		m.RefusedAsReplaced("directories/other", m.FusionFields(nil))
+		m.SkipTime(26 * time.Hour)
 		answer := m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-		mounttest.Shows(t, "rotated", answer.Data, map[string]any{"state": "ok", "last_rotation_error": nil})
+		mounttest.AssertFields(t, "rotated", answer.Data, map[string]any{"state": "ok", "last_rotation_error": nil})
 	}
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, mounttest.AdminSecret))
 	m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "adopt", "password": mounttest.AdminSecret})
-	mounttest.Shows(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
 }
 
 // Every hold of a directory names a way out that works, also for who does not know the secret.
@@ -55,7 +55,7 @@ func TestAHeldDirectoryIsReleased(t *testing.T) {
 	for _, kind := range []string{"fusion", "identity_domain"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, mounttest.Way(kind), oraclesim.Switches{})
+			m := mounttest.NewRotatingMount(t, mounttest.RotationMode(kind), oraclesim.Switches{})
 			m.Sim.Pod().Domain.RevokeTokens()
 			fault := oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401, Count: 1}
 			if kind == "identity_domain" {
@@ -70,8 +70,8 @@ func TestAHeldDirectoryIsReleased(t *testing.T) {
 				t.Fatalf("held it reads %v", held)
 			}
 			answer := m.Ok(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": "release"})
-			mounttest.Shows(t, "released", answer.Data, map[string]any{"state": "ok", "held_since": nil})
-			mounttest.Shows(t, "rotated", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
+			mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "held_since": nil})
+			mounttest.AssertFields(t, "rotated", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"credential_version": 2, "last_rotation_error": nil})
 		})
 	}
 }

@@ -15,8 +15,8 @@ import (
 
 func TestNobodyLogsInBeforeTheLock(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
-	m.RefusedLogins(mounttest.User, 4)
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+	m.FailLogins(mounttest.User, 4)
 	m.Sim.Pod().ResetLogs()
 	for what, ask := range map[string]func() []string{
 		"check": func() []string { return m.Ok(logical.UpdateOperation, "check/gl", nil).Warnings },
@@ -48,13 +48,13 @@ func TestAPasswordOfTheDirectorysAge(t *testing.T) {
 	} {
 		t.Run(fmt.Sprint(age), func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, "")
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 			mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_OLD", Password: mounttest.Password, PasswordSet: time.Now().AddDate(0, 0, -age)}))
 			m.Write(map[string]any{"username": "API_OLD", "directory": "domain", "verify_connection": false, "replace_user": true})
-			status := m.Checks()
-			mounttest.Shows(t, "status", status, want)
+			status := m.Check()
+			mounttest.AssertFields(t, "status", status, want)
 			if age < 90 {
-				mounttest.Shows(t, "its age", status, map[string]any{"password_set_source": "directory", "days_until_expiry": 89 - age})
+				mounttest.AssertFields(t, "its age", status, map[string]any{"password_set_source": "directory", "days_until_expiry": 89 - age})
 			}
 			m.Sim.Pod().ResetLogs()
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 7})

@@ -20,16 +20,16 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			path, wrong := "directories/"+kind, map[string]any{secret: "Wrong-Horse-9"}
-			m.Ok(logical.UpdateOperation, path, m.Kinds()[kind])
+			m.Ok(logical.UpdateOperation, path, m.DirectoryKinds()[kind])
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, path, wrong)
 			m.Sim.Pod().ResetLogs()
 			m.Restart()
 			for _, again := range []func() string{
 				func() string { return m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, path, wrong) },
 				func() string {
-					return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/another", mounttest.Laid(m.Kinds()[kind], wrong))
+					return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/another", mounttest.Merge(m.DirectoryKinds()[kind], wrong))
 				},
 			} {
 				text := again()
@@ -37,18 +37,18 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 					t.Errorf("it says %q", text)
 				}
 			}
-			answer := m.Ok(logical.PatchOperation, path, mounttest.Laid(map[string]any{"verify_connection": false}, wrong))
+			answer := m.Ok(logical.PatchOperation, path, mounttest.Merge(map[string]any{"verify_connection": false}, wrong))
 			if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, secretRefused) || !strings.Contains(text, "send it once more") {
 				t.Errorf("stored all the same, it warns %q", text)
 			}
 			m.Write(map[string]any{"directory": kind})
 			for range 3 {
-				mounttest.Shows(t, "nothing tries it", m.Checks(), map[string]any{"state": "ok"})
+				mounttest.AssertFields(t, "nothing tries it", m.Check(), map[string]any{"state": "ok"})
 			}
-			if n := m.Requests(lookUps); n != 0 {
+			if n := m.CountRequests(lookUps); n != 0 {
 				t.Errorf("a secret that was refused was sent %d times", n)
 			}
-			mounttest.Shows(t, "held", m.Read(path), map[string]any{"state": "held"})
+			mounttest.AssertFields(t, "held", m.Read(path), map[string]any{"state": "held"})
 			// Right after all: whoever insists on what is stored spends a login of people's budget.
 			if kind == "fusion" {
 				mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Wrong-Horse-9"))
@@ -64,11 +64,11 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 
 func TestADirectorysUserThatWasUnlocked(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "fusion")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	pod := m.Sim.Pod()
 	mounttest.Must(t, pod.Lock(mounttest.AdminUser))
-	m.Is("its user is well", map[string]any{"state": "ok"})
-	mounttest.Shows(t, "locked", m.Read("directories/fusion"), map[string]any{"state": "held"})
+	m.CheckAndAssert("its user is well", map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "locked", m.Read("directories/fusion"), map[string]any{"state": "held"})
 	mounttest.Must(t, pod.Unlock(mounttest.AdminUser))
 	pod.AdvanceClock(2 * time.Hour)
 	answer := m.Ok(logical.PatchOperation, "directories/fusion", map[string]any{"password": mounttest.AdminSecret})
@@ -80,16 +80,16 @@ func TestADirectorysUserThatWasUnlocked(t *testing.T) {
 // Another secret that was stored unverified is tried by the next check, on the budget of who wrote it.
 func TestAnotherSecretUnverified(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "fusion")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Second-Horse-9"))
-	m.Checks()
-	mounttest.Shows(t, "refused", m.Read("directories/fusion"), map[string]any{"state": "held"})
+	m.Check()
+	mounttest.AssertFields(t, "refused", m.Read("directories/fusion"), map[string]any{"state": "held"})
 	answer := m.Ok(logical.PatchOperation, "directories/fusion", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, secretRefused) || answer.Data["state"] != "unchecked" {
 		t.Errorf("it answered %v %q", answer.Data, text)
 	}
-	m.Checks()
-	mounttest.Shows(t, "tried", m.Read("directories/fusion"), map[string]any{"state": "ok"})
+	m.Check()
+	mounttest.AssertFields(t, "tried", m.Read("directories/fusion"), map[string]any{"state": "ok"})
 }
 
 // Another node may have made another key of fingerprints.
@@ -141,13 +141,13 @@ func TestTheNewPathsHaveHelpWithAnExampleAndSchemas(t *testing.T) {
 // A verification asks for a user that the directory permits: anybody may look up himself on some pods.
 func TestWhomAVerificationAsksFor(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for patterns, want := range map[string]string{
 		"API_GL": "API_GL", "API_*": "API_", "*,INT_*": "INT_", "VAULT_ADMIN,API_GL": "API_GL", "*": mounttest.AdminUser,
 	} {
 		m.Sim.Pod().ResetLogs()
-		m.Ok(logical.UpdateOperation, "directories/d", m.Fusion(map[string]any{"allowed_usernames": patterns}))
-		asked := m.Requests(func(r oraclesim.Request) bool { return lookUps(r) && strings.Contains(r.Query, "%22"+want+"%22") })
+		m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(map[string]any{"allowed_usernames": patterns}))
+		asked := m.CountRequests(func(r oraclesim.Request) bool { return lookUps(r) && strings.Contains(r.Query, "%22"+want+"%22") })
 		if asked != 1 || len(m.Sim.Pod().Requests()) != 1 {
 			t.Errorf("%s: it asked %v", patterns, m.Sim.Pod().Requests())
 		}

@@ -26,30 +26,30 @@ func TestTheStatesOfADirectory(t *testing.T) {
 		"ok, a domain": {"identity_domain", func(*mounttest.Mount, *oraclesim.Pod) {}, map[string]any{"state": "ok"}, ""},
 		"held": {"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.SetPassword(mounttest.AdminUser, "Another-Horse-7"))
-			m.Checks()
+			m.Check()
 		}, map[string]any{"state": "held"}, "directories/d"},
 		"held, a domain": {"identity_domain", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.Domain.SetClientSecret(mounttest.ClientID, "Another-Horse-7"))
 			p.Domain.RevokeTokens()
-			m.Checks()
+			m.Check()
 		}, map[string]any{"state": "held"}, "directories/d"},
 		"rejected": {"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.SetPassword(mounttest.AdminUser, "Another-Horse-7"))
-			m.Checks()
-			m.Later(25 * time.Hour)
+			m.Check()
+			m.SkipTime(25 * time.Hour)
 		}, map[string]any{"state": "rejected"}, ""},
 		"forbidden": {"fusion", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))
-			m.Checks()
+			m.Check()
 		}, map[string]any{"state": "forbidden"}, "Use REST Service - Identity Integration"},
 		"forbidden, a domain": {"identity_domain", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.Domain.RemoveClient(mounttest.ClientID))
 			mounttest.Must(m.T, p.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: []oraclesim.Right{}}))
-			m.Checks()
+			m.Check()
 		}, map[string]any{"state": "forbidden"}, "User Administrator"},
 		"unreachable": {"identity_domain", func(m *mounttest.Mount, p *oraclesim.Pod) {
 			mounttest.Must(m.T, p.SetDomainDown(true))
-			m.Checks()
+			m.Check()
 		}, map[string]any{"state": "unreachable"}, "ca_cert"},
 		"unchecked": {"fusion", func(m *mounttest.Mount, _ *oraclesim.Pod) {
 			m.Ok(logical.PatchOperation, "directories/d", map[string]any{"password": "Another-Horse-7", "verify_connection": false})
@@ -58,13 +58,13 @@ func TestTheStatesOfADirectory(t *testing.T) {
 	for name, tt := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-			m.Ok(logical.UpdateOperation, "directories/d", m.Kinds()[tt.kind])
+			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			m.Ok(logical.UpdateOperation, "directories/d", m.DirectoryKinds()[tt.kind])
 			m.Write(map[string]any{"directory": "d"})
 			verified := m.Read("directories/d")["last_success_time"]
 			tt.arrange(m, m.Sim.Pod())
 			got := m.Read("directories/d")
-			mounttest.Shows(t, name, got, tt.want)
+			mounttest.AssertFields(t, name, got, tt.want)
 			if text := fmt.Sprint(got["message"]); !strings.Contains(text, tt.says) || strings.Contains(text, mounttest.AdminSecret) {
 				t.Errorf("its message is %q, not %q", text, tt.says)
 			}
@@ -74,7 +74,7 @@ func TestTheStatesOfADirectory(t *testing.T) {
 			if _, stated := tt.want["last_success_time"]; !stated && got["last_success_time"] == nil || verified == nil {
 				t.Errorf("it forgot its last success: %v", got)
 			}
-			if state := m.Checks()["state"]; state != "ok" {
+			if state := m.Check()["state"]; state != "ok" {
 				t.Errorf("the integration that it serves is %v", state)
 			}
 			got = m.Read("directories/d")
@@ -97,15 +97,15 @@ func TestTheStatesOfADirectory(t *testing.T) {
 
 func TestADirectorysBudgetIsItsOwn(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/d", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "d"})
 	pod := m.Sim.Pod()
 	mounttest.Must(t, pod.SetPassword(mounttest.AdminUser, "Another-Horse-7"))
 	pod.ResetLogs()
 	for range 10 {
-		m.Checks()
-		m.Later(25 * time.Hour)
+		m.Check()
+		m.SkipTime(25 * time.Hour)
 	}
 	if n := len(pod.Logins(mounttest.AdminUser)); n != 2 {
 		t.Errorf("in ten days of checks the directory's user was refused %d times", n)
@@ -113,7 +113,7 @@ func TestADirectorysBudgetIsItsOwn(t *testing.T) {
 	if n := len(pod.Logins(mounttest.User)); n != 10 {
 		t.Errorf("the integration logged in %d times", n)
 	}
-	mounttest.Shows(t, "after ten days", m.Read("directories/d"), map[string]any{"state": "held"})
+	mounttest.AssertFields(t, "after ten days", m.Read("directories/d"), map[string]any{"state": "held"})
 	m.Ok(logical.PatchOperation, "directories/d", map[string]any{"password": "Another-Horse-7"})
-	mounttest.Shows(t, "with the right password", m.Read("directories/d"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "with the right password", m.Read("directories/d"), map[string]any{"state": "ok"})
 }

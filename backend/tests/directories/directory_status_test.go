@@ -39,7 +39,7 @@ var directoryTruths = map[string]struct {
 		0,
 	},
 	"locked after failed logins, domain": {
-		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.RefusedLogins(mounttest.User, 5) },
+		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.FailLogins(mounttest.User, 5) },
 		map[string]any{"state": "locked", "reason": "account_locked", "attempts_left": 0, "foreign_failed_logins": 5},
 		map[string]any{"locked": true, "lock_reason": "failed_password", "login_attempts": 5},
 		[]string{"after failed logins"},
@@ -157,14 +157,14 @@ var directoryTruths = map[string]struct {
 		0,
 	},
 	"others fail, domain": {
-		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.RefusedLogins(mounttest.User, 3) },
+		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.FailLogins(mounttest.User, 3) },
 		map[string]any{"state": "ok", "severity": "warning", "reason": "foreign_failed_logins", "foreign_failed_logins": 3, "attempts_left": 5},
 		nil,
 		nil,
 		1,
 	},
 	"others fail, one before the lock": {
-		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.RefusedLogins(mounttest.User, 4) },
+		"domain", func(m *mounttest.Mount, _ *oraclesim.Pod) { m.FailLogins(mounttest.User, 4) },
 		map[string]any{"state": "ok", "severity": "warning", "foreign_failed_logins": 4, "attempts_left": 1, "held": true},
 		map[string]any{"login_attempts": 4},
 		[]string{"one more failed login locks the account"},
@@ -185,15 +185,15 @@ func TestStatusFromWhatADirectorySays(t *testing.T) {
 	for name, tt := range directoryTruths {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, tt.directory)
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, tt.directory)
 			if tt.arrange != nil {
 				tt.arrange(m, m.Sim.Pod())
 			}
 			m.Sim.Pod().ResetLogs()
-			status := m.Checks()
-			mounttest.Shows(t, name, status, tt.want)
+			status := m.Check()
+			mounttest.AssertFields(t, name, status, tt.want)
 			view, _ := status["directory_view"].(map[string]any)
-			mounttest.Shows(t, "its view", view, tt.view)
+			mounttest.AssertFields(t, "its view", view, tt.view)
 			for _, part := range tt.says {
 				if text := fmt.Sprint(status["message"]); !strings.Contains(text, part) {
 					t.Errorf("it says %q, without %q", text, part)
@@ -203,12 +203,12 @@ func TestStatusFromWhatADirectorySays(t *testing.T) {
 				t.Errorf("the check cost %d logins, not %d", n, tt.logins)
 			}
 			failed, refused := m.Sim.Pod().FailedInARow(mounttest.User), m.Sim.Pod().Logins(mounttest.User)
-			mounttest.Shows(t, "asked again", m.Checks(), map[string]any{"state": tt.want["state"]})
+			mounttest.AssertFields(t, "asked again", m.Check(), map[string]any{"state": tt.want["state"]})
 			if after := m.Sim.Pod().FailedInARow(mounttest.User); after > failed {
 				t.Errorf("a second check failed another login: %d, then %d (%v)", failed, after, refused)
 			}
 			m.Restart()
-			mounttest.Shows(t, "after a restart", m.Read("status/gl"), map[string]any{"state": tt.want["state"], "rules": status["rules"], "directory_view": m.Read("status/gl")["directory_view"]})
+			mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{"state": tt.want["state"], "rules": status["rules"], "directory_view": m.Read("status/gl")["directory_view"]})
 		})
 	}
 }

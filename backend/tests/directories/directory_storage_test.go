@@ -1,10 +1,8 @@
 package directories_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -12,38 +10,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
-
-// lying is storage whose n-th write or delete fails, or is made and said to have failed.
-type lying struct {
-	logical.Storage
-	mu     sync.Mutex
-	left   int
-	lies   bool
-	broken bool
-}
-
-func (s *lying) change(operation func() error) error {
-	s.mu.Lock()
-	s.left--
-	fails := s.left == 0
-	s.broken = s.broken || fails
-	s.mu.Unlock()
-	if fails && !s.lies {
-		return mounttest.ErrDisk
-	}
-	if err := operation(); err != nil || !fails {
-		return err
-	}
-	return mounttest.ErrLate
-}
-
-func (s *lying) Put(ctx context.Context, entry *logical.StorageEntry) error {
-	return s.change(func() error { return s.Storage.Put(ctx, entry) })
-}
-
-func (s *lying) Delete(ctx context.Context, key string) error {
-	return s.change(func() error { return s.Storage.Delete(ctx, key) })
-}
 
 // What is written while storage fails at its n-th write, which is made or not, changes nothing when it says
 // so, or is there as a whole; and memory shows what storage holds.
@@ -58,7 +24,7 @@ func TestWritesWhoseStorageLies(t *testing.T) {
 		"a directory is created": {
 			func(*mounttest.Mount) {},
 			func(m *mounttest.Mount) (*logical.Response, error) {
-				return m.Do(logical.UpdateOperation, "directories/new", m.Fusion(nil))
+				return m.Do(logical.UpdateOperation, "directories/new", m.FusionFields(nil))
 			},
 			func(m *mounttest.Mount) bool { return strings.Contains(m.Listed("directories/"), "new") },
 		},
@@ -120,26 +86,25 @@ func TestWritesWhoseStorageLies(t *testing.T) {
 			points := 0
 			for n := 1; ; n++ {
 				reached := false
-				for _, lies := range []bool{false, true} {
-					m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
+				for _, applied := range []bool{false, true} {
+					m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 					tt.arrange(m)
-					disk := &lying{Storage: m.Storage, left: n, lies: lies}
-					m.Storage = disk
-					m.Restart()
+					failure := &mounttest.FailNth{N: n, Applied: applied}
+					m.WrapStorage(failure.Hook)
 					m.Ok(logical.ListOperation, "integrations/", nil) // loaded
 					answer, err := tt.what(m)
-					if !disk.broken {
+					if !failure.Reached() {
 						continue
 					}
 					reached = true
 					points++
-					point := fmt.Sprintf("write %d, made %v", n, lies)
+					point := fmt.Sprintf("write %d, made %v", n, applied)
 					refused := err != nil || answer.IsError()
-					m.Agrees(point)
+					m.AssertSameAfterRestart(point)
 					if !refused && !tt.made(m) {
 						t.Errorf("%s: it said that it was done: %v", point, answer)
 					}
-					if refused && !lies && name != "a directory is deleted" && name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.made(m) {
+					if refused && !applied && name != "a directory is deleted" && name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.made(m) {
 						t.Errorf("%s: it said that it failed (%v), and was made", point, err)
 					}
 					for path, secret := range map[string]string{"integrations/gl": mounttest.Password, "directories/domain": mounttest.ClientKey} {
@@ -162,10 +127,9 @@ func TestWritesWhoseStorageLies(t *testing.T) {
 func TestADirectoryDeleteThatFailsCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	for n := 1; n <= 2; n++ {
-		m := mounttest.Watched(t, oraclesim.Switches{}, "")
+		m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 		healthy := m.Storage
-		m.Storage = &mounttest.Failing{Storage: healthy, FailsAt: n}
-		m.Restart()
+		m.WrapStorage((&mounttest.FailNth{N: n}).Hook)
 		m.Refused(500, logical.DeleteOperation, "directories/domain", nil)
 		m.Ok(logical.DeleteOperation, "directories/domain", nil)
 		m.Storage = healthy
@@ -180,19 +144,17 @@ func TestADirectoryDeleteThatFailsCanBeRepeated(t *testing.T) {
 
 func TestADirectoryWhoseHealthCannotBeStored(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	disk := &mounttest.Wavering{Storage: m.Storage}
-	m.Storage = disk
-	m.Restart()
-	disk.Decide(mounttest.Lose("health/"))
-	answer := m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	disk := m.WrapStorage(nil)
+	disk.SetHook(mounttest.FailPuts("health/"))
+	answer := m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 	if text := strings.Join(answer.Warnings, " "); answer.Data["state"] != "unchecked" || !strings.Contains(text, "but not the result of its check") {
 		t.Errorf("it answered %v %q", answer.Data, text)
 	}
 	m.Write(map[string]any{"directory": "d"})
-	mounttest.Shows(t, "its user", m.Checks(), map[string]any{"state": "ok"})
-	m.Agrees("while its health cannot be stored")
-	disk.Decide(nil)
-	m.Checks()
-	mounttest.Shows(t, "stored", m.Read("directories/d"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "its user", m.Check(), map[string]any{"state": "ok"})
+	m.AssertSameAfterRestart("while its health cannot be stored")
+	disk.SetHook(nil)
+	m.Check()
+	mounttest.AssertFields(t, "stored", m.Read("directories/d"), map[string]any{"state": "ok"})
 }

@@ -1,7 +1,6 @@
 package directories_test
 
 import (
-	"context"
 	"fmt"
 	"strings"
 	"testing"
@@ -39,21 +38,21 @@ func TestARefusedPasswordIsKnownAgain(t *testing.T) {
 		"the other's names": func(m *mounttest.Mount) string {
 			fields := m.Fields()
 			delete(fields, "password")
-			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", mounttest.Laid(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
+			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", mounttest.Merge(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
 		},
 		"after a delete": func(m *mounttest.Mount) string {
 			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 		"within the hour": func(m *mounttest.Mount) string {
-			m.Later(59 * time.Minute)
+			m.SkipTime(59 * time.Minute)
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 		},
 	}
 	for name, again := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, "")
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(wrong))
 			text := again(m)
 			if !strings.Contains(text, knownRefused) || strings.Contains(text, "Wrong-Horse-9") {
@@ -77,7 +76,7 @@ func TestAPatchToARefusedPassword(t *testing.T) {
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 		t.Errorf("%d logins were spent", n)
 	}
-	mounttest.Shows(t, "the stored one", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
+	mounttest.AssertFields(t, "the stored one", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
 	// The one that a check found refused is known, too.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
@@ -90,37 +89,37 @@ func TestAPatchToARefusedPassword(t *testing.T) {
 func TestWhenARefusedPasswordMayBeTriedAgain(t *testing.T) {
 	t.Parallel()
 	tests := map[string]func(*mounttest.Mount){
-		"the window is over": func(m *mounttest.Mount) { m.Later(61 * time.Minute) },
+		"the window is over": func(m *mounttest.Mount) { m.SkipTime(61 * time.Minute) },
 		"an accepted login":  func(m *mounttest.Mount) { m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) },
 		"an unlock that the directory shows": func(m *mounttest.Mount) {
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
 			mounttest.Must(m.T, m.Sim.Pod().Lock(mounttest.User))
-			m.Is("locked", map[string]any{"state": "locked"})
+			m.CheckAndAssert("locked", map[string]any{"state": "locked"})
 			mounttest.Must(m.T, m.Sim.Pod().Unlock(mounttest.User))
-			m.Checks()
+			m.Check()
 		},
 	}
 	for name, arrange := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{NoAPILockLag: true}, "")
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true}, "")
 			m.Write()
 			m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 			arrange(m)
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-			mounttest.Shows(t, name, m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
+			mounttest.AssertFields(t, name, m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
 		})
 	}
 }
 
 func TestAWindowLongerThanAnHourIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_window": "3h"})
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-	m.Later(2 * time.Hour)
+	m.SkipTime(2 * time.Hour)
 	if text := m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); !strings.Contains(text, knownRefused) {
 		t.Errorf("after two of three hours it says %q", text)
 	}
@@ -128,7 +127,7 @@ func TestAWindowLongerThanAnHourIsWaitedFor(t *testing.T) {
 
 func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Wrong-Horse-9"})
 	m.Sim.Pod().ResetLogs()
@@ -136,10 +135,10 @@ func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
 	if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, knownRefused) || !strings.Contains(text, "action=release") {
 		t.Errorf("it warns %q", text)
 	}
-	mounttest.Shows(t, "stored", m.Read("creds/gl"), map[string]any{"password": "Wrong-Horse-9", "credential_version": 2})
+	mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": "Wrong-Horse-9", "credential_version": 2})
 	for range 3 {
-		mounttest.Shows(t, "held", m.Checks(), map[string]any{"state": "unchecked", "held": true, "refused_logins": 1})
-		m.Later(10 * time.Minute)
+		mounttest.AssertFields(t, "held", m.Check(), map[string]any{"state": "unchecked", "held": true, "refused_logins": 1})
+		m.SkipTime(10 * time.Minute)
 	}
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 		t.Errorf("%d logins tried it by themselves", n)
@@ -150,7 +149,7 @@ func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, knownRefused) {
 		t.Errorf("another password is told %q", text)
 	}
-	mounttest.Shows(t, "another", m.Checks(), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "another", m.Check(), map[string]any{"state": "ok"})
 }
 
 func TestFingerprintsShowNothing(t *testing.T) {
@@ -160,7 +159,7 @@ func TestFingerprintsShowNothing(t *testing.T) {
 		for _, name := range []string{"API_0", "API_1"} {
 			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"username": name, "password": "Wrong-Horse-9"}))
 		}
-		return m, m.RejectionsOf()
+		return m, m.RejectedFingerprints()
 	}
 	m, first := prints()
 	_, second := prints()
@@ -190,22 +189,11 @@ func TestFingerprintsShowNothing(t *testing.T) {
 	}
 }
 
-// keyless is storage that does not give the key of fingerprints.
-type keyless struct{ logical.Storage }
-
-func (s keyless) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	if key == "fingerprint_key" {
-		return nil, mounttest.ErrDisk
-	}
-	return s.Storage.Get(ctx, key)
-}
-
 func TestWithoutItsKeyNoLoginIsSpent(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	m.Sim.Pod().ResetLogs()
-	m.Storage = keyless{m.Storage}
-	m.Restart()
+	m.WrapStorage(mounttest.On(mounttest.Get, "fingerprint_key", mounttest.Fail))
 	m.Refused(500, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.Refused(500, logical.UpdateOperation, "check/gl", nil)
 	m.Refused(500, logical.PatchOperation, "directories/domain", map[string]any{"client_secret": "Second-Horse-9"})

@@ -19,7 +19,7 @@ const slip = "Rihgt-Horse-9"
 
 // slips are the ways in which people get a wrong password to Oracle.
 var slips = map[string]struct {
-	way   mounttest.Way
+	way   mounttest.RotationMode
 	write func(*mounttest.Mount)
 }{
 	"a patch": {mounttest.ThroughFusion, func(m *mounttest.Mount) {
@@ -31,7 +31,7 @@ var slips = map[string]struct {
 	"one that is adopted": {mounttest.ThroughFusion, func(m *mounttest.Mount) {
 		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": slip})
 	}},
-	"of a user that sets its own": {mounttest.ByItself, func(m *mounttest.Mount) {
+	"of a user that sets its own": {mounttest.SelfManaged, func(m *mounttest.Mount) {
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	}},
 	"of the standby": {mounttest.AsPair, func(m *mounttest.Mount) {
@@ -47,12 +47,12 @@ func TestARefusedWriteDoesNotStopTheStoredPassword(t *testing.T) {
 			m := mounttest.NewRotatingMount(t, tt.way, oraclesim.Switches{})
 			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1d"})
 			tt.write(m)
-			mounttest.Shows(t, "after the slip", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
-			m.Later(25 * time.Hour)
+			mounttest.AssertFields(t, "after the slip", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
+			m.SkipTime(25 * time.Hour)
 			for range 2 { // a check sets Oracle's count back, and makes the rotation due
-				m.Sweeps()
+				m.Sweep()
 			}
-			mounttest.Shows(t, "a day later", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
+			mounttest.AssertFields(t, "a day later", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
 		})
 	}
 }
@@ -64,13 +64,13 @@ func TestTheSecondSlipBringsTheCheckForward(t *testing.T) {
 	m.Write()
 	before := m.Read("status/gl")["next_check_time"]
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "1"})
-	mounttest.Shows(t, "after one", m.Read("status/gl"), map[string]any{"next_check_time": before, "refused_logins": 1})
+	mounttest.AssertFields(t, "after one", m.Read("status/gl"), map[string]any{"next_check_time": before, "refused_logins": 1})
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "2"})
 	if after := m.Read("status/gl")["next_check_time"].(string); after >= before.(string) {
 		t.Errorf("the next check stays at %s", after)
 	}
-	m.Sweeps()
-	mounttest.Shows(t, "after the sweep", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+	m.Sweep()
+	mounttest.AssertFields(t, "after the sweep", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.FailedInARow != 0 {
 		t.Errorf("Oracle still counts %d", state.FailedInARow)
 	}
@@ -84,8 +84,8 @@ func TestASlipThatIsStoredIsNotTried(t *testing.T) {
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": slip, "verify_connection": false})
 	m.Sim.Pod().ResetLogs()
-	mounttest.Shows(t, "stored", m.Checks(), map[string]any{"held": true, "refused_logins": 1})
-	m.Spent(0)
+	mounttest.AssertFields(t, "stored", m.Check(), map[string]any{"held": true, "refused_logins": 1})
+	m.AssertLogins(0)
 }
 
 // Whoever writes wrong passwords, however long: no login leaves that may lock the account.
@@ -98,16 +98,16 @@ func TestNobodyLocksAnAccountInAnyNumberOfWindows(t *testing.T) {
 	var text string
 	for n := range 8 {
 		text = m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": fmt.Sprint(slip, n)})
-		m.Later(50 * time.Minute)
+		m.SkipTime(50 * time.Minute)
 	}
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locked || state.FailedInARow > 4 {
 		t.Fatalf("in Oracle it is %+v", state)
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": nil})
 	status := m.Read("status/gl")
-	mounttest.Shows(t, "it is said", status, map[string]any{"state": "ok", "severity": "warning", "reason": "logins_held", "held": true})
+	mounttest.AssertFields(t, "it is said", status, map[string]any{"state": "ok", "severity": "warning", "reason": "logins_held", "held": true})
 	listed := m.Ok(logical.ListOperation, "status/", nil).Data["key_info"].(map[string]any)["gl"].(map[string]any)
-	mounttest.Shows(t, "in the list, too", listed, map[string]any{"severity": "warning", "reason": "logins_held", "held": true})
+	mounttest.AssertFields(t, "in the list, too", listed, map[string]any{"severity": "warning", "reason": "logins_held", "held": true})
 	for _, said := range []string{text, status["message"].(string)} {
 		if !strings.Contains(said, "count_reset=true") {
 			t.Errorf("no way out in %q", said)
@@ -115,9 +115,9 @@ func TestNobodyLocksAnAccountInAnyNumberOfWindows(t *testing.T) {
 	}
 	// The way that is named.
 	m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
-	m.Request("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", mounttest.User, mounttest.Password, "")
+	m.PodRequest("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", mounttest.User, mounttest.Password, "")
 	answer := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
-	mounttest.Shows(t, "released", answer.Data, map[string]any{"state": "ok", "severity": "ok", "held": false, "refused_logins": 0})
+	mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "severity": "ok", "held": false, "refused_logins": 0})
 }
 
 // That the count is 0 again may be said as often as one likes: it buys no more logins than a window.
@@ -129,19 +129,19 @@ func TestSayingThatTheCountIsResetBuysNoLogins(t *testing.T) {
 	m.Sim.Pod().ResetLogs()
 	for range 5 {
 		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
-		m.Checks()
+		m.Check()
 	}
-	m.Spent(2)
+	m.AssertLogins(2)
 }
 
 // A person's rotation of a user that sets its own password begins with a login, which sets Oracle's count back.
 func TestASlipDoesNotStopAPersonsRotation(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.ByItself, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/idm", m.Fusion(nil))
+	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
 	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": slip})
-	mounttest.Shows(t, "the integration's", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
+	mounttest.AssertFields(t, "the integration's", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
 	if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
 		t.Errorf("the directory's own is not rotated: %v", rotated["message"])
 	}

@@ -15,8 +15,8 @@ func TestReleaseOfOneAccountHasResult(t *testing.T) {
 	for _, side := range []string{"current", "standby"} {
 		release := map[string]any{"action": "release", "account": side}
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{}))
-		mounttest.Shows(t, side, m.Ok(logical.UpdateOperation, "reconcile/gl", release).Data, map[string]any{"no_result": nil})
+		mounttest.AssertFields(t, side, m.Ok(logical.UpdateOperation, "reconcile/gl", release).Data, map[string]any{"no_result": nil})
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{Firewall: oraclesim.FirewallText}))
-		mounttest.Shows(t, side+", blocked", m.Ok(logical.UpdateOperation, "reconcile/gl", release).Data, map[string]any{"no_result": true})
+		mounttest.AssertFields(t, side+", blocked", m.Ok(logical.UpdateOperation, "reconcile/gl", release).Data, map[string]any{"no_result": true})
 	}
 }

@@ -23,10 +23,10 @@ func TestAnotherUserIsNotWrittenOverByChance(t *testing.T) {
 	}{
 		"another user":                     {logical.UpdateOperation, another, true},
 		"another user, by a patch":         {logical.PatchOperation, map[string]any{"username": second, "password": mounttest.Password}, true},
-		"another user, unverified":         {logical.UpdateOperation, mounttest.Laid(map[string]any{"verify_connection": false}, another), true},
-		"another user, not confirmed":      {logical.UpdateOperation, mounttest.Laid(map[string]any{"replace_user": false}, another), true},
-		"another user, by its version":     {logical.UpdateOperation, mounttest.Laid(map[string]any{"cas": 1}, another), false},
-		"another user, confirmed":          {logical.UpdateOperation, mounttest.Laid(map[string]any{"replace_user": true}, another), false},
+		"another user, unverified":         {logical.UpdateOperation, mounttest.Merge(map[string]any{"verify_connection": false}, another), true},
+		"another user, not confirmed":      {logical.UpdateOperation, mounttest.Merge(map[string]any{"replace_user": false}, another), true},
+		"another user, by its version":     {logical.UpdateOperation, mounttest.Merge(map[string]any{"cas": 1}, another), false},
+		"another user, confirmed":          {logical.UpdateOperation, mounttest.Merge(map[string]any{"replace_user": true}, another), false},
 		"the same user, all fields again":  {logical.UpdateOperation, nil, false},
 		"the same user in another case":    {logical.UpdateOperation, map[string]any{"username": strings.ToLower(mounttest.User)}, false},
 		"the same user, only some of them": {logical.PatchOperation, map[string]any{"username": mounttest.User, "timeout": 9}, false},
@@ -55,12 +55,12 @@ func TestAnotherUserIsNotWrittenOverByChance(t *testing.T) {
 // The same of a standby and of a directory, whose passwords only the engine may know.
 func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for _, name := range []string{"API_B", "API_C"} {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 	}
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "ADMIN_2", Password: mounttest.AdminSecret, IdentityAdmin: true}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Write(map[string]any{"directory": "fusion", "standby_username": "API_B", "standby_password": mounttest.Password})
 	m.Sim.Pod().ResetLogs()
 	for path, step := range map[string]struct {
@@ -68,14 +68,14 @@ func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 		says string
 	}{
 		"integrations/gl":    {map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password}, "API_B"},
-		"directories/fusion": {m.Fusion(map[string]any{"username": "ADMIN_2"}), mounttest.AdminUser},
+		"directories/fusion": {m.FusionFields(map[string]any{"username": "ADMIN_2"}), mounttest.AdminUser},
 	} {
 		m.RefusedAs(usererror.ReplacesUser, logical.UpdateOperation, path, step.sent, step.says, "replace_user=true")
 	}
 	if n := len(m.Sim.Pod().Requests()); n != 0 {
 		t.Errorf("%d requests were made", n)
 	}
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(map[string]any{"username": "ADMIN_2", "replace_user": true}))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(map[string]any{"username": "ADMIN_2", "replace_user": true}))
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": "API_C", "standby_password": mounttest.Password, "replace_user": true})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
 }
@@ -83,9 +83,9 @@ func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 // After a rotation of a pair, the first write's fields name its standby: whoever sends them again is told why.
 func TestAPairThatChangedPlacesIsNotWrittenBack(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_B", Password: mounttest.Password}))
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	pair := map[string]any{"directory": "fusion", "standby_username": "API_B", "standby_password": mounttest.Password}
 	m.Write(pair)
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)

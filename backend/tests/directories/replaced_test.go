@@ -14,7 +14,7 @@ import (
 // A playbook writes the integration again and again with the password with which it was made.
 func TestAReplacedPasswordIsKnownForGood(t *testing.T) {
 	t.Parallel()
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
@@ -29,16 +29,16 @@ func TestAReplacedPasswordIsKnownForGood(t *testing.T) {
 				rotates() // both accounts have another one
 			}
 			for run := range 6 {
-				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.FirstOf("gl")}, "password", "action=adopt", "cas=")
-				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.FirstOf("gl"), "verify_connection": false}, "password")
-				m.Later(26 * time.Hour)
-				m.Checks()
+				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl")}, "password", "action=adopt", "cas=")
+				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl"), "verify_connection": false}, "password")
+				m.SkipTime(26 * time.Hour)
+				m.Check()
 				if run == 2 {
 					rotates()
 					rotates()
 				}
 			}
-			mounttest.Shows(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+			mounttest.AssertFields(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 		})
 	}
 }
@@ -61,7 +61,7 @@ func TestAReplacedPasswordAfterDeleteAndCreate(t *testing.T) {
 	m.RefusedAsReplaced("integrations/other", m.Fields(map[string]any{"verify_connection": false}), "cas=0")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // by hand, the old one again
 	m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"cas": 0}))
-	mounttest.Shows(t, "created", m.Read("status/gl"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "created", m.Read("status/gl"), map[string]any{"state": "ok"})
 }
 
 // A person who really has set the old password again in Oracle gets it stored, by each way that is named.
@@ -76,7 +76,7 @@ func TestAnOldPasswordThatIsRightAgain(t *testing.T) {
 		},
 		"cas, without a login": func(m *mounttest.Mount) {
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": mounttest.Password, "cas": 2, "verify_connection": false})
-			m.Checks()
+			m.Check()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -86,8 +86,8 @@ func TestAnOldPasswordThatIsRightAgain(t *testing.T) {
 			rotated := m.Read("creds/gl")["password"].(string)
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password))
 			write(m)
-			mounttest.Shows(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
-			mounttest.Shows(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+			mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
+			mounttest.AssertFields(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}) // it is no old one any more
 			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 			m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password})
@@ -105,7 +105,7 @@ func TestPasswordsThatPeopleChangeAreNotBarred(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, next))
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": next})
 	}
-	mounttest.Shows(t, "at the end", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 4})
+	mounttest.AssertFields(t, "at the end", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 4})
 }
 
 // An earlier version of the engine rotated, and kept no list.

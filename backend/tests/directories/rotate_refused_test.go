@@ -16,7 +16,7 @@ import (
 func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 	t.Parallel()
 	for what, story := range map[string]struct {
-		way     mounttest.Way
+		way     mounttest.RotationMode
 		arrange func(*mounttest.Mount) error
 		stored  string // last_rotation_error begins so
 		role    string // the Oracle role that the error must name, if any
@@ -39,7 +39,7 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 			"policy_refused", "",
 		},
 		"the user's own password is dead": {
-			mounttest.ByItself, func(m *mounttest.Mount) error { return m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-2") },
+			mounttest.SelfManaged, func(m *mounttest.Mount) error { return m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-2") },
 			"current_refused", "",
 		},
 		"the standby's rules refuse it": {

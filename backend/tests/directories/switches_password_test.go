@@ -13,13 +13,13 @@ import (
 // unchanged is a rule for new passwords: checking asks for none, and sets none.
 func unchanged(on oraclesim.Switches) switched {
 	return switched{on: on, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		m.Is("checked", map[string]any{"state": "ok", "reason": "logged_in"})
+		m.CheckAndAssert("checked", map[string]any{"state": "ok", "reason": "logged_in"})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
-		m.Is("checked by the other", map[string]any{"state": "ok"})
+		m.CheckAndAssert("checked by the other", map[string]any{"state": "ok"})
 		if changes := p.PasswordChanges(mounttest.User); len(changes) != 0 {
 			m.T.Errorf("a check changed the password: %v", changes)
 		}
-		m.Spent(2)
+		m.AssertLogins(2)
 	}}
 }
 
@@ -28,7 +28,7 @@ func ruled(on oraclesim.Switches, rules oraclesim.DomainRules) switched {
 	return switched{on: on, directory: "domain", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		p.Domain.SetDomainRules(rules)
 		for range 5 {
-			m.Rotates()
+			m.Rotate()
 		}
 	}}
 }
@@ -46,56 +46,56 @@ var passwordSwitches = map[string]switched{
 	"UniqueIsDifferent":   ruled(oraclesim.Switches{UniqueIsDifferent: true}, oraclesim.DomainRules{MinUniqueChars: 18}),
 	"ScimRefusalText":     unchanged(oraclesim.Switches{ScimRefusalText: mounttest.Canary}),
 	"PasswordMaxAge": {on: oraclesim.Switches{PasswordMaxAge: 30 * 24 * time.Hour}, directory: "domain", story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		status := m.Is("a month", map[string]any{"state": "ok", "days_until_expiry": 29, "password_set_source": "directory"})
-		mounttest.Shows(m.T, "its rules", status["rules"].(map[string]any), map[string]any{"password_max_age": 30 * 86400, "source": "directory"})
+		status := m.CheckAndAssert("a month", map[string]any{"state": "ok", "days_until_expiry": 29, "password_set_source": "directory"})
+		mounttest.AssertFields(m.T, "its rules", status["rules"].(map[string]any), map[string]any{"password_max_age": 30 * 86400, "source": "directory"})
 	}},
 	"PasswordExpireWarning": {on: oraclesim.Switches{PasswordExpireWarning: 89 * 24 * time.Hour}, directory: "domain", story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		m.Later(25 * time.Hour)
-		status := m.Is("a warning of 89 days", map[string]any{"state": "ok"})
-		mounttest.Shows(m.T, "its rules", status["rules"].(map[string]any), map[string]any{"expiry_warning": 89 * 86400, "source": "directory"})
+		m.SkipTime(25 * time.Hour)
+		status := m.CheckAndAssert("a warning of 89 days", map[string]any{"state": "ok"})
+		mounttest.AssertFields(m.T, "its rules", status["rules"].(map[string]any), map[string]any{"expiry_warning": 89 * 86400, "source": "directory"})
 	}},
 	"ExpiredAcceptedUntilReport": {on: oraclesim.Switches{ExpiredAcceptedUntilReport: true}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.Expire(mounttest.User))
-		m.Aged(91)
-		m.Is("past its age", map[string]any{"state": "expiring", "severity": "critical", "reason": "password_past_expiry"})
+		m.SetPasswordAge(91)
+		m.CheckAndAssert("past its age", map[string]any{"state": "expiring", "severity": "critical", "reason": "password_past_expiry"})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
-		m.Is("the domain knows", map[string]any{"state": "expired", "confidence": "confirmed", "refused_logins": 0})
+		m.CheckAndAssert("the domain knows", map[string]any{"state": "expired", "confidence": "confirmed", "refused_logins": 0})
 		p.RunExpiryReport()
-		m.Is("the report replaced it", map[string]any{"state": "rejected", "refused_logins": 1})
+		m.CheckAndAssert("the report replaced it", map[string]any{"state": "rejected", "refused_logins": 1})
 	}},
 	"ExpiryReportOff": {on: oraclesim.Switches{ExpiryReportOff: true, DailyExpiryReport: true, ExpiredAcceptedUntilReport: true}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.Expire(mounttest.User))
-		m.Aged(91)
-		m.Later(49 * time.Hour)
-		m.Is("nobody replaced it", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
+		m.SetPasswordAge(91)
+		m.SkipTime(49 * time.Hour)
+		m.CheckAndAssert("nobody replaced it", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
 	}},
 	"DailyExpiryReport": {on: oraclesim.Switches{DailyExpiryReport: true, ExpiredAcceptedUntilReport: true}, directory: "", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.Expire(mounttest.User))
-		m.Aged(91)
-		m.Is("before midnight", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
-		m.Later(25 * time.Hour)
-		m.Is("after midnight", map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"})
+		m.SetPasswordAge(91)
+		m.CheckAndAssert("before midnight", map[string]any{"state": "expiring", "reason": "password_past_expiry"})
+		m.SkipTime(25 * time.Hour)
+		m.CheckAndAssert("after midnight", map[string]any{"state": "expired", "reason": "login_refused_past_age", "confidence": "inferred"})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "domain"})
-		m.Is("the domain knows who", map[string]any{"state": "rejected", "reason": "password_set_elsewhere"})
-		mounttest.Shows(m.T, "ten days later", m.Tries(10), map[string]any{"state": "rejected"})
-		m.Spent(3)
+		m.CheckAndAssert("the domain knows who", map[string]any{"state": "rejected", "reason": "password_set_elsewhere"})
+		mounttest.AssertFields(m.T, "ten days later", m.CheckDaily(10), map[string]any{"state": "rejected"})
+		m.AssertLogins(3)
 	}},
 	"ResetForcesChange": {on: oraclesim.Switches{ResetForcesChange: true}, directory: "domain", story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		m.SetsPassword(mounttest.User, "Second-Horse-9")
-		m.Is("somebody else set it", map[string]any{"state": "must_change", "confidence": "confirmed"})
-		m.Spent(1)
+		m.SetPasswordAsAdmin(mounttest.User, "Second-Horse-9")
+		m.CheckAndAssert("somebody else set it", map[string]any{"state": "must_change", "confidence": "confirmed"})
+		m.AssertLogins(1)
 	}},
 	"ScimPasswordIgnored": {on: oraclesim.Switches{ScimPasswordIgnored: true}, directory: "domain", story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		before := m.Is("before", map[string]any{"state": "ok"})
-		m.SetsPassword(mounttest.User, "Second-Horse-9")
-		m.Is("it was not set", map[string]any{"state": "ok", "password_set_time": before["password_set_time"]})
+		before := m.CheckAndAssert("before", map[string]any{"state": "ok"})
+		m.SetPasswordAsAdmin(mounttest.User, "Second-Horse-9")
+		m.CheckAndAssert("it was not set", map[string]any{"state": "ok", "password_set_time": before["password_set_time"]})
 		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	}},
 	"ScimWithoutPrivilege401": {on: oraclesim.Switches{ScimWithoutPrivilege401: true}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))
-		m.Is("its user is well", map[string]any{"state": "ok"})
-		mounttest.Shows(m.T, "the directory", m.Read("directories/fusion"), map[string]any{"state": "held"})
-		m.Tries(10)
+		m.CheckAndAssert("its user is well", map[string]any{"state": "ok"})
+		mounttest.AssertFields(m.T, "the directory", m.Read("directories/fusion"), map[string]any{"state": "held"})
+		m.CheckDaily(10)
 		if n := len(p.Logins(mounttest.AdminUser)); n != 2 {
 			m.T.Errorf("the directory's user logged in %d times", n)
 		}
@@ -103,11 +103,11 @@ var passwordSwitches = map[string]switched{
 	"SelfChangeWithoutPrivilege": {on: oraclesim.Switches{SelfChangeWithoutPrivilege: true}, directory: "fusion", story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		mounttest.Must(m.T, p.SetIdentityAdmin(mounttest.AdminUser, false))
 		// It is shown nobody but itself: the login decides, and a refused one is not explained by what it does not see.
-		m.Is("its user is well", map[string]any{"state": "ok", "reason": "logged_in", "severity": "ok"})
+		m.CheckAndAssert("its user is well", map[string]any{"state": "ok", "reason": "logged_in", "severity": "ok"})
 		mounttest.Must(m.T, p.Disable(mounttest.User))
-		m.Is("its user is not", map[string]any{"state": "rejected"})
+		m.CheckAndAssert("its user is not", map[string]any{"state": "rejected"})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
-		m.Is("no self-service", map[string]any{"state": "rejected"})
-		mounttest.Shows(m.T, "the directory", m.Read("directories/fusion"), map[string]any{"state": "forbidden"})
+		m.CheckAndAssert("no self-service", map[string]any{"state": "rejected"})
+		mounttest.AssertFields(m.T, "the directory", m.Read("directories/fusion"), map[string]any{"state": "forbidden"})
 	}},
 }

@@ -36,7 +36,7 @@ func TestEverySwitchOfThePod(t *testing.T) {
 			if s.late {
 				early = oraclesim.Switches{}
 			}
-			m := mounttest.Watched(t, early, "")
+			m := mounttest.NewDirectoryMount(t, early, "")
 			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"failure_threshold": 1})
 			if s.directory == "" {
 				m.Write()

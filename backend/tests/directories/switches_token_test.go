@@ -13,7 +13,7 @@ import (
 // signed gives gl the signer fin beside its password.
 func signed(m *mounttest.Mount, more map[string]any) {
 	m.T.Helper()
-	m.Signs(more)
+	m.AddSigner(more)
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	m.Sim.Pod().ResetLogs()
 }
@@ -43,37 +43,37 @@ func refusedSigner(m *mounttest.Mount, places ...string) {
 var tokenSwitches = map[string]switched{
 	"PasswordLoginsEnded": {on: oraclesim.Switches{PasswordLoginsEnded: true}, late: true, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
 		signed(m, nil)
-		m.Is("the password is refused", map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
-		m.Spent(1)
+		m.CheckAndAssert("the password is refused", map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
+		m.AssertLogins(1)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-		m.Is("without it", map[string]any{"state": "ok", "access": "token"})
+		m.CheckAndAssert("without it", map[string]any{"state": "ok", "access": "token"})
 	}},
 	"BearerRefusalsCount": {on: oraclesim.Switches{BearerRefusalsCount: true, DomainNotLoginStore: true}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		mounttest.Must(m.T, p.Disable(mounttest.User)) // in Fusion alone: the domain goes on giving tokens
 		for range 10 {
-			m.Is("refused tokens", map[string]any{"state": "rejected", "reason": "token_refused"})
+			m.CheckAndAssert("refused tokens", map[string]any{"state": "rejected", "reason": "token_refused"})
 		}
 		if state, err := p.State(mounttest.User); err != nil || state.Locks != 0 {
 			m.T.Errorf("refused tokens locked the user %d times (%v)", state.Locks, err)
 		}
 		mounttest.Must(m.T, p.Enable(mounttest.User))
 		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
-		m.Is("enabled", map[string]any{"state": "ok"})
+		m.CheckAndAssert("enabled", map[string]any{"state": "ok"})
 	}},
 	"LockedUserTokenRefused": {on: oraclesim.Switches{LockedUserTokenRefused: true, NoAPILockLag: true}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		m.Read("token/gl")
 		mounttest.Must(m.T, p.Lock(mounttest.User))
 		// The pod refuses the token in hand, and the domain gives no other one.
-		m.Is("locked", map[string]any{"state": "rejected", "reason": "token_denied"})
+		m.CheckAndAssert("locked", map[string]any{"state": "rejected", "reason": "token_denied"})
 		mounttest.Must(m.T, p.Unlock(mounttest.User))
 		m.Restart() // or the domain is not asked again at once
-		m.Is("the lock has ended", map[string]any{"state": "ok"})
+		m.CheckAndAssert("the lock has ended", map[string]any{"state": "ok"})
 	}},
 	"ClientCredentialsForFusion": {on: oraclesim.Switches{ClientCredentialsForFusion: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
-		m.Is("by the user's own token", map[string]any{"state": "ok"})
+		m.CheckAndAssert("by the user's own token", map[string]any{"state": "ok"})
 		for _, token := range p.Domain.UserTokens() {
 			if token.User != mounttest.User {
 				m.T.Errorf("a token acts as %s", token.User)
@@ -85,14 +85,14 @@ var tokenSwitches = map[string]switched{
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"audience": nil})
 		refusedSigner(m, "audience")
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{DomainAudience: oraclesim.AudienceGeneric}))
-		mounttest.Shows(m.T, "the usual one", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(m.T, "the usual one", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 	}},
 	"DomainLockedUserGetsToken": {on: oraclesim.Switches{DomainLockedUserGetsToken: true}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		mounttest.Must(m.T, p.Lock(mounttest.User))
-		m.Is("a lock is one of passwords", map[string]any{"state": "ok", "reason": "logged_in"})
+		m.CheckAndAssert("a lock is one of passwords", map[string]any{"state": "ok", "reason": "logged_in"})
 		m.Restart()
-		m.Is("by a fresh token, too", map[string]any{"state": "ok", "reason": "logged_in"})
+		m.CheckAndAssert("by a fresh token, too", map[string]any{"state": "ok", "reason": "logged_in"})
 	}},
 	"DomainTokenLife": {on: oraclesim.Switches{DomainTokenLife: 2 * time.Hour}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		signed(m, nil)
@@ -106,7 +106,7 @@ var tokenSwitches = map[string]switched{
 		for range 5 { // none lives as long as a reader asks for
 			m.Read("token/gl")
 		}
-		if n := m.Requests(func(r oraclesim.Request) bool { return r.Domain }); n != 1 {
+		if n := m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }); n != 1 {
 			m.T.Errorf("five readers of short tokens made %d requests", n)
 		}
 	}},
@@ -138,16 +138,16 @@ var tokenSwitches = map[string]switched{
 		signed(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
-		m.Trusts("fin")
+		m.TrustSigner("fin")
 		m.Restart()
 		m.Read("token/gl")
-		mounttest.Shows(m.T, "after one read", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+		mounttest.AssertFields(m.T, "after one read", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	}},
 	"PartnerCertificateEnough": {on: oraclesim.Switches{PartnerCertificateEnough: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		signed(m, nil)
 		alias := m.Read("signers/fin/certificate")["alias"].(string)
 		mounttest.Must(m.T, p.Domain.UnassignCertificate(mounttest.Application, alias))
-		mounttest.Shows(m.T, "at one place", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+		mounttest.AssertFields(m.T, "at one place", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
 		refusedSigner(m, "the application", "both in the application")
 	}},

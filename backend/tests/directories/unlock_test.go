@@ -25,25 +25,25 @@ func TestAnUnlockIsNoticedAndWaitedFor(t *testing.T) {
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, story.directory)
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, story.directory)
 			mounttest.Must(t, story.do(m.Sim.Pod()))
-			m.Checks()
+			m.Check()
 			mounttest.Must(t, story.undo(m.Sim.Pod()))
-			status := m.Checks()
-			mounttest.Shows(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
+			status := m.Check()
+			mounttest.AssertFields(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
 			if text := status["message"].(string); !strings.Contains(text, "action=release") {
 				t.Errorf("it says %q", text)
 			}
 			if status["held_until"] != status["next_check_time"] && status["held_until"] == nil {
 				t.Errorf("the next check is at %v, the hold ends at %v", status["next_check_time"], status["held_until"])
 			}
-			m.Later(50 * time.Minute)
-			mounttest.Shows(t, "soon after", m.Checks(), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
+			m.SkipTime(50 * time.Minute)
+			mounttest.AssertFields(t, "soon after", m.Check(), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 			if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 				t.Errorf("%d logins before unlock_delay was over", n)
 			}
-			m.Later(11 * time.Minute)
-			mounttest.Shows(t, "after unlock_delay", m.Checks(), map[string]any{"state": "ok", "held": false, "reason": "logged_in"})
+			m.SkipTime(11 * time.Minute)
+			mounttest.AssertFields(t, "after unlock_delay", m.Check(), map[string]any{"state": "ok", "held": false, "reason": "logged_in"})
 			if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 				t.Errorf("the recovery cost %d logins", n)
 			}
@@ -53,7 +53,7 @@ func TestAnUnlockIsNoticedAndWaitedFor(t *testing.T) {
 
 func TestTheDelayIsThePolicys(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{NoAPILockLag: true}, "domain")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true}, "domain")
 	if got := m.Read("policies/default")["unlock_delay"]; got != int64(3600) {
 		t.Errorf("by default it is %v", got)
 	}
@@ -61,13 +61,13 @@ func TestTheDelayIsThePolicys(t *testing.T) {
 	m.Ok(logical.UpdateOperation, "policies/later", map[string]any{"unlock_delay": "2h"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": "later"})
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-	m.Checks()
+	m.Check()
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
-	m.Checks()
-	m.Later(time.Hour + time.Minute)
-	mounttest.Shows(t, "with two hours", m.Checks(), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
+	m.Check()
+	m.SkipTime(time.Hour + time.Minute)
+	mounttest.AssertFields(t, "with two hours", m.Check(), map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"policy": "now"})
-	mounttest.Shows(t, "with none", m.Checks(), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "with none", m.Check(), map[string]any{"state": "ok"})
 	m.Ok(logical.PatchOperation, "policies/later", map[string]any{"unlock_delay": nil})
 	if got := m.Read("policies/later")["unlock_delay"]; got != int64(3600) {
 		t.Errorf("null gave %v", got)
@@ -80,43 +80,43 @@ func TestTheDelayIsThePolicys(t *testing.T) {
 // A release asks at once, and a refusal while the API lags is no reason for another login.
 func TestAReleaseWithinTheLag(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-	m.Checks()
+	m.Check()
 	mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
-	m.Checks()
+	m.Check()
 	status := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data
-	mounttest.Shows(t, "released too early", status, map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
+	mounttest.AssertFields(t, "released too early", status, map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
 	for range 3 {
-		m.Checks()
+		m.Check()
 	}
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 1 {
 		t.Errorf("%d logins", n)
 	}
-	m.Later(2 * time.Hour)
-	mounttest.Shows(t, "released again", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok", "refused_logins": 0})
+	m.SkipTime(2 * time.Hour)
+	mounttest.AssertFields(t, "released again", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok", "refused_logins": 0})
 }
 
 func TestAReactivatedAccountGetsItsSecondTryOnly(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "fusion")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	pod := m.Sim.Pod()
 	mounttest.Must(t, pod.SetPassword(mounttest.User, "Second-Horse-9"))
-	m.Checks()
+	m.Check()
 	mounttest.Must(t, pod.Disable(mounttest.User))
-	m.Checks()
+	m.Check()
 	mounttest.Must(t, pod.Enable(mounttest.User))
-	m.Checks()
-	m.Later(61 * time.Minute)
+	m.Check()
+	m.SkipTime(61 * time.Minute)
 	for range 4 {
-		m.Checks()
+		m.Check()
 		mounttest.Must(t, pod.Disable(mounttest.User))
-		m.Checks()
+		m.Check()
 		mounttest.Must(t, pod.Enable(mounttest.User))
-		m.Later(26 * time.Hour)
+		m.SkipTime(26 * time.Hour)
 	}
 	if n := len(pod.Logins(mounttest.User)); n != 2 {
 		t.Errorf("by itself the engine caused %d failed logins", n)
 	}
-	mounttest.Shows(t, "its budget spent", m.Checks(), map[string]any{"state": "rejected", "held": true, "held_until": nil})
+	mounttest.AssertFields(t, "its budget spent", m.Check(), map[string]any{"state": "rejected", "held": true, "held_until": nil})
 }

@@ -24,9 +24,9 @@ type fields = map[string]any
 // withDirectory gives the integration gl a directory of the given type, and checks it.
 func withDirectory(m *mounttest.Mount, kind string) {
 	m.T.Helper()
-	m.Ok(write, "directories/idm", m.Kinds()[kind])
+	m.Ok(write, "directories/idm", m.DirectoryKinds()[kind])
 	m.Ok(logical.PatchOperation, "integrations/gl", fields{"directory": "idm"})
-	m.Checks()
+	m.Check()
 }
 
 func setSwitches(m *mounttest.Mount, s oraclesim.Switches) {
@@ -37,7 +37,7 @@ func setSwitches(m *mounttest.Mount, s oraclesim.Switches) {
 func wantStatus(m *mounttest.Mount, when string, want fields) fields {
 	m.T.Helper()
 	status := m.Read("status/gl")
-	mounttest.Shows(m.T, when, status, want)
+	mounttest.AssertFields(m.T, when, status, want)
 	return status
 }
 

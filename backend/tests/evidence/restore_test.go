@@ -15,10 +15,10 @@ import (
 // restoreAfter stops the engine, lets somebody else replace the user's password, and starts the engine again after the delay.
 func restoreAfter(m *mounttest.Mount, user string, delay time.Duration) {
 	m.T.Helper()
-	m.End()
-	m.Passes(time.Minute)
+	m.Stop()
+	m.Advance(time.Minute)
 	mounttest.Must(m.T, m.Sim.Pod().SetPassword(user, otherPassword))
-	m.Passes(delay)
+	m.Advance(delay)
 	m.Restart()
 }
 
@@ -38,7 +38,7 @@ func TestCopyDoesNotRotateNewerPassword(t *testing.T) {
 						// Without a retry after the hold, a login remains for the rotation of an expired password.
 						m.Ok(write, "policies/default", fields{"rotation_period": "30d", "check_period": "6d", "hold_period": 0})
 						restoreAfter(m, user, age)
-						m.Passes(120*day - age)
+						m.Advance(120*day - age)
 						if state, _ := m.Sim.Pod().State(user); !m.Sim.Pod().HasPassword(user, otherPassword) || state.Locks > 0 {
 							t.Fatalf("the copy replaced the password or locked the account (%d locks)", state.Locks)
 						}
@@ -58,7 +58,7 @@ func TestStartFindsReplacedPassword(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
 		restoreAfter(m, mounttest.User, time.Minute)
-		m.Passes(5 * time.Second)
+		m.Advance(5 * time.Second)
 		wantStatus(m, "after the start", fields{"severity": "critical", "reason": "password_set_elsewhere"})
 	})
 }
@@ -69,9 +69,9 @@ func TestStartRepeatsLookupAfterOutage(t *testing.T) {
 		withDirectory(m, "identity_domain")
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Domain: true}))
 		restoreAfter(m, mounttest.User, time.Minute)
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		m.Sim.Pod().ClearFaults()
-		m.Passes(2 * time.Minute)
+		m.Advance(2 * time.Minute)
 		wantStatus(m, "after the outage", fields{"severity": "critical"})
 	})
 }
@@ -82,7 +82,7 @@ func TestChangedDateIsNotOKWhilePodIsDown(t *testing.T) {
 		withDirectory(m, "identity_domain")
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, Path: "/fscmRestApi"}))
 		restoreAfter(m, mounttest.User, time.Minute)
-		m.Passes(30 * time.Second)
+		m.Advance(30 * time.Second)
 		wantStatus(m, "after the start", fields{"state": "unchecked"})
 	})
 }
@@ -98,19 +98,19 @@ func TestStartIsPacedAndChangesNothing(t *testing.T) {
 			m.Ok(write, "integrations/"+user, m.Fields(fields{"username": user, "directory": "idm"}))
 		}
 		lookups := func() int {
-			return m.Requests(func(r oraclesim.Request) bool { return strings.HasPrefix(r.Path, "/admin/") })
+			return m.CountRequests(func(r oraclesim.Request) bool { return strings.HasPrefix(r.Path, "/admin/") })
 		}
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		seq := m.Read("status/gl")["event_seq"]
 		m.Sim.Pod().ResetLogs()
 		m.Restart()
-		if m.Passes(time.Second - time.Millisecond); lookups() != 10 {
+		if m.Advance(time.Second - time.Millisecond); lookups() != 10 {
 			t.Errorf("%d requests in the first second, want 10", lookups())
 		}
-		if m.Passes(time.Hour); lookups() != more+1 {
+		if m.Advance(time.Hour); lookups() != more+1 {
 			t.Errorf("%d requests, want one for each of %d accounts", lookups(), more+1)
 		}
-		m.Spent(0)
+		m.AssertLogins(0)
 		wantStatus(m, "after the start", fields{"state": "ok", "event_seq": seq})
 	})
 }

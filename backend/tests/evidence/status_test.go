@@ -20,7 +20,7 @@ func TestFirewallDoesNotClearFailedLogins(t *testing.T) {
 			for _, s := range []oraclesim.Switches{{}, {Firewall: oraclesim.FirewallText}} {
 				setSwitches(m, s)
 				m.Ok(write, "check/gl", fields{"force": true})
-				m.Passes(2 * time.Hour)
+				m.Advance(2 * time.Hour)
 			}
 		}
 		if state, _ := m.Sim.Pod().State(mounttest.User); state.Locks > 0 {
@@ -33,10 +33,10 @@ func TestFailedCheckHasNoResult(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable}))
-		m.Is("during an outage", fields{"state": "ok", "no_result": true})
+		m.CheckAndAssert("during an outage", fields{"state": "ok", "no_result": true})
 		wantText(t, m.Read("status/gl"), "message", "had no result")
 		m.Sim.Pod().ClearFaults()
-		m.Is("after the outage", fields{"state": "ok", "no_result": nil})
+		m.CheckAndAssert("after the outage", fields{"state": "ok", "no_result": nil})
 	})
 }
 
@@ -44,12 +44,12 @@ func TestExpiryStaysAnnouncedWhileDomainIsDown(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "policies/default", fields{"expiry_warning": "21d", "check_period": "30d"})
-		m.Passes(76 * day)
-		m.Aged(0)
+		m.Advance(76 * day)
+		m.SetPasswordAge(0)
 		withDirectory(m, "identity_domain")
 		wantStatus(m, "with the domain", fields{"state": "expiring"})
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable, Domain: true}))
-		m.Is("without an answer of the domain", fields{"state": "expiring"})
+		m.CheckAndAssert("without an answer of the domain", fields{"state": "expiring"})
 	})
 }
 
@@ -58,10 +58,10 @@ func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{PolicyWithoutExpiry: true}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
 		m.Ok(write, "policies/default", fields{"check_period": "30d"})
-		m.Passes(200 * day)
+		m.Advance(200 * day)
 		wantStatus(m, "after 200 days", fields{"severity": "warning", "reason": "password_past_max_age"})
 		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		wantStatus(m, "with a schedule", fields{"state": "ok", "credential_version": 2})
 	})
 }
@@ -71,45 +71,45 @@ func TestPolicyThatBecomesUnreadableIsReported(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
 		setSwitches(m, oraclesim.Switches{DomainPolicyUnreadable: true})
-		wantText(t, m.Is("unreadable", fields{"severity": "ok"}), "warnings", "password policy")
+		wantText(t, m.CheckAndAssert("unreadable", fields{"severity": "ok"}), "warnings", "password policy")
 		setSwitches(m, oraclesim.Switches{})
-		m.Is("readable", fields{"warnings": nil})
+		m.CheckAndAssert("readable", fields{"warnings": nil})
 	})
 }
 
 func TestResetIsNotTakenForEndOfPasswords(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Signs(nil)
+		m.AddSigner(nil)
 		m.Ok(logical.PatchOperation, "integrations/gl", fields{"signer": "fin"})
 		withDirectory(m, "identity_domain")
-		m.Passes(time.Second)
+		m.Advance(time.Second)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, otherPassword))
-		m.Is("after a reset", fields{"severity": "critical", "reason": "password_set_elsewhere"})
+		m.CheckAndAssert("after a reset", fields{"severity": "critical", "reason": "password_set_elsewhere"})
 	})
 }
 
 func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Signs(nil)
+		m.AddSigner(nil)
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_OTHER", Password: mounttest.Password}))
 		m.Ok(write, "integrations/other", m.Fields(fields{"username": "API_OTHER", "signer": "fin"}))
 		m.Ok(logical.PatchOperation, "integrations/gl", fields{"signer": "fin"})
 		m.Ok(logical.PatchOperation, "integrations/gl", fields{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
-		m.Passes(20 * time.Minute)
+		m.Advance(20 * time.Minute)
 		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
-		m.Passes(time.Second)
+		m.Advance(time.Second)
 		checked := wantStatus(m, "after the refusal", fields{"severity": "critical", "reason": "token_denied"})["last_check_time"]
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		m.Refused(http.StatusBadGateway, logical.ReadOperation, "token/gl", nil)
-		m.Passes(time.Second)
+		m.Advance(time.Second)
 		wantStatus(m, "after another refusal", fields{"last_check_time": checked})
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		m.Read("token/gl")
-		m.Passes(time.Second)
+		m.Advance(time.Second)
 		wantStatus(m, "after a new token", fields{"state": "ok"})
 	})
 }
@@ -117,17 +117,15 @@ func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
 func TestUnwritableStorageIsAWarning(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		storage := &mounttest.Wavering{Storage: m.Storage}
-		m.Storage = storage
-		m.Restart()
+		storage := m.WrapStorage(nil)
 		revision := m.Read("report")["revision"]
-		storage.Decide(mounttest.Lose(""))
+		storage.SetHook(mounttest.FailPuts(""))
 		m.Refused(http.StatusInternalServerError, write, "check/gl", nil)
-		m.Passes(time.Hour)
+		m.Advance(time.Hour)
 		wantStatus(m, "while writes fail", fields{"severity": "warning", "reason": "storage_failing"})
 		wantText(t, m.ReadSince(revision), "integrations", "storage_failing")
-		storage.Decide(nil)
-		m.Passes(2 * time.Minute)
+		storage.SetHook(nil)
+		m.Advance(2 * time.Minute)
 		wantStatus(m, "when writes work again", fields{"state": "ok"})
 	})
 }
@@ -136,19 +134,19 @@ func TestUnknownOutcomeOfRotationIsAWarning(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		revision := m.Read("report")["revision"]
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Domain: true, Method: http.MethodPut}))
-		m.Wire.Asked(func(call mounttest.Call) {
+		m.Spy.BeforeCall(func(call mounttest.Call) {
 			if call == mounttest.CallLogin {
 				time.Sleep(10 * time.Second)
 			}
 		})
-		mounttest.Shows(t, "the answer", m.Ok(write, "rotate/gl", nil).Data, fields{"severity": "warning"})
-		m.Passes(9 * time.Second)
+		mounttest.AssertFields(t, "the answer", m.Ok(write, "rotate/gl", nil).Data, fields{"severity": "warning"})
+		m.Advance(9 * time.Second)
 		wantStatus(m, "after a lost answer", fields{"severity": "warning", "reason": "rotation_unconfirmed"})
 		wantText(t, m.ReadSince(revision), "integrations", "rotation_unconfirmed")
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		wantStatus(m, "after the login", fields{"state": "ok", "credential_version": 2})
 	})
 }
@@ -175,10 +173,10 @@ func TestScheduleDoesNotSwapToStandbyWithoutPrivilege(t *testing.T) {
 		m.Ok(logical.PatchOperation, "integrations/gl", fields{"standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
 		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessDenied))
-		m.Passes(4 * day)
+		m.Advance(4 * day)
 		wantStatus(m, "without the privilege", fields{"reason": "standby_trouble", "credential_version": 1})
 		mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.StandbyUser, oraclesim.GeneralLedger, oraclesim.AccessGranted))
-		m.Passes(day)
+		m.Advance(day)
 		wantStatus(m, "with the privilege", fields{"reason": "logged_in", "credential_version": 2})
 	})
 }
@@ -189,11 +187,11 @@ func TestFirstScheduledRotationWaitsForFirewall(t *testing.T) {
 		withDirectory(m, "identity_domain")
 		m.Ok(write, "policies/default", fields{"rotation_period": "3d"})
 		setSwitches(m, oraclesim.Switches{Firewall: oraclesim.FirewallText})
-		if m.Passes(4 * day); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
+		if m.Advance(4 * day); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
 			t.Error("the served password was replaced by one that no login could verify")
 		}
 		setSwitches(m, oraclesim.Switches{})
-		m.Passes(day)
+		m.Advance(day)
 		wantStatus(m, "without the firewall", fields{"state": "ok", "credential_version": 2})
 	})
 }

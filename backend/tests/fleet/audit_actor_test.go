@@ -25,7 +25,7 @@ func lastEvent(m *mounttest.Mount) fields {
 func TestEventsHaveTheCallersEntity(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Signs(nil)
+	m.AddSigner(nil)
 	m.Config.System.(*logical.StaticSystemView).EntityVal = &logical.Entity{Name: "carl"}
 	for i, step := range []struct {
 		operation logical.Operation
@@ -43,10 +43,10 @@ func TestEventsHaveTheCallersEntity(t *testing.T) {
 		id := fmt.Sprint("entity-", i)
 		m.As(childToken(id), step.operation, step.path, step.fields)
 		want := fields{"actor": "token", "entity_id": id, "entity_name": "carl"}
-		mounttest.Shows(t, step.path, lastEvent(m), want)
+		mounttest.AssertFields(t, step.path, lastEvent(m), want)
 		if step.inHistory {
 			history := m.Events()
-			mounttest.Shows(t, "history after "+step.path, history[len(history)-1], want)
+			mounttest.AssertFields(t, "history after "+step.path, history[len(history)-1], want)
 		}
 	}
 }
@@ -56,18 +56,17 @@ func TestResumedRotationKeepsItsEntity(t *testing.T) {
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
 	resumed := 0
 	for n, reached := 1, true; reached; n++ {
-		failing := &mounttest.Failing{Storage: m.Storage, FailsAt: n, Stays: true}
-		m.Storage = failing
-		m.Restart()
+		crash := &mounttest.FailNth{N: n, Forever: true}
+		failing := m.WrapStorage(crash.Hook)
 		first := childToken("carl")
 		first.Operation, first.Path, first.Storage = write, "rotate/gl", failing
 		_, _ = m.Backend.HandleRequest(t.Context(), &first)
-		m.Storage, reached = failing.Storage, failing.Reached()
-		m.Later(10 * time.Minute)
+		m.Storage, reached = failing.Inner, crash.Reached()
+		m.SkipTime(10 * time.Minute)
 		if m.Read("status/gl")["rotation_phase"] == "sent" {
 			resumed++
 			m.As(childToken("cora"), write, "check/gl", nil)
-			mounttest.Shows(t, fmt.Sprint("crash at write ", n), lastEvent(m), fields{"kind": "rotation", "entity_id": "carl"})
+			mounttest.AssertFields(t, fmt.Sprint("crash at write ", n), lastEvent(m), fields{"kind": "rotation", "entity_id": "carl"})
 		}
 	}
 	if resumed == 0 {
@@ -96,6 +95,6 @@ func TestEventsHaveValuesOfSwitchesButNoText(t *testing.T) {
 			operation = write
 		}
 		m.Ok(operation, step.path, step.fields)
-		mounttest.Shows(t, fmt.Sprint(step.path, step.fields), lastEvent(m), fields{"values": step.want})
+		mounttest.AssertFields(t, fmt.Sprint(step.path, step.fields), lastEvent(m), fields{"values": step.want})
 	}
 }

@@ -28,7 +28,7 @@ const (
 func auditEvents(m *mounttest.Mount, query fields) (events []fields) {
 	m.T.Helper()
 	for after := any(""); after != nil; {
-		page := m.Ok(read, "audit", mounttest.Laid(fields{"limit": 3, "after": after}, query)).Data
+		page := m.Ok(read, "audit", mounttest.Merge(fields{"limit": 3, "after": after}, query)).Data
 		for _, event := range page["events"].([]any) {
 			events = append(events, event.(fields))
 		}
@@ -58,8 +58,8 @@ func audited(m *mounttest.Mount, do func()) string {
 func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(write, "directories/d", m.Domain(nil))
-	m.Ok(write, "directories/f", m.Fusion(nil))
+	m.Ok(write, "directories/d", m.DomainFields(nil))
+	m.Ok(write, "directories/f", m.FusionFields(nil))
 	for _, step := range []struct {
 		operation logical.Operation
 		path      string
@@ -69,7 +69,7 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 		{write, "integrations/gl", m.Fields(), ""},
 		{write, "integrations/gl", mounttest.AsJSON(t, m.Read("integrations/gl")), ""},
 		{write, "signers/fin", mounttest.AsJSON(t, m.Read("signers/fin")), ""},
-		{write, "directories/f", m.Fusion(nil), ""},
+		{write, "directories/f", m.FusionFields(nil), ""},
 		{write, "config", mounttest.AsJSON(t, m.Read("config")), ""},
 		{write, "check/gl", nil, ""},
 		{patch, "integrations/gl", fields{"owner": "Ledger", "auto_rotate": false, "disabled": true}, "change integration [auto_rotate disabled owner]"},
@@ -91,8 +91,8 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 		}
 	}
 	events := auditEvents(m, nil)
-	mounttest.Shows(t, "the deleted policy", events[len(events)-1]["before"].(fields), fields{"rotation_period": 30 * 86400})
-	m.Trusts("fin")
+	mounttest.AssertFields(t, "the deleted policy", events[len(events)-1]["before"].(fields), fields{"rotation_period": 30 * 86400})
+	m.TrustSigner("fin")
 	if got := audited(m, func() { m.Ok(write, "signers/fin/check", nil) }); got != "key_renewal signer activated" {
 		t.Errorf("events of the renewal: %q", got)
 	}
@@ -113,8 +113,8 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	m.Ok(remove, "integrations/gl", nil)
 	audit := auditEvents(m, nil)
 	for source, events := range map[string][]fields{"history": history[len(history)-2:], "audit": audit[len(audit)-3:]} {
-		mounttest.Shows(t, source, events[0], fields{"result": "rotated", "account": mounttest.StandbyUser, "actor": "oidc-operator", "credential_version": 2})
-		mounttest.Shows(t, source, events[1], fields{"result": "failed", "account": mounttest.User})
+		mounttest.AssertFields(t, source, events[0], fields{"result": "rotated", "account": mounttest.StandbyUser, "actor": "oidc-operator", "credential_version": 2})
+		mounttest.AssertFields(t, source, events[1], fields{"result": "failed", "account": mounttest.User})
 	}
 }
 
@@ -128,12 +128,11 @@ func TestCrashLosesNoRotation(t *testing.T) {
 			var before, after fields
 			events := audited(m, func() {
 				before = m.Read("creds/gl")
-				failing := &mounttest.Failing{Storage: m.Storage, FailsAt: n, Stays: true}
-				m.Storage = failing
-				m.Restart()
+				crash := &mounttest.FailNth{N: n, Forever: true}
+				failing := m.WrapStorage(crash.Hook)
 				_, _ = m.Do(write, "rotate/gl", nil)
-				m.Storage, reached = failing.Storage, failing.Reached()
-				m.Later(10 * time.Minute)
+				m.Storage, reached = failing.Inner, crash.Reached()
+				m.SkipTime(10 * time.Minute)
 				if m.Read("status/gl")["rotation_phase"] != "idle" {
 					m.Ok(write, "rotate/gl", nil)
 				}
@@ -154,24 +153,24 @@ func TestAuditIsKeptByAge(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		start := time.Now()
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		m.Restart()
-		m.Passes(300 * account.Day)
-		m.Happens(150)
+		m.Advance(300 * account.Day)
+		m.AddEvents(150)
 		m.Restart()
-		mounttest.Shows(t, "after a restart", m.Read("audit"), fields{"complete_since": mounttest.Stamped(start)})
+		mounttest.AssertFields(t, "after a restart", m.Read("audit"), fields{"complete_since": mounttest.FormatTime(start)})
 		old := len(auditEvents(m, fields{"to": time.Now().Format(time.DateOnly)}))
 		if recent := auditEvents(m, fields{"from": time.Now().Format(time.DateOnly)}); old == 0 || len(recent) != 150 {
 			t.Errorf("%d old and %d recent events", old, len(recent))
 		}
-		m.Passes(103 * account.Day)
+		m.Advance(103 * account.Day)
 		for key := range m.Stored() {
 			if strings.HasPrefix(key, "audit/"+start.UTC().Format(time.DateOnly)) {
 				t.Errorf("%s was not deleted", key)
 			}
 		}
 		m.Ok(write, "config", fields{"audit_retention": "800d"})
-		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.Stamped(start) {
+		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.FormatTime(start) {
 			t.Errorf("the record claims to be complete since %s", since)
 		}
 	})
@@ -179,31 +178,31 @@ func TestAuditIsKeptByAge(t *testing.T) {
 
 func TestChangedRolesAreReportedOnce(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "fusion")
-	checks := func() { m.Checks(); m.Restart(); m.Checks() }
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
+	checks := func() { m.Check(); m.Restart(); m.Check() }
 	mounttest.Must(t, m.Sim.Pod().AddRole(mounttest.User, oraclesim.Role{Code: "SEC", Name: "IT Security Manager"}))
 	if got := audited(m, checks); got != "roles integration [IT Security Manager]" {
 		t.Errorf("events: %q", got)
 	}
-	history := m.Told("a new role")
-	mounttest.Shows(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
-	m.Signs(nil)
+	history := m.ConsistentEvents("a new role")
+	mounttest.AssertFields(t, "history", history[len(history)-1], fields{"kind": "roles", "roles_added": "[IT Security Manager]"})
+	m.AddSigner(nil)
 	m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
 	mounttest.Must(t, m.Sim.Pod().RemoveRole(mounttest.User, "SEC"))
 	checks()
-	mounttest.Shows(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})
+	mounttest.AssertFields(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})
 }
 
 func TestClockJumpDoesNotEraseTheRecord(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
-		m.Passes(30 * account.Day)
-		m.Happens(2) // the entry itself holds only the last event
-		m.End()
+		m.Advance(30 * account.Day)
+		m.AddEvents(2) // the entry itself holds only the last event
+		m.Stop()
 		time.Sleep(1000 * account.Day)
 		m.Restart()
-		m.Passes(2 * time.Hour)
+		m.Advance(2 * time.Hour)
 		m.Read("audit")
 		m.Ok(write, "config", fields{"audit_retention": "3650d"})
 		if events := fmt.Sprint(auditEvents(m, nil)); strings.Count(events, "[description]") != 2 {
@@ -216,19 +215,19 @@ func TestEventHasTheAgeOfTheReplacedPassword(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
-		m.Ok(write, "directories/d", m.Domain(nil))
+		m.Ok(write, "directories/d", m.DomainFields(nil))
 		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
 		adopt := func() {
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "By-Hand-1234"))
 			m.Ok(write, "reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
 		}
-		for i, replace := range []func(){m.Rotates, m.Rotates, adopt} {
-			m.Passes(80 * account.Day)
-			m.Checks()
+		for i, replace := range []func(){m.Rotate, m.Rotate, adopt} {
+			m.Advance(80 * account.Day)
+			m.Check()
 			replace()
 			events := auditEvents(m, nil)
 			before := events[len(events)-1]["before"].(fields)
-			if before["password_set_time"].(string) > mounttest.Stamped(time.Now().Add(-79*account.Day)) || before["password_set_source"] == "assumed" {
+			if before["password_set_time"].(string) > mounttest.FormatTime(time.Now().Add(-79*account.Day)) || before["password_set_source"] == "assumed" {
 				t.Errorf("replacement %d, on %s: %v", i, time.Now(), before)
 			}
 		}

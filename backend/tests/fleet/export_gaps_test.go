@@ -1,7 +1,6 @@
 package fleet_test
 
 import (
-	"strings"
 	"testing"
 	"time"
 
@@ -15,7 +14,7 @@ import (
 // restore starts the engine on a copy of earlier storage.
 func restore(m *mounttest.Mount, snapshot map[string]string) {
 	m.T.Helper()
-	m.End()
+	m.Stop()
 	m.Storage = &logical.InmemStorage{}
 	for key, text := range snapshot {
 		mounttest.Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(text)}))
@@ -27,7 +26,7 @@ func useDirectory(m *mounttest.Mount, directory fields) {
 	m.T.Helper()
 	m.Ok(write, "directories/d", directory)
 	m.Ok(patch, "integrations/gl", fields{"directory": "d"})
-	m.Checks()
+	m.Check()
 }
 
 // wantGap checks the summary and the verdicts of a period. An empty reason means that the record must be complete.
@@ -49,9 +48,9 @@ func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
 	rotate := func(path string) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) { _, _ = m.Do(write, path, nil) } // a rotation may fail after the restore
 	}
-	check := func(m *mounttest.Mount) { m.Checks() }
-	domain := func(m *mounttest.Mount) { useDirectory(m, m.Domain(nil)) }
-	fusion := func(m *mounttest.Mount) { useDirectory(m, m.Fusion(nil)) }
+	check := func(m *mounttest.Mount) { m.Check() }
+	domain := func(m *mounttest.Mount) { useDirectory(m, m.DomainFields(nil)) }
+	fusion := func(m *mounttest.Mount) { useDirectory(m, m.FusionFields(nil)) }
 	for name, c := range map[string]struct {
 		setUp, lost, first func(m *mounttest.Mount)
 		want               account.GapReason
@@ -59,27 +58,27 @@ func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
 		"lookup after the start": {domain, rotate("rotate/gl"), func(m *mounttest.Mount) {
 			m.Ok(write, "config", fields{"disable_automated_sweep": false})
 			m.Restart()
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 		}, account.GapPasswordChanged},
 		"rotation without a check": {domain, rotate("rotate/gl"), rotate("rotate/gl"), account.GapPasswordChanged},
 		"fusion directory":         {fusion, rotate("rotate/gl"), check, account.GapPasswordRefused},
 		"standby": {func(m *mounttest.Mount) {
 			addStandby(m)
-			m.Rotates()
+			m.Rotate()
 		}, rotate("rotate/gl"), check, account.GapPasswordRefused},
 		"directory's own password": {fusion, rotate("directories/d/rotate"), check, account.GapPasswordRefused},
 		"no directory": {check, func(m *mounttest.Mount) {
 			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 		}, check, account.GapPasswordRefused},
 		"signer": {func(m *mounttest.Mount) {
-			m.Signs(nil)
-			m.Ok(write, "directories/d", m.Domain(nil))
+			m.AddSigner(nil)
+			m.Ok(write, "directories/d", m.DomainFields(nil))
 			m.Ok(patch, "signers/fin", fields{"directory": "d"})
 			m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
 		}, func(m *mounttest.Mount) {
 			m.Ok(write, "signers/fin/rotate", nil)
 			m.Ok(write, "config", fields{"disable_automated_sweep": false}) // the engine removes the old certificate by itself
-			m.Passes(day)
+			m.Advance(day)
 			m.Ok(write, "config", fields{"disable_automated_sweep": true})
 		}, check, account.GapKeyRefused},
 	} {
@@ -87,19 +86,19 @@ func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				inAuditedTime(t, func(m *mounttest.Mount) {
 					c.setUp(m)
-					m.Passes(2 * day)
-					m.Checks()
+					m.Advance(2 * day)
+					m.Check()
 					taken, snapshot, want := time.Now(), m.Stored(), c.want
-					m.Passes(day)
+					m.Advance(day)
 					c.lost(m)
-					m.Passes(day)
+					m.Advance(day)
 					if !restored {
 						snapshot, want = m.Stored(), ""
 					}
 					restore(m, snapshot)
-					m.Passes(time.Minute)
+					m.Advance(time.Minute)
 					c.first(m)
-					m.Passes(2 * day)
+					m.Advance(2 * day)
 					wantGap(m, open, open, want)
 					wantGap(m, taken.Add(time.Hour), taken.Add(2*time.Hour), want)
 					wantGap(m, open, taken.Add(-day), "")
@@ -114,16 +113,16 @@ func TestChangeInOracleWhileRunningIsNoGap(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"fusion", "identity_domain"} {
 		inAuditedTime(t, func(m *mounttest.Mount) {
-			useDirectory(m, m.Kinds()[kind])
-			m.Passes(day)
+			useDirectory(m, m.DirectoryKinds()[kind])
+			m.Advance(day)
 			m.Restart()
-			m.Checks()
-			m.Passes(day)
+			m.Check()
+			m.Advance(day)
 			stored := setByHand(m, mounttest.User, "By-Hand-1234")
-			m.Checks()
-			m.Passes(2 * time.Hour)
+			m.Check()
+			m.Advance(2 * time.Hour)
 			m.Restart()
-			m.Checks()
+			m.Check()
 			m.Ok(patch, "integrations/gl", stored)
 			wantGap(m, open, open, "")
 		})
@@ -133,21 +132,14 @@ func TestChangeInOracleWhileRunningIsNoGap(t *testing.T) {
 func TestGapIsStoredWhenStorageRecovers(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
-		m.Passes(day)
+		m.Advance(day)
 		setByHand(m, mounttest.User, "By-Hand-1234")
-		storage := &mounttest.Wavering{Storage: m.Storage}
-		m.Storage = storage
-		m.Restart()
-		storage.Decide(func(key string, write func() error) error {
-			if strings.HasPrefix(key, "audit/") {
-				return logical.ErrReadOnly
-			}
-			return write()
-		})
-		m.Checks()
-		m.Passes(5 * time.Minute)
-		storage.Decide(nil)
-		m.Passes(5 * time.Minute)
+		storage := m.WrapStorage(nil)
+		storage.SetHook(mounttest.On(mounttest.Put, "audit/", func(*mounttest.Op) error { return logical.ErrReadOnly }))
+		m.Check()
+		m.Advance(5 * time.Minute)
+		storage.SetHook(nil)
+		m.Advance(5 * time.Minute)
 		m.Restart()
 		wantGap(m, open, open, account.GapPasswordRefused)
 	})

@@ -83,7 +83,7 @@ func wantVerdicts(m *mounttest.Mount, from, to time.Time, want ...string) {
 
 var open time.Time
 
-func ago(d time.Duration) string { return mounttest.Stamped(time.Now().Add(-d)) }
+func ago(d time.Duration) string { return mounttest.FormatTime(time.Now().Add(-d)) }
 
 // inAuditedTime runs a story in fake time. The password of gl is new, may be 90 days old, and does not expire at the pod.
 func inAuditedTime(t *testing.T, story func(m *mounttest.Mount)) {
@@ -104,7 +104,7 @@ func setByHand(m *mounttest.Mount, user, password string) fields {
 
 func addStandby(m *mounttest.Mount) {
 	m.T.Helper()
-	m.Ok(write, "directories/f", m.Fusion(nil))
+	m.Ok(write, "directories/f", m.FusionFields(nil))
 	m.Ok(patch, "integrations/gl", fields{
 		"directory": "f", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 	})
@@ -127,13 +127,13 @@ func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
 			m.Write(dated())
 		},
 		"retired and stored again": func(m *mounttest.Mount) {
-			m.Signs(nil)
+			m.AddSigner(nil)
 			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "password": nil})
 			m.Write(dated())
 		},
 		"created again": func(m *mounttest.Mount) {
 			m.Ok(remove, "integrations/gl", nil)
-			m.Passes(time.Second)
+			m.Advance(time.Second)
 			m.Restart()
 			m.Write(dated())
 		},
@@ -146,7 +146,7 @@ func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
 			m.Ok(remove, "integrations/gl", nil)
 		},
 		"written with another address": func(m *mounttest.Mount) {
-			m.Ok(write, "integrations/gl", mounttest.Laid(otherAddress(m), fields{"replace_user": true}))
+			m.Ok(write, "integrations/gl", mounttest.Merge(otherAddress(m), fields{"replace_user": true}))
 		},
 		"made the standby and back": func(m *mounttest.Mount) {
 			addStandby(m)
@@ -160,15 +160,15 @@ func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
 			entry := m.Entry("integration/gl")
 			delete(entry, "age")
 			entry["password_set_time"] = ago(0)
-			m.Puts("integration/gl", entry)
+			m.PutEntry("integration/gl", entry)
 			m.Restart()
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inAuditedTime(t, func(m *mounttest.Mount) {
-				m.Passes(60 * day)
+				m.Advance(60 * day)
 				renew(m)
-				m.Passes(40 * day)
+				m.Advance(40 * day)
 				users := exportOf(m, time.Now().Add(-day), open).Inventory
 				if len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].OldestDays != 100 {
 					t.Errorf("got %+v", users)
@@ -181,9 +181,9 @@ func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
 func TestNewPasswordIsNew(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
-		m.Passes(60 * day)
+		m.Advance(60 * day)
 		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
-		m.Passes(40 * day)
+		m.Advance(40 * day)
 		wantVerdicts(m, open, open, mounttest.User+" within_policy 60")
 	})
 }
@@ -204,12 +204,12 @@ func TestCorrectedDate(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inAuditedTime(t, func(m *mounttest.Mount) {
 				stored, right := setByHand(m, mounttest.User, "By-Hand-1234"), time.Now()
-				stored["password_set_time"] = mounttest.Stamped(right.AddDate(-c.years, 0, -c.days))
+				stored["password_set_time"] = mounttest.FormatTime(right.AddDate(-c.years, 0, -c.days))
 				m.Ok(patch, "integrations/gl", stored)
-				m.Passes(c.after)
+				m.Advance(c.after)
 				m.Ok(patch, "integrations/gl", fields{"owner": "Ledger"})
-				m.Ok(patch, "integrations/gl", fields{"password_set_time": mounttest.Stamped(right)})
-				m.Passes(10 * day)
+				m.Ok(patch, "integrations/gl", fields{"password_set_time": mounttest.FormatTime(right)})
+				m.Advance(10 * day)
 				got := exportOf(m, open, open).Inventory[0]
 				if want := strings.Fields(c.want); string(got.Reason) != want[0] || fmt.Sprint(got.OldestDays) != want[1] {
 					t.Errorf("got %s after %d days, want%s", got.Reason, got.OldestDays, c.want)
@@ -224,13 +224,13 @@ func TestDomainsDateOutlivesThePassword(t *testing.T) {
 	inAuditedTime(t, func(m *mounttest.Mount) {
 		m.Ok(remove, "integrations/gl", nil)
 		stored := setByHand(m, mounttest.User, "By-Hand-1234")
-		m.Passes(50 * day)
+		m.Advance(50 * day)
 		from := time.Now()
 		m.Write(stored, fields{"password_set_time": ago(0)})
-		m.Ok(write, "directories/d", m.Domain(nil))
+		m.Ok(write, "directories/d", m.DomainFields(nil))
 		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
-		m.Checks()
-		m.Passes(10 * day)
+		m.Check()
+		m.Advance(10 * day)
 		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-5678"))
 		wantVerdicts(m, from, open, mounttest.User+" within_policy 60")
 	})
@@ -241,7 +241,7 @@ func TestPasswordThatNeverLoggedInProvesNothing(t *testing.T) {
 	for stays, want := range map[time.Duration]string{time.Minute: " within_policy 0", 5 * day: " password_unverified 5"} {
 		inAuditedTime(t, func(m *mounttest.Mount) {
 			m.Ok(patch, "integrations/gl", fields{"password": "Wrong-1234", "password_set_time": ago(0), "verify_connection": false})
-			m.Passes(stays)
+			m.Advance(stays)
 			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 			wantVerdicts(m, open, open, mounttest.User+want)
 		})
@@ -251,10 +251,10 @@ func TestPasswordThatNeverLoggedInProvesNothing(t *testing.T) {
 func TestWrongPasswordsDoNotHideAnOldOne(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
-		m.Passes(90*day - time.Hour)
+		m.Advance(90*day - time.Hour)
 		for i := range 4 {
 			m.Ok(patch, "integrations/gl", fields{"password": fmt.Sprint("Wrong-", i), "password_set_time": ago(0), "verify_connection": false})
-			m.Passes(50 * time.Minute)
+			m.Advance(50 * time.Minute)
 		}
 		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 		wantVerdicts(m, open, open, mounttest.User+" password_unverified 89")
@@ -264,16 +264,16 @@ func TestWrongPasswordsDoNotHideAnOldOne(t *testing.T) {
 func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
-		m.Signs(nil)
-		m.Ok(write, "directories/d", m.Domain(nil))
+		m.AddSigner(nil)
+		m.Ok(write, "directories/d", m.DomainFields(nil))
 		m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "d"})
 		m.Ok(write, "retire/gl", fields{"force": true})
-		m.Passes(10 * day)
+		m.Advance(10 * day)
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
-		m.Passes(100 * day)
-		m.Checks()
+		m.Advance(100 * day)
+		m.Check()
 		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true})
-		m.Passes(10 * day)
+		m.Advance(10 * day)
 		m.Ok(write, "retire/gl", fields{"force": true, "invalidate": true}) // a second reset does not bring the old password back
 		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
@@ -283,12 +283,12 @@ func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
 	t.Parallel()
 	inAuditedTime(t, func(m *mounttest.Mount) {
-		m.Signs(nil)
+		m.AddSigner(nil)
 		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
 		m.Ok(write, "retire/gl", fields{"force": true})
-		m.Passes(110 * day)
+		m.Advance(110 * day)
 		m.Ok(patch, "integrations/gl", fields{"forget_former_users": mounttest.User})
-		m.Passes(10 * day)
+		m.Advance(10 * day)
 		wantVerdicts(m, time.Now().Add(-20*day), open, mounttest.User+" not_invalidated 0")
 		wantVerdicts(m, time.Now().Add(-day), open, mounttest.User+" no_password 0")
 	})
@@ -310,9 +310,9 @@ func TestFormerPasswordsEndWithTheRetention(t *testing.T) {
 		if text := fmt.Sprint(auditEvents(m, nil)); strings.Contains(text, "fingerprint") {
 			t.Errorf("the record shows a fingerprint: %s", text)
 		}
-		m.Passes(399 * day)
+		m.Advance(399 * day)
 		before := remembered()
-		m.Passes(4 * day)
+		m.Advance(4 * day)
 		if after := remembered(); before != 1 || after != 0 {
 			t.Errorf("%d passwords were remembered within the retention, and %d after it", before, after)
 		}
@@ -352,7 +352,7 @@ func TestInventoryHasARowForEachUser(t *testing.T) {
 		"pair rotated and ended": {
 			setUp: addStandby,
 			change: func(m *mounttest.Mount) {
-				m.Rotates()
+				m.Rotate()
 				m.Ok(patch, "integrations/gl", fields{"standby_username": nil})
 			},
 			before: []string{first + " within_policy 59", second + " age_assumed 59"}, after: []string{second + " within_policy 40"},
@@ -364,10 +364,10 @@ func TestInventoryHasARowForEachUser(t *testing.T) {
 				if c.setUp != nil {
 					c.setUp(m)
 				}
-				m.Passes(60 * day)
+				m.Advance(60 * day)
 				changed := time.Now()
 				c.change(m)
-				m.Passes(40 * day)
+				m.Advance(40 * day)
 				wantVerdicts(m, open, changed.Add(-day), c.before...)
 				wantVerdicts(m, changed.Add(day), open, c.after...)
 				wantVerdicts(m, open, open, c.whole...)
@@ -382,11 +382,11 @@ func TestInventoryHasARowForEachUser(t *testing.T) {
 func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Later(60 * day)
+	m.SkipTime(60 * day)
 	to := permitMove(m)
 	wantMove(m, nil, "moved")
 	m.Ok(patch, "integrations/gl", fields{"password_set_time": ago(0)})
-	m.Later(40 * day)
+	m.SkipTime(40 * day)
 	from := time.Now().Add(-99 * day)
 	whole := exportOf(m, from, open)
 	if users := whole.Inventory; len(users) != 1 || users[0].Reason != export.PasswordTooOld || users[0].ServerURL != to {
@@ -406,7 +406,7 @@ func TestRowOfAPairCountsTheRotationsOfBothUsers(t *testing.T) {
 		addStandby(m)
 		for range 3 {
 			m.Ok(write, "rotate/gl", nil)
-			m.Passes(day)
+			m.Advance(day)
 		}
 		rotations := map[string]int{}
 		for _, u := range exportOf(m, open, open).Inventory {

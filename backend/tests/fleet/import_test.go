@@ -16,23 +16,23 @@ import (
 func TestImportedPasswordWaitsForTheOperator(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "directories/d", m.Fusion(nil))
+		m.Ok(write, "directories/d", m.FusionFields(nil))
 		m.Ok(write, "policies/p", fields{"rotate_before_expiry": "21d"})
 		m.Write(fields{"directory": "d", "policy": "p", "auto_rotate": false, "password_set_time": time.Now().Add(-72 * account.Day).Format(time.DateOnly)})
-		m.Passes(3 * time.Hour)
-		mounttest.Shows(t, "imported", m.Read("status/gl"), fields{"credential_version": 1, "auto_rotate": false, "next_rotation_time": nil})
+		m.Advance(3 * time.Hour)
+		mounttest.AssertFields(t, "imported", m.Read("status/gl"), fields{"credential_version": 1, "auto_rotate": false, "next_rotation_time": nil})
 		if answer := m.Ok(patch, "integrations/gl", fields{"auto_rotate": true}); answer.Data["next_rotation_time"] == nil || len(answer.Warnings) != 1 {
 			t.Errorf("the rotation is not announced: %v", answer)
 		}
-		m.Passes(time.Minute)
-		mounttest.Shows(t, "allowed", m.Read("status/gl"), fields{"credential_version": 2, "auto_rotate": nil})
+		m.Advance(time.Minute)
+		mounttest.AssertFields(t, "allowed", m.Read("status/gl"), fields{"credential_version": 2, "auto_rotate": nil})
 	})
 }
 
 func TestPolicyWriteAnnouncesRotations(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
-	m.Aged(72)
+	m.SetPasswordAge(72)
 	if answer := m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"}); answer == nil || !strings.Contains(fmt.Sprint(answer.Warnings), " gl ") {
 		t.Errorf("the rotation is not announced: %v", answer)
 	}
@@ -43,7 +43,7 @@ func TestImportNeverRepeatsARefusedPassword(t *testing.T) {
 	m := mounttest.NewMount(t)
 	row := fields{"cas": 0, "auto_rotate": false}
 	m.RefusedAs(usererror.LoginRefused, write, "integrations/gl", m.Fields(row, fields{"password": "Wrong-1234"}))
-	m.Later(30 * account.Day)
+	m.SkipTime(30 * account.Day)
 	m.RefusedAs(usererror.LoginHeld, write, "integrations/gl", m.Fields(row, fields{"password": "Wrong-1234"}))
 	m.Write(row)
 }
@@ -55,7 +55,7 @@ func TestValuesAsSpreadsheetsHaveThem(t *testing.T) {
 		"2026-11-03": "00:00", "2026-11-03 14:00": "14:00", "2026-11-03T14:00:00+0100": "13:00", "2026-11-03 14:00:00 -05:00": "19:00",
 	} {
 		m.Write(fields{"password_set_time": text, "modules": "GL; AP", "description": " Month-end\r\nclose "})
-		mounttest.Shows(t, text, m.Read("integrations/gl"), fields{"password_set_time": "2026-11-03T" + want + ":00Z", "modules": "[GL AP]", "description": "Month-end close"})
+		mounttest.AssertFields(t, text, m.Read("integrations/gl"), fields{"password_set_time": "2026-11-03T" + want + ":00Z", "modules": "[GL AP]", "description": "Month-end close"})
 	}
 	for _, bad := range []fields{{"password_set_time": "03/11/2026"}, {"owner": "a\x1b[2J"}, {"owner": strings.Repeat("ä", 201)}} {
 		m.RefusedAs(usererror.Invalid, patch, "integrations/gl", bad)
@@ -65,32 +65,32 @@ func TestValuesAsSpreadsheetsHaveThem(t *testing.T) {
 func TestIfRefusedTriesNoPasswordThatIsKnownToBeOld(t *testing.T) {
 	t.Parallel()
 	const second, third, newest, wrong = "Second-Horse-2", "Third-Horse-3", "Newest-Horse-4", "Wrong-Horse-5"
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	offer := func(password string) fields { return fields{"password": password, "if_refused": true} }
 	m.Write()
 	for _, password := range []string{second, third} {
-		m.SetsPassword(mounttest.User, password)
+		m.SetPasswordAsAdmin(mounttest.User, password)
 		m.Ok(patch, "integrations/gl", fields{"password": password})
 	}
-	m.SetsPassword(mounttest.User, newest)
+	m.SetPasswordAsAdmin(mounttest.User, newest)
 	m.RefusedAs(usererror.Conflict, patch, "integrations/gl", offer(newest))
-	mounttest.Shows(t, "checked", m.Ok(write, "check/gl", nil).Data, fields{"password_refused": true})
+	mounttest.AssertFields(t, "checked", m.Ok(write, "check/gl", nil).Data, fields{"password_refused": true})
 	m.RefusedAs(usererror.LoginRefused, patch, "integrations/gl", offer(wrong))
 
-	m.Later(30 * account.Day)
+	m.SkipTime(30 * account.Day)
 	m.Sim.Pod().ResetLogs()
 	for password, code := range map[string]usererror.Code{
 		mounttest.Password: usererror.PasswordReplaced, second: usererror.PasswordReplaced, third: usererror.LoginHeld, wrong: usererror.LoginHeld,
 	} {
 		m.RefusedAs(code, patch, "integrations/gl", offer(password))
-		m.RefusedAs(code, patch, "integrations/gl", mounttest.Laid(offer(password), fields{"dry_run": true}))
+		m.RefusedAs(code, patch, "integrations/gl", mounttest.Merge(offer(password), fields{"dry_run": true}))
 	}
 	if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) > 0 {
 		t.Errorf("old passwords were sent: %v", logins)
 	}
 	m.Ok(patch, "integrations/gl", offer(newest))
-	mounttest.Shows(t, "served", m.Read("creds/gl"), fields{"password": newest})
-	mounttest.Shows(t, "repaired", m.Read("status/gl"), fields{"state": "ok", "password_refused": nil})
+	mounttest.AssertFields(t, "served", m.Read("creds/gl"), fields{"password": newest})
+	mounttest.AssertFields(t, "repaired", m.Read("status/gl"), fields{"state": "ok", "password_refused": nil})
 }
 
 func TestRetryOfARefusedPasswordNeverLocks(t *testing.T) {
@@ -104,7 +104,7 @@ func TestRetryOfARefusedPasswordNeverLocks(t *testing.T) {
 		if n := len(m.Sim.Pod().Logins(mounttest.User)); n != want {
 			t.Fatalf("Oracle got %d logins, want %d", n, want)
 		}
-		m.Later(account.Day)
+		m.SkipTime(account.Day)
 	}
 }
 

@@ -22,12 +22,12 @@ func withSignedPair(t *testing.T, story func(*mounttest.Mount)) {
 	t.Helper()
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Signs(nil)
-		m.Ok(write, "directories/idm", m.Kinds()["identity_domain"])
+		m.AddSigner(nil)
+		m.Ok(write, "directories/idm", m.DirectoryKinds()["identity_domain"])
 		m.Ok(patch, "integrations/gl", fields{
 			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 		})
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		story(m)
 	})
 }
@@ -64,7 +64,7 @@ func wantInvalidated(m *mounttest.Mount, want bool) {
 func endPair(m *mounttest.Mount) {
 	m.T.Helper()
 	m.Ok(patch, "integrations/gl", fields{"standby_username": nil, "standby_password": nil})
-	m.Passes(time.Minute)
+	m.Advance(time.Minute)
 }
 
 func both(result string) map[string]string {
@@ -77,13 +77,13 @@ func TestIgnoredInvalidationIsUnverifiedAndLocksNobody(t *testing.T) {
 		m.RefusedAs(usererror.RotationFailed, write, "retire/gl", fields{"invalidate": true})
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		wantInvalidated(m, false)
-		m.Passes(3 * day)
+		m.Advance(3 * day)
 		if failed := m.Sim.Pod().FailedInARow(mounttest.StandbyUser); failed != 1 {
 			t.Errorf("the former standby has %d failed logins, want 1", failed)
 		}
 		for range 8 {
 			wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
-			m.Passes(2 * time.Hour)
+			m.Advance(2 * time.Hour)
 		}
 		wantLogsIn(m, mounttest.User, mounttest.Password, true)
 		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, true)
@@ -92,8 +92,8 @@ func TestIgnoredInvalidationIsUnverifiedAndLocksNobody(t *testing.T) {
 				t.Errorf("Oracle has locked %s", user.Name)
 			}
 		}
-		m.Passes(2 * day)
-		m.Is("after the failed invalidations", fields{"severity": "ok"})
+		m.Advance(2 * day)
+		m.CheckAndAssert("after the failed invalidations", fields{"severity": "ok"})
 	})
 }
 
@@ -102,8 +102,8 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 		wantResets(m, "retire/gl", fields{"invalidate": true, "dry_run": true}, both("would_invalidate true"))
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("invalidated true"))
 		wantInvalidated(m, true)
-		m.Passes(time.Minute)
-		cutoff := fields{"before": mounttest.Stamped(time.Now())}
+		m.Advance(time.Minute)
+		cutoff := fields{"before": mounttest.FormatTime(time.Now())}
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("already_invalidated true"))
 		m.Ok(patch, "signers/fin", fields{"disabled": true})
 		for path, sent := range map[string]fields{"retire/gl": {"invalidate": true, "force": true}, "retire/gl/invalidate": nil} {
@@ -123,10 +123,10 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 func TestLaterPasswordChangeEndsTheClaimOfInvalidation(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Ok(write, "retire/gl", fields{"invalidate": true})
-		m.Passes(3 * day)
+		m.Advance(3 * day)
 		wantInvalidated(m, true)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, plantedPassword))
-		m.Passes(2 * day)
+		m.Advance(2 * day)
 		wantInvalidated(m, false)
 		m.Ok(write, "retire/gl", fields{"invalidate": true})
 		wantLogsIn(m, mounttest.User, plantedPassword, false)
@@ -137,7 +137,7 @@ func TestLaterPasswordChangeEndsTheClaimOfInvalidation(t *testing.T) {
 func TestDomainIsAskedBeforeAnInvalidationIsTrusted(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Ok(write, "retire/gl", fields{"invalidate": true})
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.StandbyUser, plantedPassword))
 		wantResets(m, "retire/gl", fields{"invalidate": true}, map[string]string{
 			mounttest.User: "already_invalidated true", mounttest.StandbyUser: "invalidated true",
@@ -152,9 +152,9 @@ func TestOneChangedPasswordDoesNotSwitchOffTheProof(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: other, Password: mounttest.Password}))
 		m.Ok(write, "retire/gl", nil)
 		m.Ok(write, "integrations/other", m.Fields(fields{"username": other, "signer": "fin"}))
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		mounttest.Must(t, m.Sim.Pod().SetPassword(other, plantedPassword))
-		mounttest.Shows(t, "the other user", m.Ok(write, "check/other", nil).Data, fields{"reason": "password_logins_ended"})
+		mounttest.AssertFields(t, "the other user", m.Ok(write, "check/other", nil).Data, fields{"reason": "password_logins_ended"})
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
 		wantResets(m, "retire/gl/invalidate", nil, both("unverified false"))
 	})
@@ -163,11 +163,11 @@ func TestOneChangedPasswordDoesNotSwitchOffTheProof(t *testing.T) {
 func TestInvalidationSendsNoLoginAfterPasswordLoginsEnded(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
-		m.Passes(2 * day)
-		m.Is("before the retirement", fields{"reason": "password_logins_ended"})
+		m.Advance(2 * day)
+		m.CheckAndAssert("before the retirement", fields{"reason": "password_logins_ended"})
 		m.Sim.Pod().ResetLogs()
 		data := wantResets(m, "retire/gl", fields{"invalidate": true}, both("unverified true"))
-		mounttest.Shows(t, "retire", data, fields{"result": "retired", "invalidated": false})
+		mounttest.AssertFields(t, "retire", data, fields{"result": "retired", "invalidated": false})
 		m.Restart()
 		wantResets(m, "retire/gl/invalidate", nil, both("unverified true"))
 		if logins := m.Sim.Pod().Logins(mounttest.User); len(logins) > 0 || m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
@@ -198,7 +198,7 @@ func TestUnprovedInvalidationOfAnEarlierReleaseIsRepeated(t *testing.T) {
 		entry := m.Entry("integration/gl")
 		delete(entry, "former_users")
 		entry["retired_standby"], entry["password_invalidated"] = mounttest.StandbyUser, true
-		m.Puts("integration/gl", entry)
+		m.PutEntry("integration/gl", entry)
 		m.Restart()
 		wantResets(m, "retire/gl", fields{"invalidate": true}, both("invalidated true"))
 		wantLogsIn(m, mounttest.StandbyUser, mounttest.StandbyPassword, false)
@@ -232,7 +232,7 @@ func TestReplacedUserIsNamedUntilForgotten(t *testing.T) {
 		if events := auditEvents(m, nil); fmt.Sprint(events[len(events)-1]["fields"]) != "[former_usernames]" {
 			t.Errorf("last event = %v, want a change of former_usernames", events[len(events)-1])
 		}
-		mounttest.Shows(t, "afterwards", wantResets(m, "retire/gl/invalidate", nil, nil), fields{"complete": true})
+		mounttest.AssertFields(t, "afterwards", wantResets(m, "retire/gl/invalidate", nil, nil), fields{"complete": true})
 	})
 }
 
@@ -266,7 +266,7 @@ func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
 			if answer.Data["result"] != "would_retire" || len(answer.Warnings) != want {
 				t.Errorf("result = %v, warnings = %q; want would_retire and %d warnings", answer.Data["result"], answer.Warnings, want)
 			}
-			m.Passes(18 * day)
+			m.Advance(18 * day)
 			m.Restart()
 		}
 	})
@@ -278,20 +278,20 @@ func TestInvalidationSurvivesACrashAtEveryStorageOperation(t *testing.T) {
 	for n, reached := 1, true; reached; n++ {
 		reached = false
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			m.Signs(nil)
-			m.Ok(write, "directories/idm", m.Kinds()["identity_domain"])
+			m.AddSigner(nil)
+			m.Ok(write, "directories/idm", m.DirectoryKinds()["identity_domain"])
 			m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "idm"})
 			storage := m.Storage
-			disk := &mounttest.Disk{Storage: storage}
+			disk := mounttest.NewProcessStorage(storage, nil)
 			m.Storage = disk
 			m.Restart()
-			m.Passes(time.Minute)
-			disk.Arm(mounttest.DiesUnsaved, n)
+			m.Advance(time.Minute)
+			disk.Arm(mounttest.CrashBeforeWrite, n)
 			_, _ = m.Do(write, "retire/gl", fields{"invalidate": true}) // a dead process gives no answer
 			reached = disk.Disarm()
 			m.Storage = storage
 			m.Restart()
-			m.Passes(10 * time.Minute)
+			m.Advance(10 * time.Minute)
 			changed := !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password)
 			recorded := slices.ContainsFunc(auditEvents(m, nil), func(e fields) bool { return e["kind"] == "invalidation" })
 			if claimed := m.Read("status/gl")["password_invalidated"] == true; changed && !recorded || claimed && !changed {

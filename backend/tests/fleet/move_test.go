@@ -30,7 +30,7 @@ func permitMove(m *mounttest.Mount) string {
 func wantMove(m *mounttest.Mount, sent fields, result string) {
 	m.T.Helper()
 	for after := any(""); after != nil; {
-		answer := m.Ok(write, "move/pod", mounttest.Laid(fields{"after": after}, sent)).Data
+		answer := m.Ok(write, "move/pod", mounttest.Merge(fields{"after": after}, sent)).Data
 		rows := answer["results"].([]any)
 		if len(rows) == 0 || slices.ContainsFunc(rows, func(row any) bool { return row.(fields)["result"] != result }) {
 			m.T.Fatalf("results %v, want %s", rows, result)
@@ -41,10 +41,10 @@ func wantMove(m *mounttest.Mount, sent fields, result string) {
 
 func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 	t.Parallel()
-	for _, way := range mounttest.Ways() {
+	for _, way := range mounttest.RotationModes() {
 		m := mounttest.NewRotatingMount(t, way, oraclesim.Switches{})
-		m.Rotates()
-		m.Later(50 * account.Day)
+		m.Rotate()
+		m.SkipTime(50 * account.Day)
 		m.RefusedAs(usererror.NotFound, write, "move/pod", nil)
 		before, to := m.Read("integrations/gl"), permitMove(m)
 		m.RefusedAs(usererror.SecretRequired, patch, "integrations/gl", fields{"server_url": to})
@@ -56,10 +56,10 @@ func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 			t.Errorf("%s: the dry run wrote or logged in", way)
 		}
 		wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
-		mounttest.Shows(t, string(way), m.Read("integrations/gl"), mounttest.Laid(before, fields{"server_url": to}))
-		mounttest.Shows(t, "again", m.Ok(write, "move/pod", nil).Data, fields{"results": "[]"})
-		m.Rotates()
-		m.Later(8 * account.Day)
+		mounttest.AssertFields(t, string(way), m.Read("integrations/gl"), mounttest.Merge(before, fields{"server_url": to}))
+		mounttest.AssertFields(t, "again", m.Ok(write, "move/pod", nil).Data, fields{"results": "[]"})
+		m.Rotate()
+		m.SkipTime(8 * account.Day)
 		m.RefusedAs(usererror.NotPermitted, write, "move/pod", nil)
 	}
 }
@@ -70,11 +70,11 @@ func TestMoveToAnotherAuthority(t *testing.T) {
 	m.Write()
 	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
 	wantMove(m, nil, "failed")
-	m.Is("not moved", fields{"state": "ok"})
+	m.CheckAndAssert("not moved", fields{"state": "ok"})
 	bundle := strings.TrimSpace(strings.Repeat(string(m.Sim.CACertPEM()), 2))
 	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": bundle})
 	wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
-	mounttest.Shows(t, "moved", m.Read("integrations/gl"), fields{"ca_cert": bundle})
+	mounttest.AssertFields(t, "moved", m.Read("integrations/gl"), fields{"ca_cert": bundle})
 }
 
 func TestRepeatedMovesLockNoAccount(t *testing.T) {
@@ -85,9 +85,9 @@ func TestRepeatedMovesLockNoAccount(t *testing.T) {
 	for range 8 {
 		permitMove(m)
 		wantMove(m, nil, "failed")
-		m.Later(25 * time.Hour)
+		m.SkipTime(25 * time.Hour)
 	}
-	m.Checks() // the old address still answers
+	m.Check() // the old address still answers
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locks > 0 {
 		t.Error("the account was locked")
 	}
@@ -97,11 +97,11 @@ func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-	m.Checks()
+	m.Check()
 	permitMove(m)
 	wantMove(m, nil, "moved")
-	mounttest.Shows(t, "moved", m.Read("status/gl"), fields{"severity": "critical", "held": true, "refused_logins": 1})
-	m.Rotates()
+	mounttest.AssertFields(t, "moved", m.Read("status/gl"), fields{"severity": "critical", "held": true, "refused_logins": 1})
+	m.Rotate()
 }
 
 func TestRefusedPasswordDoesNotMoveToAWrongAuthority(t *testing.T) {
@@ -109,7 +109,7 @@ func TestRefusedPasswordDoesNotMoveToAWrongAuthority(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-	m.Checks()
+	m.Check()
 	m.Ok(write, "moves/pod", fields{"server_url": m.Sim.URL(), "new_ca_cert": ""})
 	wantMove(m, nil, "failed")
 }
@@ -120,9 +120,9 @@ func TestRewrittenMoveMustBeNamed(t *testing.T) {
 	m.Write()
 	permit := func(sent fields, targetChanged, caChanged bool) {
 		t.Helper()
-		m.Ok(write, "moves/pod", mounttest.Laid(fields{"server_url": m.Sim.URL()}, sent))
+		m.Ok(write, "moves/pod", mounttest.Merge(fields{"server_url": m.Sim.URL()}, sent))
 		m.Restart()
-		mounttest.Shows(t, "the move", m.Read("moves/pod"), fields{"target_changed": targetChanged, "ca_changed": caChanged})
+		mounttest.AssertFields(t, "the move", m.Read("moves/pod"), fields{"target_changed": targetChanged, "ca_changed": caChanged})
 		if targetChanged {
 			m.RefusedAs(usererror.CASMismatch, write, "move/pod", nil)
 		} else {
@@ -135,11 +135,11 @@ func TestRewrittenMoveMustBeNamed(t *testing.T) {
 	permit(first, false, false)
 	m.Ok(logical.DeleteOperation, "moves/pod", nil)
 	permit(withCA, true, false)
-	m.Later(6 * account.Day)
+	m.SkipTime(6 * account.Day)
 	permit(withCA, true, false)
-	m.Later(2 * account.Day)
+	m.SkipTime(2 * account.Day)
 	permit(withCA, false, false)
-	m.Later(13 * account.Day) // that permission ended six days ago
+	m.SkipTime(13 * account.Day) // that permission ended six days ago
 	permit(second, true, false)
 	permit(withCA, true, true)
 	wantMove(m, fields{"id": m.Read("moves/pod")["id"], "dry_run": true}, "would_move")
@@ -157,19 +157,19 @@ func moveEvents(m *mounttest.Mount) (events []string) {
 
 func TestRefusedMoveIsRecordedAndCanBeRepeated(t *testing.T) {
 	t.Parallel()
-	for _, way := range []mounttest.Way{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.ByItself} {
+	for _, way := range []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.SelfManaged} {
 		m := mounttest.NewRotatingMount(t, way, oraclesim.Switches{})
 		to := permitMove(m)
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Ok(write, "move/pod", nil)
-		if way != mounttest.ByItself { // the directory shows the problem, so these spend no login
+		if way != mounttest.SelfManaged { // the directory shows the problem, so these spend no login
 			wantMove(m, nil, "failed")
 			wantMove(m, nil, "failed")
 		}
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 		wantMove(m, fields{"dry_run": true}, "would_move")
 		wantMove(m, nil, "moved")
-		mounttest.Shows(t, string(way), m.Read("creds/gl"), fields{"server_url": to})
+		mounttest.AssertFields(t, string(way), m.Read("creds/gl"), fields{"server_url": to})
 		m.Ok(logical.DeleteOperation, "moves/pod", nil)
 		events, target := moveEvents(m), mounttest.User+" "+to
 		for _, want := range []string{"create " + to, "move failed " + target, "move moved " + target, "delete deleted " + to} {
@@ -211,13 +211,11 @@ func TestMoveDryRunSeesAUserThatIsTaken(t *testing.T) {
 func TestMoveSendsNothingThatItCannotRecord(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	storage := &mounttest.Wavering{Storage: m.Storage}
-	m.Storage = storage
-	m.Restart()
+	storage := m.WrapStorage(nil)
 	m.Write()
 	permitMove(m)
 	m.Sim.Pod().ResetLogs()
-	storage.Decide(mounttest.Lose("audit/"))
+	storage.SetHook(mounttest.FailPuts("audit/"))
 	if wantMove(m, nil, "failed"); len(m.Sim.Pod().Requests()) > 0 {
 		t.Error("the pod got a request")
 	}
@@ -231,7 +229,7 @@ func TestRefusedDirectoryMovesAfterARepair(t *testing.T) {
 	wantMove(m, nil, "failed")
 	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.AdminUser))
 	wantMove(m, nil, "moved")
-	m.Rotates()
+	m.Rotate()
 }
 
 func TestMoveAfterFourRefusalsNeedsACountReset(t *testing.T) {
@@ -243,11 +241,11 @@ func TestMoveAfterFourRefusalsNeedsACountReset(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 	for range 4 {
 		wantMove(m, nil, "failed")
-		m.Later(2 * time.Hour)
+		m.SkipTime(2 * time.Hour)
 	}
 	mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 	wantMove(m, nil, "failed")
-	mounttest.Shows(t, "status", m.Read("status/gl"), fields{"held": true})
+	mounttest.AssertFields(t, "status", m.Read("status/gl"), fields{"held": true})
 	m.Ok(write, "reconcile/gl", fields{"action": "release", "count_reset": true})
 	wantMove(m, nil, "moved")
 }
@@ -259,7 +257,7 @@ func TestMoveTakesAlongTheFailedLoginsOfAFormerStandby(t *testing.T) {
 		invalidateOften := func() {
 			for range 5 {
 				wantResets(m, "retire/gl/invalidate", nil, map[string]string{mounttest.StandbyUser: "unverified false"})
-				m.Passes(2 * time.Hour)
+				m.Advance(2 * time.Hour)
 			}
 		}
 		invalidateOften()

@@ -17,7 +17,7 @@ import (
 func newSignedPair(t *testing.T) *mounttest.Mount {
 	t.Helper()
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
-	m.Signs(nil)
+	m.AddSigner(nil)
 	m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
 	return m
 }
@@ -25,8 +25,8 @@ func newSignedPair(t *testing.T) *mounttest.Mount {
 func TestDisablingWorksForAnEntryThatBreaksARule(t *testing.T) {
 	t.Parallel()
 	m := newSignedPair(t)
-	m.Ok(patch, "integrations/gl", fields{"paused_until": mounttest.Stamped(time.Now().Add(time.Hour)), "pause_reason": "update"})
-	m.Later(2 * time.Hour)
+	m.Ok(patch, "integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "update"})
+	m.SkipTime(2 * time.Hour)
 	m.Ok(write, "config", fields{"allowed_hosts": "other.example.com"})
 	m.Ok(patch, "signers/fin", fields{"disabled": true})
 	m.RefusedAs(usererror.Disabled, read, "token/gl", nil)
@@ -37,7 +37,7 @@ func TestDisablingWorksForAnEntryThatBreaksARule(t *testing.T) {
 	for _, path := range []string{"creds/gl", "connector/gl", "token/gl"} {
 		m.RefusedAs(usererror.Disabled, read, path, nil)
 	}
-	mounttest.Shows(t, "status", m.Read("status/gl"), fields{"severity": "critical", "reason": "disabled_in_vault"})
+	mounttest.AssertFields(t, "status", m.Read("status/gl"), fields{"severity": "critical", "reason": "disabled_in_vault"})
 }
 
 func TestRetireAPair(t *testing.T) {
@@ -45,7 +45,7 @@ func TestRetireAPair(t *testing.T) {
 	m := newSignedPair(t)
 	retire := func(sent fields, result string, invalidated bool) {
 		t.Helper()
-		mounttest.Shows(t, fmt.Sprint(sent), m.Ok(write, "retire/gl", sent).Data, fields{"result": result, "invalidated": invalidated})
+		mounttest.AssertFields(t, fmt.Sprint(sent), m.Ok(write, "retire/gl", sent).Data, fields{"result": result, "invalidated": invalidated})
 		for user, password := range map[string]string{mounttest.User: mounttest.Password, mounttest.StandbyUser: mounttest.StandbyPassword} {
 			if m.Sim.Pod().HasPassword(user, password) == invalidated {
 				t.Errorf("%v: the password of %s logs in: %t", sent, user, invalidated)
@@ -76,17 +76,17 @@ func TestRetireAPair(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // as after a refresh
 	retire(both, "retired", true)
 	m.RefusedAs(usererror.NoPassword, read, "creds/gl", nil)
-	m.Is("retired", fields{"state": "ok", "access": "token", "password_invalidated": true})
+	m.CheckAndAssert("retired", fields{"state": "ok", "access": "token", "password_invalidated": true})
 }
 
 func TestReaderIsNamedByItsRoleAndSurvivesARestart(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Signs(nil)
+		m.AddSigner(nil)
 		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
 		m.Config.System.(*logical.StaticSystemView).EntityVal = &logical.Entity{Aliases: []*logical.Alias{{Metadata: map[string]string{"role_name": "billing"}}}}
 		m.As(logical.Request{DisplayName: "approle", EntityID: "e1"}, read, "creds/gl", nil)
-		m.Passes(time.Second)
+		m.Advance(time.Second)
 		m.Restart()
 		if answer := m.Ok(patch, "integrations/gl", fields{"password": nil}); !strings.Contains(fmt.Sprint(answer.Warnings), "approle-billing") {
 			t.Errorf("the warnings do not name the reader: %q", answer.Warnings)

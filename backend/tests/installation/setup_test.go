@@ -102,7 +102,7 @@ func (w *world) install() {
 	w.must(w.pod.Domain.AddClient(oraclesim.Client{ID: "client", Secret: firstPassword}))
 	w.must(w.pod.Domain.AddApplication(oraclesim.Application{ID: "app"}))
 	w.configure(write, "config", fields{"allowed_hosts": "localhost", "password_end_date": w.began.Add(330 * day).Format(time.DateOnly)})
-	w.configure(write, "policies/p", mounttest.Laid(fields{"check_period": "1d", "expiry_warning": expiryWarning.String()}, schedules[w.schedule]))
+	w.configure(write, "policies/p", mounttest.Merge(fields{"check_period": "1d", "expiry_warning": expiryWarning.String()}, schedules[w.schedule]))
 	if w.directory == "domain" || w.renewal == "automatic" {
 		w.configure(write, "directories/domain", fields{
 			"type": "identity_domain", "url": domainURL, "client_id": "client", "client_secret": firstPassword,

@@ -160,7 +160,7 @@ func (w *world) do(s step) {
 }
 
 func (w *world) rotate() {
-	if status, err := w.operate(logical.UpdateOperation, "rotate/gl", nil); err != nil || !mounttest.Accepted(status) {
+	if status, err := w.operate(logical.UpdateOperation, "rotate/gl", nil); err != nil || !mounttest.LoginAccepted(status) {
 		w.locked(func() { w.invalid = true })
 	}
 }

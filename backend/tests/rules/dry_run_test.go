@@ -29,7 +29,7 @@ func agrees(m *mounttest.Mount, code usererror.Code, operation logical.Operation
 		}
 	}
 	stored, requests := m.Stored(), len(m.Sim.Pod().Requests())
-	send(mounttest.Laid(fields{"dry_run": true}, request))
+	send(mounttest.Merge(fields{"dry_run": true}, request))
 	if !maps.Equal(stored, m.Stored()) {
 		m.T.Errorf("the dry run of %s changed the storage", path)
 	}
@@ -42,8 +42,8 @@ func agrees(m *mounttest.Mount, code usererror.Code, operation logical.Operation
 func TestDryRunOfAPatchAgreesWithThePatch(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
-	m.Ok(write, "directories/narrow", m.Fusion(fields{"allowed_usernames": "API_X"}))
-	m.Ok(write, "signers/empty", m.Signer(fields{"client_id": ""}))
+	m.Ok(write, "directories/narrow", m.FusionFields(fields{"allowed_usernames": "API_X"}))
+	m.Ok(write, "signers/empty", m.SignerFields(fields{"client_id": ""}))
 	for _, c := range []struct {
 		code    usererror.Code
 		request fields
@@ -96,8 +96,8 @@ func TestDryRunDoesNotRevealTheStoredPassword(t *testing.T) {
 				Warnings []string
 			}
 			for i, guess := range []string{stored, "Guessed-Horse-1"} {
-				request := mounttest.Laid(fields{field: guess, "dry_run": true}, options)
-				if answers[i].Status, answers[i].Text = m.Answered(patch, "integrations/gl", request); answers[i].Status == http.StatusOK {
+				request := mounttest.Merge(fields{field: guess, "dry_run": true}, options)
+				if answers[i].Status, answers[i].Text = m.StatusOf(patch, "integrations/gl", request); answers[i].Status == http.StatusOK {
 					answers[i].Warnings = m.Ok(patch, "integrations/gl", request).Warnings
 				}
 			}
@@ -117,33 +117,33 @@ func TestDryRunDoesNotRevealTheStoredPassword(t *testing.T) {
 func TestDryRunOfARotationAgreesWithTheRotation(t *testing.T) {
 	t.Parallel()
 	refuse := func(m *mounttest.Mount) {
-		m.SetsPassword(mounttest.User, "Changed-Horse-4")
+		m.SetPasswordAsAdmin(mounttest.User, "Changed-Horse-4")
 		m.Ok(write, "check/gl", nil)
 	}
 	for name, c := range map[string]struct {
-		way     mounttest.Way
+		way     mounttest.RotationMode
 		code    usererror.Code
 		arrange func(*mounttest.Mount)
 	}{
 		"pair":                  {mounttest.AsPair, "", func(*mounttest.Mount) {}},
-		"self-managed":          {mounttest.ByItself, "", func(*mounttest.Mount) {}},
+		"self-managed":          {mounttest.SelfManaged, "", func(*mounttest.Mount) {}},
 		"held":                  {mounttest.ThroughDomain, "", refuse},
-		"held and self-managed": {mounttest.ByItself, usererror.RotationFailed, refuse},
+		"held and self-managed": {mounttest.SelfManaged, usererror.RotationFailed, refuse},
 		"paused and disabled": {mounttest.ThroughFusion, "", func(m *mounttest.Mount) {
-			m.Ok(patch, "integrations/gl", fields{"disabled": true, "pause_reason": "test", "paused_until": mounttest.Stamped(time.Now().Add(time.Hour))})
+			m.Ok(patch, "integrations/gl", fields{"disabled": true, "pause_reason": "test", "paused_until": mounttest.FormatTime(time.Now().Add(time.Hour))})
 		}},
 		"excluded user": {mounttest.ThroughDomain, usererror.RotationFailed, func(m *mounttest.Mount) {
 			m.Ok(patch, "directories/idm", fields{"allowed_usernames": "OTHER"})
 		}},
 		"shared account": {mounttest.ThroughDomain, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.Ok(write, "directories/own", m.Fusion(fields{"username": mounttest.User, "password": mounttest.Password, "verify_connection": false}))
+			m.Ok(write, "directories/own", m.FusionFields(fields{"username": mounttest.User, "password": mounttest.Password, "verify_connection": false}))
 		}},
 		"never logged in": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {
 			m.Ok(remove, "integrations/gl", nil)
 			m.Write(fields{"directory": "idm", "verify_connection": false})
 		}},
 		"refused directory": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {
-			m.SetsPassword(mounttest.AdminUser, "Changed-Horse-4")
+			m.SetPasswordAsAdmin(mounttest.AdminUser, "Changed-Horse-4")
 			m.Ok(write, "check/gl", nil)
 		}},
 		"host not allowed": {mounttest.ThroughFusion, usererror.RotationFailed, func(m *mounttest.Mount) {

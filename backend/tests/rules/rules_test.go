@@ -47,15 +47,15 @@ func kinds() []kind {
 
 func newMount(t *testing.T) *mounttest.Mount {
 	t.Helper()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for _, name := range []string{"API_A", "API_B", "API_T", "API_X"} {
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: name, Password: mounttest.Password}))
 	}
 	hosts := fields{"allowed_server_hosts": "localhost,127.0.0.1"}
 	m.Ok(write, "integrations/single", m.Fields())
-	m.Signs(hosts)
-	m.Ok(write, "directories/scim", m.Fusion(nil))
-	m.Ok(write, "directories/iam", m.Domain(hosts))
+	m.AddSigner(hosts)
+	m.Ok(write, "directories/scim", m.FusionFields(nil))
+	m.Ok(write, "directories/iam", m.DomainFields(hosts))
 	shared := fields{"signer": "fin", "directory": "iam"}
 	m.Ok(write, "integrations/single", m.Fields(shared))
 	m.Ok(write, "integrations/twins", m.Fields(shared, fields{"username": "API_A", "standby_username": "API_B", "standby_password": mounttest.Password}))
@@ -115,7 +115,7 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 	pod := strings.TrimPrefix(alias(m.Sim.URL()), "https://")
 	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + pod})
 	for field, value := range (fields{k.urlField: alias(fmt.Sprint(m.Read(k.path)[k.urlField])), "ca_cert": strings.Repeat(string(m.Sim.CACertPEM()), 2)}) {
-		sent := mounttest.Laid(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
+		sent := mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets) // a read that is written back
 		sent[field] = value
 		for omitted := range k.secrets {
 			partial := maps.Clone(sent)
@@ -133,10 +133,10 @@ func secretsAreSentAgain(m *mounttest.Mount, k kind) {
 func endpointIsChecked(m *mounttest.Mount, k kind) {
 	m.Ok(write, "config", fields{"allowed_hosts": "localhost"})
 	for _, sent := range []fields{{k.urlField: "http://localhost"}, {k.urlField: nil}, {k.urlField: alias(m.Sim.URL())}, {"timeout": 61}, {"ca_cert": "text"}} {
-		m.Refused(400, patch, k.path, mounttest.Laid(sent, k.secrets))
+		m.Refused(400, patch, k.path, mounttest.Merge(sent, k.secrets))
 	}
 	broken := string(m.Sim.CACertPEM()) + "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n"
-	warns(m.T, m.Ok(patch, k.path, mounttest.Laid(fields{"ca_cert": broken}, k.secrets)), "ca_cert")
+	warns(m.T, m.Ok(patch, k.path, mounttest.Merge(fields{"ca_cert": broken}, k.secrets)), "ca_cert")
 }
 
 func cutOffIsReported(m *mounttest.Mount, k kind) {
@@ -152,7 +152,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 		mentions(m.T, fmt.Sprint(m.Read(k.path)["allowed_integrations"]), "a-*")
 		return
 	}
-	stored, entry := m.Stored(), mounttest.Laid(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets)
+	stored, entry := m.Stored(), mounttest.Merge(mounttest.AsJSON(m.T, m.Read(k.path)), k.secrets)
 	for _, readOnly := range []string{"password_set", "password_set_source", "credential_version"} {
 		delete(entry, readOnly)
 	}
@@ -172,7 +172,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 
 func referencesAreKept(m *mounttest.Mount, k kind) {
 	m.Ok(write, "policies/spare", nil)
-	m.Ok(write, "directories/spare", m.Domain(nil))
+	m.Ok(write, "directories/spare", m.DomainFields(nil))
 	all := map[string]string{"policy": "policies/spare", "directory": "directories/spare", "signer": "signers/fin"}
 	named := map[string][]string{"integrations": {"policy", "directory", "signer"}, "directories": {"policy"}, "signers": {"directory"}}
 	noun, _, _ := strings.Cut(k.path, "/")
@@ -184,7 +184,7 @@ func referencesAreKept(m *mounttest.Mount, k kind) {
 }
 
 func damagedCanBeDeleted(m *mounttest.Mount, k kind) {
-	m.Puts(k.key, "damaged")
+	m.PutEntry(k.key, "damaged")
 	m.Restart()
 	m.Ok(remove, k.path, nil)
 	if _, found := m.Stored()[k.key]; found {
@@ -198,7 +198,7 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 	m.Ok(write, "policies/own", nil)
 	for _, name := range []string{"own", "default"} {
 		m.Write(fields{"policy": name})
-		m.Puts("policy/"+name, "damaged")
+		m.PutEntry("policy/"+name, "damaged")
 		m.Restart()
 		m.Read("creds/gl")
 		warns(t, m.Ok(read, "status/gl", nil), "policies/"+name)
@@ -213,7 +213,7 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 		}
 	}
 	m.Write()
-	m.Puts("config", "damaged")
+	m.PutEntry("config", "damaged")
 	m.Restart()
 	m.Ok(remove, "config", nil)
 	m.Read("status/gl")
@@ -221,7 +221,7 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 
 func TestGeneratedPasswordIsNotLostAtANewAddress(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.ByItself, oraclesim.Switches{})
+	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
 	m.Ok(write, "rotate/gl", nil)
 	sent := fields{"server_url": alias(m.Sim.URL()), "password": "Another-Horse-9"}
 	m.RefusedAs(usererror.ReplacesUser, patch, "integrations/gl", sent, "replace_user")
@@ -232,16 +232,16 @@ func TestGeneratedPasswordIsNotLostAtANewAddress(t *testing.T) {
 func TestRemainingIncludesWhatTheLimitLeftOut(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, &mounttest.ClockedPod{})
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, &mounttest.FakePod{})
 		defer m.Backend.Cleanup(t.Context())
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
 		for _, name := range []string{"a", "b", "c"} {
-			m.Ok(write, "integrations/"+name, mounttest.ClockedFields(fields{"username": name, "verify_connection": false}))
+			m.Ok(write, "integrations/"+name, mounttest.FakePodFields(fields{"username": name, "verify_connection": false}))
 		}
 		time.Sleep(48 * time.Hour)
 		for due := 3; due > 0; due-- {
-			mounttest.HasFields(t, m.Ok(write, "sweep", fields{"limit": 1, "dry_run": true}).Data, fields{"remaining": due})
-			mounttest.HasFields(t, m.Ok(write, "sweep", fields{"limit": 1, "wait": 10}).Data, fields{"checked": 1, "remaining": due - 1})
+			mounttest.AssertExactFields(t, m.Ok(write, "sweep", fields{"limit": 1, "dry_run": true}).Data, fields{"remaining": due})
+			mounttest.AssertExactFields(t, m.Ok(write, "sweep", fields{"limit": 1, "wait": 10}).Data, fields{"checked": 1, "remaining": due - 1})
 		}
 	})
 }

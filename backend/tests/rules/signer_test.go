@@ -53,9 +53,9 @@ func TestTokensReachOnlyListedAddresses(t *testing.T) {
 func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
-	entry := mounttest.Laid(m.Entry("integration/keyless"), fields{"id": "old", "server_url": alias(m.Sim.URL()), "proxy_url": alias(m.Sim.URL())})
+	entry := mounttest.Merge(m.Entry("integration/keyless"), fields{"id": "old", "server_url": alias(m.Sim.URL()), "proxy_url": alias(m.Sim.URL())})
 	delete(entry, "strict_address")
-	m.Puts("integration/old", entry)
+	m.PutEntry("integration/old", entry)
 	m.Restart()
 	m.Ok(patch, "integrations/old", fields{"timeout": 9})
 	m.Read("token/old")
@@ -80,7 +80,7 @@ func TestNewAddressReplacesTheKeys(t *testing.T) {
 	}
 	m.RefusedAs(usererror.SignerUntrusted, read, "token/keyless", nil)
 	m.RefusedAs(usererror.Invalid, patch, "signers/fin", fields{"directory": "iam"})
-	m.Trusts("fin")
+	m.TrustSigner("fin")
 	m.Ok(write, "signers/fin/check", nil)
 	m.Read("token/keyless")
 }
@@ -88,7 +88,7 @@ func TestNewAddressReplacesTheKeys(t *testing.T) {
 func TestMovedDirectoryGetsNoCertificates(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
-	m.Ok(write, "signers/other", m.Signer(fields{"directory": "iam"}))
+	m.Ok(write, "signers/other", m.SignerFields(fields{"directory": "iam"}))
 	warns(t, m.Ok(patch, "directories/iam", fields{"url": alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
 	m.Sim.Pod().ResetLogs()
 	m.Ok(remove, "signers/other", nil) // removals and imports take the same way
@@ -123,9 +123,9 @@ func TestSignerIsVerifiedForTheStandby(t *testing.T) {
 func TestPasswordIsNotRemovedOnAnOldProof(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
-	m.Ok(write, "signers/new", m.Signer(nil))
+	m.Ok(write, "signers/new", m.SignerFields(nil))
 	for _, more := range []fields{{"signer": "new"}, {"username": "API_X", "replace_user": true}, {"ca_cert": nil}} {
-		m.RefusedAs(usererror.PasswordNeeded, patch, "integrations/single", mounttest.Laid(fields{"password": nil, "verify_connection": false}, more))
+		m.RefusedAs(usererror.PasswordNeeded, patch, "integrations/single", mounttest.Merge(fields{"password": nil, "verify_connection": false}, more))
 	}
 	m.Ok(patch, "signers/fin", fields{"client_id": "unknown"})
 	for _, verify := range []bool{false, true} {
@@ -138,5 +138,5 @@ func TestScopeKeepsTheSpaceBeforeItsExpiry(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	answer := m.Ok(patch, "signers/fin", fields{"scope": " urn:a\n urn:b \t urn:opc:resource:expiry=300\n"})
-	mounttest.HasFields(t, answer.Data, fields{"scope": "urn:aurn:b urn:opc:resource:expiry=300"})
+	mounttest.AssertExactFields(t, answer.Data, fields{"scope": "urn:aurn:b urn:opc:resource:expiry=300"})
 }

@@ -17,8 +17,8 @@ import (
 func TestWriteNamesTheReplacedAddress(t *testing.T) {
 	t.Parallel()
 	for _, operation := range []logical.Operation{write, patch} {
-		m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-		for path, entry := range map[string]fields{"integrations/gl": m.Fields(), "directories/pod": m.Fusion(nil), "directories/idm": m.Domain(nil)} {
+		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+		for path, entry := range map[string]fields{"integrations/gl": m.Fields(), "directories/pod": m.FusionFields(nil), "directories/idm": m.DomainFields(nil)} {
 			field := "url"
 			if entry[field] == nil {
 				field = "server_url"
@@ -36,10 +36,10 @@ func TestWriteNamesTheReplacedAddress(t *testing.T) {
 
 func TestLengthsCountCharacters(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
-	m.Ok(write, "directories/idm", m.Fusion(nil))
-	integration := fields{"paused_until": mounttest.Stamped(time.Now().Add(time.Hour)), "password": mounttest.Password}
+	m.Ok(write, "directories/idm", m.FusionFields(nil))
+	integration := fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "password": mounttest.Password}
 	for _, c := range []struct {
 		path, field string
 		limit       int
@@ -50,7 +50,7 @@ func TestLengthsCountCharacters(t *testing.T) {
 		{"directories/idm", "allowed_usernames", 256, nil},
 		{"directories/idm", "username", 256, fields{"password": mounttest.Password}},
 	} {
-		request := mounttest.Laid(fields{c.field: strings.Repeat("停", c.limit), "verify_connection": false, "replace_user": true}, c.others)
+		request := mounttest.Merge(fields{c.field: strings.Repeat("停", c.limit), "verify_connection": false, "replace_user": true}, c.others)
 		m.Ok(patch, c.path, request)
 		request[c.field] = strings.Repeat("停", c.limit+1)
 		m.RefusedAs(usererror.Invalid, patch, c.path, request, c.field)
@@ -64,27 +64,23 @@ func TestDeleteDuringAWriteLeavesNoMissingReference(t *testing.T) {
 		{"directories/idm", "directory/idm", "policy", "p", "policies/p"},
 		{"integrations/gl", "integration/gl", "directory", "idm", "directories/idm"},
 	} {
-		m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-		storage := &mounttest.Wavering{Storage: m.Storage}
-		m.Storage = storage
-		m.Restart()
+		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+		storage := m.WrapStorage(nil)
 		m.Write()
 		m.Ok(write, "policies/p", nil)
-		m.Ok(write, "directories/idm", m.Domain(nil))
-		m.Ok(write, "signers/fin", m.Signer(nil))
+		m.Ok(write, "directories/idm", m.DomainFields(nil))
+		m.Ok(write, "signers/fin", m.SignerFields(nil))
 
 		deleted := make(chan int, 1)
-		storage.Decide(func(key string, put func() error) error {
-			if key == c.key {
-				storage.Decide(nil)
-				go func() {
-					status, _ := m.Answered(remove, c.target, nil)
-					deleted <- status
-				}()
-				time.Sleep(200 * time.Millisecond) // enough for a deletion that does not wait for the write
-			}
-			return put()
-		})
+		storage.SetHook(mounttest.On(mounttest.Put, c.key, func(op *mounttest.Op) error {
+			storage.SetHook(nil)
+			go func() {
+				status, _ := m.StatusOf(remove, c.target, nil)
+				deleted <- status
+			}()
+			time.Sleep(200 * time.Millisecond) // enough for a deletion that does not wait for the write
+			return op.Do()
+		}))
 		m.Ok(patch, c.path, fields{c.field: c.name})
 		if status := <-deleted; status != http.StatusBadRequest {
 			t.Errorf("deleting %s while %s began to use it: status %d, want 400", c.target, c.path, status)

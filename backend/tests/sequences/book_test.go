@@ -58,10 +58,10 @@ type book struct {
 	handsSeen map[string]int
 	faults    []string
 	generated []string // passwords of the engine, as they were seen
-	tally     *mounttest.Tally
+	tally     *mounttest.Counters
 }
 
-func newBook(t *mounttest.Tally) *book {
+func newBook(t *mounttest.Counters) *book {
 	return &book{runs: map[string][]spent{}, read: map[string]int{}, last: map[string]oraclesim.State{}, hands: map[string]int{}, handsSeen: map[string]int{}, tally: t}
 }
 

@@ -82,9 +82,9 @@ func (d *drive) next(of kindOfOperation) (trouble, error) {
 	}
 	switch {
 	case d.dead:
-		return noTrouble, mounttest.ErrDrive
+		return noTrouble, mounttest.ErrStorage
 	case d.demoted && of == aWrite:
-		return noTrouble, mounttest.ErrDrive
+		return noTrouble, mounttest.ErrStorage
 	case !d.trouble.concerns(of):
 		return noTrouble, nil
 	}
@@ -103,7 +103,7 @@ func (d *drive) next(of kindOfOperation) (trouble, error) {
 	case noTrouble, losePut, liePut:
 	}
 	if met == stopBefore || met == losePut {
-		return met, mounttest.ErrDrive
+		return met, mounttest.ErrStorage
 	}
 	return met, nil
 }
@@ -139,7 +139,7 @@ func (d *drive) do(ctx context.Context, of kindOfOperation, operation func() err
 	if met == haltBefore {
 		d.wait()
 		if d.isDead() || of == aWrite && d.isDemoted() {
-			return mounttest.ErrDrive
+			return mounttest.ErrStorage
 		}
 	}
 	if err := ctx.Err(); err != nil { // as Vault's storage refuses, too
@@ -152,7 +152,7 @@ func (d *drive) do(ctx context.Context, of kindOfOperation, operation func() err
 	case haltAfter:
 		d.wait()
 	case stopAfter, liePut:
-		return mounttest.ErrDrive
+		return mounttest.ErrStorage
 	case noTrouble, haltBefore, stopBefore, losePut:
 	}
 	return nil

@@ -19,7 +19,7 @@ const slack = 3 * time.Minute
 func (w *world) healthy() bool {
 	for _, name := range w.users() {
 		password, s := w.storedPassword(name), w.truth(name)
-		lastAttempt := w.directory == domainDirectory && s.FailedInARow >= w.stage.Usual.LockThreshold-1
+		lastAttempt := w.directory == domainDirectory && s.FailedInARow >= w.stage.DefaultSwitches.LockThreshold-1
 		if !w.stage.Pod.HasPassword(name, password) || w.strange[name] || lastAttempt || s.Locked || s.Disabled || s.Expired || s.MustChange || !s.APILockedUntil.IsZero() || !s.PasswordTakenFrom.IsZero() {
 			return false
 		}
@@ -36,10 +36,10 @@ func (w *world) untroubled() bool {
 // weather takes the pod away for a while, and wants everything as before within a check period after.
 func (w *world) weather(rt *rapid.T) {
 	status := w.status()
-	if status == nil || !mounttest.Accepted(status) || !w.healthy() || !w.untroubled() || w.charged() || w.isPaused() || w.canRotate() && w.inVain() {
+	if status == nil || !mounttest.LoginAccepted(status) || !w.healthy() || !w.untroubled() || w.charged() || w.isPaused() || w.canRotate() && w.inVain() {
 		rt.Skip()
 	}
-	w.stage.UpAgain(rt)
+	w.stage.EndOutages(rt)
 	if w.canRotate() {
 		w.welcome(rt)
 	}
@@ -52,19 +52,19 @@ func (w *world) weather(rt *rapid.T) {
 	w.log("  %s for %v", kind, long)
 	switch kind {
 	case "down":
-		w.stage.Outside(func() { mounttest.MustPlay(rt, w.stage.Pod.SetDown(true)) })
+		w.stage.Outside(func() { mounttest.MustRapid(rt, w.stage.Pod.SetDown(true)) })
 	case "unavailable":
-		mounttest.MustPlay(rt, w.stage.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503}))
+		mounttest.MustRapid(rt, w.stage.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503}))
 	case "resets":
-		mounttest.MustPlay(rt, w.stage.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
+		mounttest.MustRapid(rt, w.stage.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultReset}))
 	case "replies are lost":
-		mounttest.MustPlay(rt, w.stage.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply}))
+		mounttest.MustRapid(rt, w.stage.Pod.Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply}))
 	}
 	w.sleep(long)
 	if !w.healthy() { // a lock that nobody lifted cannot come, but an expiry can
 		rt.Skip()
 	}
-	w.stage.UpAgain(rt)
+	w.stage.EndOutages(rt)
 	w.sleep(w.policy().CheckPeriod + slack)
 	if w.healthy() {
 		w.mustBeOK(5, "a check period after the pod was back")
@@ -73,11 +73,11 @@ func (w *world) weather(rt *rapid.T) {
 
 func (w *world) mustBeOK(promise int, when string) {
 	status := w.status()
-	if status == nil || !mounttest.Accepted(status) {
+	if status == nil || !mounttest.LoginAccepted(status) {
 		w.book.fault("promise %d: %s it is %v (%v): %v", promise, when, status["state"], status["reason"], status["message"])
 		return
 	}
-	w.stage.Tally.Add(map[int]string{5: "outages ended in ok", 6: "recoveries by itself"}[promise], 1)
+	w.stage.Counters.Add(map[int]string{5: "outages ended in ok", 6: "recoveries by itself"}[promise], 1)
 }
 
 // charged says whether a login stands against one of the accounts.
@@ -103,7 +103,7 @@ func (w *world) isPaused() bool {
 
 // heal makes the account healthy without the engine, but for the lag of a lock.
 func (w *world) heal(rt *rapid.T) {
-	w.stage.UpAgain(rt)
+	w.stage.EndOutages(rt)
 	w.witness.late.Wait() // what is still on its way may lock it again
 	w.arriveNow()
 	w.welcome(rt)
@@ -117,9 +117,9 @@ func (w *world) heal(rt *rapid.T) {
 // healUser makes an account healthy, for good: by a clock that was set back an expiry may lie ahead. A password that
 // the engine has set it leaves alone.
 func (w *world) healUser(rt *rapid.T, name string) {
-	mounttest.MustPlay(rt, w.stage.Pod.Enable(name))
-	mounttest.MustPlay(rt, w.stage.Pod.SetMustChange(name, false))
-	mounttest.MustPlay(rt, w.stage.Pod.Unlock(name))
+	mounttest.MustRapid(rt, w.stage.Pod.Enable(name))
+	mounttest.MustRapid(rt, w.stage.Pod.SetMustChange(name, false))
+	mounttest.MustRapid(rt, w.stage.Pod.Unlock(name))
 	if w.wrongByHand(name) || !w.truth(name).PasswordExpiry.IsZero() {
 		w.restore(rt, name)
 	}
@@ -142,7 +142,7 @@ func (w *world) lag() time.Duration {
 // recovery heals an account that is held, and wants the engine to notice by itself where it says it will.
 func (w *world) recovery(rt *rapid.T) {
 	status := w.status()
-	if _, exists := w.gl(); status == nil || !exists || mounttest.Accepted(status) || !w.untroubled() || w.phase() != "idle" || w.stopped != nil || w.isPaused() || w.canRotate() && w.inVain() {
+	if _, exists := w.gl(); status == nil || !exists || mounttest.LoginAccepted(status) || !w.untroubled() || w.phase() != "idle" || w.stopped != nil || w.isPaused() || w.canRotate() && w.inVain() {
 		rt.Skip()
 	}
 	w.heal(rt)

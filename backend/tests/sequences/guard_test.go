@@ -50,7 +50,7 @@ const (
 func TestTheGuardInAnyOrder(t *testing.T) {
 	// With -short, rapid makes a fifth of the checks.
 	for name, usual := range map[string]string{"rapid.seed": usualSeed, "rapid.checks": usualChecks} {
-		if f := flag.Lookup(name); !mounttest.Soaks() && f.Value.String() == f.DefValue {
+		if f := flag.Lookup(name); !mounttest.Soaking() && f.Value.String() == f.DefValue {
 			mounttest.Must(t, f.Value.Set(usual))
 		}
 	}
@@ -58,22 +58,22 @@ func TestTheGuardInAnyOrder(t *testing.T) {
 	for _, kind := range []string{noDirectory, fusionDirectory, domainDirectory, selfManaged, inPairs} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			s := mounttest.NewStage(t, kind)
+			s := mounttest.NewSharedPod(t, kind)
 			rapid.Check(t, func(rt *rapid.T) {
 				rapid.SyncTest(rt, func(rt *rapid.T) { sequence(rt, s) })
 			})
-			t.Log(s.Tally)
+			t.Log(s.Counters)
 		})
 	}
 }
 
 // sequence is one history of a mount, from its first write to the day when everything is healthy again.
-func sequence(rt *rapid.T, s *mounttest.Stage) {
+func sequence(rt *rapid.T, s *mounttest.SharedPod) {
 	w := newWorld(rt, s)
 	w.setUp(rt)
 	rt.Repeat(w.actions())
 	w.end(rt)
-	s.Tally.Add("sequences", 1)
+	s.Counters.Add("sequences", 1)
 }
 
 // actions are what can happen. rapid draws evenly, so that what should happen more often stands here twice.

@@ -91,7 +91,7 @@ func (w *world) stored(p *process, entry *logical.StorageEntry) {
 	if !strings.HasPrefix(entry.Key, "integration/") && !strings.HasPrefix(entry.Key, "directory/") {
 		w.book.findSecret("the entry "+entry.Key, string(entry.Value))
 	}
-	user, ledger, found := mounttest.LedgerIn(entry)
+	user, ledger, found := mounttest.DecodeLedger(entry)
 	if !found {
 		return
 	}
@@ -133,7 +133,7 @@ func (w *world) loggingInAsOf(asOf moment, name string, by party, login func() b
 // loginsAtPod leaves out what only a domain counted that is not the login store.
 func (w *world) loginsAtPod(name string) []oraclesim.Login {
 	return slices.DeleteFunc(w.stage.Pod.Logins(name), func(l oraclesim.Login) bool {
-		return w.stage.Usual.DomainNotLoginStore && strings.HasPrefix(l.Path, "/sso/")
+		return w.stage.DefaultSwitches.DomainNotLoginStore && strings.HasPrefix(l.Path, "/sso/")
 	})
 }
 

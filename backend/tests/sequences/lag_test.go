@@ -18,23 +18,23 @@ func (w *world) lagActions() map[string]func(*rapid.T) {
 
 // lateEnvironment lets the pod take new passwords some time after it said that they are set, or at once again.
 func (w *world) lateEnvironment(rt *rapid.T) {
-	w.stage.Usual.PasswordDelay = rapid.SampledFrom([]time.Duration{0, 3 * time.Second, 20 * time.Second, 20 * time.Minute}).Draw(rt, "delay")
-	w.log("  %v", w.stage.Usual.PasswordDelay)
+	w.stage.DefaultSwitches.PasswordDelay = rapid.SampledFrom([]time.Duration{0, 3 * time.Second, 20 * time.Second, 20 * time.Minute}).Draw(rt, "delay")
+	w.log("  %v", w.stage.DefaultSwitches.PasswordDelay)
 	w.asUsual(rt)
 }
 
 // locksEndAtLogin lets a lock stand until somebody logs in, or end by time again.
 func (w *world) locksEndAtLogin(rt *rapid.T) {
-	w.stage.Usual.LockEndsAtLogin = !w.stage.Usual.LockEndsAtLogin
-	w.log("  %v", w.stage.Usual.LockEndsAtLogin)
+	w.stage.DefaultSwitches.LockEndsAtLogin = !w.stage.DefaultSwitches.LockEndsAtLogin
+	w.log("  %v", w.stage.DefaultSwitches.LockEndsAtLogin)
 	w.asUsual(rt)
 }
 
 // asUsual brings these two into force, and leaves the others as they are.
 func (w *world) asUsual(rt *rapid.T) {
 	now := w.stage.Pod.Switches()
-	now.PasswordDelay, now.LockEndsAtLogin = w.stage.Usual.PasswordDelay, w.stage.Usual.LockEndsAtLogin
-	mounttest.MustPlay(rt, w.stage.Pod.SetSwitches(now))
+	now.PasswordDelay, now.LockEndsAtLogin = w.stage.DefaultSwitches.PasswordDelay, w.stage.DefaultSwitches.LockEndsAtLogin
+	mounttest.MustRapid(rt, w.stage.Pod.SetSwitches(now))
 }
 
 // isOver says whether the lock that a domain shows is over by its own rules, which it may show until somebody logs in.

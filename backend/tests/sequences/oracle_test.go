@@ -66,13 +66,13 @@ func (w *world) podClockIsSet(rt *rapid.T) {
 	w.log("  by %v", by)
 	w.tick()
 	w.stage.Pod.AdvanceClock(by)
-	w.stage.Moved += by
+	w.stage.ClockOffset += by
 }
 
 func (w *world) passwordSetElsewhere(rt *rapid.T) {
 	name, next := w.anyUser(rt), rapid.SampledFrom(passwords).Draw(rt, "password")
 	w.log("  of %s, to %s", name, next)
-	mounttest.MustPlay(rt, w.stage.Pod.SetPassword(name, next))
+	mounttest.MustRapid(rt, w.stage.Pod.SetPassword(name, next))
 }
 
 // passwordRestored makes the stored password right, as an administrator may.
@@ -80,13 +80,13 @@ func (w *world) passwordRestored(rt *rapid.T) { w.restore(rt, w.anyUser(rt)) }
 
 func (w *world) restore(rt *rapid.T, name string) {
 	if stored := w.storedPassword(name); stored != "" {
-		mounttest.MustPlay(rt, w.stage.Pod.SetPassword(name, stored))
+		mounttest.MustRapid(rt, w.stage.Pod.SetPassword(name, stored))
 	}
 }
 
 // passwordExpires lets it expire, and perhaps the report run, which replaces it.
 func (w *world) passwordExpires(rt *rapid.T) {
-	mounttest.MustPlay(rt, w.stage.Pod.Expire(w.anyUser(rt)))
+	mounttest.MustRapid(rt, w.stage.Pod.Expire(w.anyUser(rt)))
 	if rapid.Bool().Draw(rt, "report") {
 		w.stage.Pod.RunExpiryReport()
 	}
@@ -99,22 +99,22 @@ func (w *world) adminLocks(rt *rapid.T) {
 		rt.Skip()
 	}
 	w.book.lockedByHand(name)
-	mounttest.MustPlay(rt, w.stage.Pod.Lock(name))
+	mounttest.MustRapid(rt, w.stage.Pod.Lock(name))
 }
 
 func (w *world) adminUnlocks(rt *rapid.T) {
-	mounttest.MustPlay(rt, w.stage.Pod.Unlock(w.anyUser(rt)))
+	mounttest.MustRapid(rt, w.stage.Pod.Unlock(w.anyUser(rt)))
 	w.forgiven()
 }
 
 func (w *world) adminDisables(rt *rapid.T) {
-	mounttest.MustPlay(rt, w.stage.Pod.Disable(w.anyUser(rt)))
+	mounttest.MustRapid(rt, w.stage.Pod.Disable(w.anyUser(rt)))
 }
 
 func (w *world) adminEnables(rt *rapid.T) {
 	name := w.anyUser(rt)
-	mounttest.MustPlay(rt, w.stage.Pod.Enable(name))
-	mounttest.MustPlay(rt, w.stage.Pod.SetMustChange(name, rapid.IntRange(0, 3).Draw(rt, "must change") == 0))
+	mounttest.MustRapid(rt, w.stage.Pod.Enable(name))
+	mounttest.MustRapid(rt, w.stage.Pod.SetMustChange(name, rapid.IntRange(0, 3).Draw(rt, "must change") == 0))
 }
 
 // faults lets the next requests fail. None hangs: the bubble's time would stand still.
@@ -136,7 +136,7 @@ func (w *world) faults(rt *rapid.T) {
 		rt.Skip() // what is held back is carried out all at once
 	}
 	w.log("  %+v", fault)
-	mounttest.MustPlay(rt, w.stage.Pod.Inject(fault))
+	mounttest.MustRapid(rt, w.stage.Pod.Inject(fault))
 }
 
 // locations are how location-based access may answer. KNOWN: LocationForbidden is left out: the engine takes a 403 of
@@ -145,23 +145,23 @@ var locations = []oraclesim.LocationAccess{oraclesim.LocationUnauthorized}
 
 // location lets the pod refuse the place from which the engine asks, until it is calm again.
 func (w *world) location(rt *rapid.T) {
-	switches := w.stage.Usual
+	switches := w.stage.DefaultSwitches
 	switches.LocationAccess = rapid.SampledFrom(locations).Draw(rt, "answer")
 	switches.LocationAccessCountsLogin = rapid.Bool().Draw(rt, "counts logins")
 	w.log("  %s, counts %v", switches.LocationAccess, switches.LocationAccessCountsLogin)
-	mounttest.MustPlay(rt, w.stage.Pod.SetSwitches(switches))
+	mounttest.MustRapid(rt, w.stage.Pod.SetSwitches(switches))
 }
 
-func (w *world) calmDown(rt *rapid.T) { w.stage.UpAgain(rt) }
+func (w *world) calmDown(rt *rapid.T) { w.stage.EndOutages(rt) }
 
 func (w *world) upAndDown(rt *rapid.T) {
 	domain, down := rapid.Bool().Draw(rt, "domain"), rapid.Bool().Draw(rt, "down")
 	w.log("  domain %v, down %v", domain, down)
 	w.stage.Outside(func() {
 		if domain {
-			mounttest.MustPlay(rt, w.stage.Pod.SetDomainDown(down))
+			mounttest.MustRapid(rt, w.stage.Pod.SetDomainDown(down))
 			return
 		}
-		mounttest.MustPlay(rt, w.stage.Pod.SetDown(down))
+		mounttest.MustRapid(rt, w.stage.Pod.SetDown(down))
 	})
 }

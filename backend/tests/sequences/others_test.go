@@ -13,7 +13,7 @@ func (w *world) othersFail(rt *rapid.T) {
 		w.loggingIn(name, others, func() bool {
 			if atDomain {
 				w.stage.SignInAtDomain(name, "Foreign-Horse-0")
-				w.strange[name] = w.strange[name] || w.stage.Usual.DomainNotLoginStore
+				w.strange[name] = w.strange[name] || w.stage.DefaultSwitches.DomainNotLoginStore
 			} else {
 				w.stage.SignIn(name, "Foreign-Horse-0")
 			}

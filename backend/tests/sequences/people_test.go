@@ -72,7 +72,7 @@ func (w *world) deleteAndCreate(rt *rapid.T) {
 	got := w.ask(logical.DeleteOperation, "integrations/gl", fields, nil)
 	w.log("  %v: %v %.100s", fields, got.ok, got.text)
 	if got.ok {
-		w.stage.Tally.Add("deletes in phase "+phase, 1)
+		w.stage.Counters.Add("deletes in phase "+phase, 1)
 		w.all(func(a *userRecord) { clear(a.before) }) // what only people changed is forgotten
 	}
 	w.forgetWaits() // KNOWN: with the integration the engine forgets that the account was just unlocked

@@ -32,7 +32,7 @@ func (w *world) writtenAgain(rt *rapid.T) {
 		got := w.ask(logical.PatchOperation, path, fields, by)
 		w.revive()
 		if says(got.text, "a rotation replaced this password on") {
-			w.stage.Tally.Add("replaced passwords, written again", 1)
+			w.stage.Counters.Add("replaced passwords, written again", 1)
 		}
 		w.log("  %s: %v %.100s", name, got.ok, got.text)
 		w.sleep(every)
@@ -91,9 +91,9 @@ func (w *world) insists(operation logical.Operation, fields map[string]any, name
 		return got // without an integration there is nothing to be lost
 	}
 	version, err := strconv.Atoi(told[1])
-	mounttest.MustPlay(w.rt, err)
+	mounttest.MustRapid(w.rt, err)
 	fields["cas"] = version
-	w.stage.Tally.Add("old passwords that somebody insists on", 1)
+	w.stage.Counters.Add("old passwords that somebody insists on", 1)
 	if got = w.ask(operation, "integrations/gl", fields, writing); got.ok {
 		w.Lock()
 		defer w.Unlock()

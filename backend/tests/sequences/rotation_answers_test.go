@@ -22,7 +22,7 @@ func (w *world) looked(p *process, name string, look oracle.LookUp) {
 		w.book.saidNone(name)
 	}
 	truth := w.truth(name)
-	if w.directory == domainDirectory && w.stage.Usual.DomainNotLoginStore { // it believes what it says
+	if w.directory == domainDirectory && w.stage.DefaultSwitches.DomainNotLoginStore { // it believes what it says
 		v := look.Status
 		truth = oraclesim.State{Locked: v.Locked == oracle.Yes, Disabled: v.Active == oracle.No, Expired: v.Expired == oracle.Yes, MustChange: v.MustChange == oracle.Yes}
 	}

@@ -89,7 +89,7 @@ func (w *world) signalled() {
 	h := w.drive.takeover
 	if !h.another {
 		w.log("  the process is stopped for %v", h.after)
-		w.stage.Tally.Add("processes stopped for a while", 1)
+		w.stage.Counters.Add("processes stopped for a while", 1)
 		time.Sleep(h.after)
 		w.drive.goOn(false)
 		synctest.Wait()
@@ -98,7 +98,7 @@ func (w *world) signalled() {
 		return
 	}
 	w.log("  the process is stopped, and another takes over")
-	w.stage.Tally.Add("processes stopped and taken over", 1)
+	w.stage.Counters.Add("processes stopped and taken over", 1)
 	w.stopped = w.process
 	w.boot()
 }
@@ -122,7 +122,7 @@ func (w *world) endStopped() {
 	if w.stopped == nil {
 		return
 	}
-	w.stage.Tally.Add("stopped processes that went on", 1)
+	w.stage.Counters.Add("stopped processes that went on", 1)
 	w.stopped.drive.goOn(true)
 	w.stopped.stop()
 	w.stopped = nil

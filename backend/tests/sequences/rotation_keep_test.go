@@ -23,7 +23,7 @@ func (w *world) keeps() {
 			w.book.fault("promise 9: the password of %s in Oracle is stored nowhere", name)
 		}
 		if ours {
-			w.stage.Tally.Add("live passwords that the engine set", 1)
+			w.stage.Counters.Add("live passwords that the engine set", 1)
 		}
 	}
 }

@@ -75,13 +75,13 @@ func (w *world) sawTurn(s sending, name string, before, next rotationKept, of st
 		}
 	}
 	if before.phase() != next.phase() {
-		w.stage.Tally.Add(fmt.Sprintf("%sphase %s to %s", of, before.phase(), next.phase()), 1)
+		w.stage.Counters.Add(fmt.Sprintf("%sphase %s to %s", of, before.phase(), next.phase()), 1)
 	}
 	if next.Error != "" && (next.Error != before.Error || next.Retry.Failures != before.Retry.Failures) {
-		w.stage.Tally.Add(fmt.Sprintf("%srotations: %s", of, next.Error), 1)
+		w.stage.Counters.Add(fmt.Sprintf("%srotations: %s", of, next.Error), 1)
 	}
 	if next.Retry.Stopped && !before.Retry.Stopped {
-		w.stage.Tally.Add(of+"rotations given up", 1)
+		w.stage.Counters.Add(of+"rotations given up", 1)
 	}
 }
 
@@ -104,7 +104,7 @@ func (w *world) moves(p *process, before, next integrationKept) {
 	w.Lock()
 	w.of(next.Username).served[next.Password] = true
 	w.Unlock()
-	w.stage.Tally.Add("credentials moved by "+by, 1)
+	w.stage.Counters.Add("credentials moved by "+by, 1)
 	if person {
 		return
 	}

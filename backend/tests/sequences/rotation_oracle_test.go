@@ -36,7 +36,7 @@ func (w *world) setFaults(rt *rapid.T) {
 	default:
 	}
 	w.log("  %+v", fault)
-	mounttest.MustPlay(rt, w.stage.Pod.Inject(fault))
+	mounttest.MustRapid(rt, w.stage.Pod.Inject(fault))
 }
 
 // setLate is how long a request that sets a password may be held back: the engine remembers it for a day.
@@ -60,7 +60,7 @@ func (w *world) arriveNow() bool {
 		return false
 	}
 	w.log("  %d held back arrive", held)
-	w.stage.Tally.Add("set requests carried out late", held)
+	w.stage.Counters.Add("set requests carried out late", held)
 	asOf := w.moment()
 	asOf.change, asOf.late = true, true
 	w.loggingInAsOf(asOf, mounttest.AdminUser, engine, func() bool {
@@ -112,11 +112,11 @@ func (w *world) rights(rt *rapid.T) {
 	case "the right to set":
 		w.mayChange(rt, false)
 	case "the user is disabled":
-		mounttest.MustPlay(rt, pod.Disable(mounttest.AdminUser))
+		mounttest.MustRapid(rt, pod.Disable(mounttest.AdminUser))
 	case "another password":
-		mounttest.MustPlay(rt, pod.SetPassword(mounttest.AdminUser, "Admin-Horse-88"))
+		mounttest.MustRapid(rt, pod.SetPassword(mounttest.AdminUser, "Admin-Horse-88"))
 	case "another secret":
-		mounttest.MustPlay(rt, pod.Domain.SetClientSecret(mounttest.ClientID, "Client-Horse-66"))
+		mounttest.MustRapid(rt, pod.Domain.SetClientSecret(mounttest.ClientID, "Client-Horse-66"))
 	case "its tokens":
 		pod.Domain.RevokeTokens()
 	}
@@ -129,9 +129,9 @@ func (w *world) mayChange(rt *rapid.T, may bool) {
 	case w.directory == domainDirectory:
 		w.clientMay(rt, []oraclesim.Right{oraclesim.RightReadUsers})
 	case w.directory == fusionDirectory:
-		mounttest.MustPlay(rt, w.stage.Pod.SetIdentityAdmin(mounttest.AdminUser, may))
+		mounttest.MustRapid(rt, w.stage.Pod.SetIdentityAdmin(mounttest.AdminUser, may))
 	default:
-		mounttest.MustPlay(rt, w.stage.Pod.SetIdentityAdmin(mounttest.User, may))
+		mounttest.MustRapid(rt, w.stage.Pod.SetIdentityAdmin(mounttest.User, may))
 	}
 }
 
@@ -142,9 +142,9 @@ func (w *world) welcome(rt *rapid.T) {
 	if w.directory != fusionDirectory {
 		return
 	}
-	mounttest.MustPlay(rt, w.stage.Pod.Enable(mounttest.AdminUser))
-	mounttest.MustPlay(rt, w.stage.Pod.Unlock(mounttest.AdminUser))
+	mounttest.MustRapid(rt, w.stage.Pod.Enable(mounttest.AdminUser))
+	mounttest.MustRapid(rt, w.stage.Pod.Unlock(mounttest.AdminUser))
 	if d, exists := w.d(); exists && w.wrongByHand(mounttest.AdminUser) {
-		mounttest.MustPlay(rt, w.stage.Pod.SetPassword(mounttest.AdminUser, d.Secret))
+		mounttest.MustRapid(rt, w.stage.Pod.SetPassword(mounttest.AdminUser, d.Secret))
 	}
 }

@@ -20,11 +20,11 @@ func (w *world) rotate(*rapid.T) {
 	after, _ := w.gl()
 	switch {
 	case before.Version != after.Version:
-		w.stage.Tally.Add("rotate by a person: another version", 1)
+		w.stage.Counters.Add("rotate by a person: another version", 1)
 	case !got.ok:
-		w.stage.Tally.Add("rotate by a person: refused", 1)
+		w.stage.Counters.Add("rotate by a person: refused", 1)
 	default:
-		w.stage.Tally.Add("rotate by a person: in phase "+after.Rotation.phase(), 1)
+		w.stage.Counters.Add("rotate by a person: in phase "+after.Rotation.phase(), 1)
 	}
 }
 
@@ -55,7 +55,7 @@ func (w *world) states(rt *rapid.T) {
 
 func (w *world) stated(of, phase string, fields map[string]any, got answer) {
 	w.log("  %v: %v", fields["action"], got.ok)
-	w.stage.Tally.Add(fmt.Sprintf("%s%v in %s: %v", of, fields["action"], phase, map[bool]string{true: "taken", false: "refused"}[got.ok]), 1)
+	w.stage.Counters.Add(fmt.Sprintf("%s%v in %s: %v", of, fields["action"], phase, map[bool]string{true: "taken", false: "refused"}[got.ok]), 1)
 }
 
 // statement draws one. A password that is adopted has been set by hand just now, or was before, or is a wrong one.
@@ -68,7 +68,7 @@ func (w *world) statement(rt *rapid.T, name string) map[string]any {
 	switch rapid.SampledFrom([]string{"set by hand", "live", "wrong"}).Draw(rt, "password") {
 	case "set by hand":
 		byHand := rapid.SampledFrom(passwords).Draw(rt, "by hand")
-		mounttest.MustPlay(rt, w.stage.Pod.SetPassword(name, byHand))
+		mounttest.MustRapid(rt, w.stage.Pod.SetPassword(name, byHand))
 		fields["password"] = byHand
 	case "live":
 		fields["password"] = orElse(w.told(name), passwords[1])

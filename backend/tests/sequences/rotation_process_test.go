@@ -40,9 +40,9 @@ func (w *world) boot() {
 	config.StorageView = p.drive
 	config.Logger = log.New(&log.LoggerOptions{Level: log.Trace, Output: leakFinder{w.book}})
 	b, err := backend.New(backend.Options{Oracle: p.witness, Jitter: func() float64 { return 1 }})(context.Background(), config)
-	mounttest.MustPlay(w.rt, err)
+	mounttest.MustRapid(w.rt, err)
 	w.waitForPending()
-	mounttest.MustPlay(w.rt, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: p.drive}))
+	mounttest.MustRapid(w.rt, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: p.drive}))
 	p.backend = b
 	synctest.Wait() // for what is due at once: a story must be the same when it is told again
 }

@@ -72,7 +72,7 @@ func (w *world) byHand(name string) string {
 	password := w.told(name)
 	if password == "" {
 		password = "By-Hand-Horse-6"
-		mounttest.MustPlay(w.rt, w.stage.Pod.SetPassword(name, password))
+		mounttest.MustRapid(w.rt, w.stage.Pod.SetPassword(name, password))
 	}
 	return password
 }

@@ -25,7 +25,7 @@ const setMargin = 5 * time.Second
 
 // SetPassword implements rotation.Oracle.
 func (v *witness) SetPassword(ctx context.Context, directory oracle.Directory, userID, username string, password secret.Value) oracle.Setting {
-	none := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.Gone(), Result: oracle.SetNotDone}
+	none := oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}
 	request, lives := v.meansToSet(ctx, directory, username, password.Reveal())
 	if !lives {
 		return none
@@ -53,7 +53,7 @@ func (v *witness) SetPasswordByToken(ctx context.Context, directory oracle.Direc
 	}
 	request, lives := v.meansToSet(ctx, directory, username, password.Reveal())
 	if !lives {
-		return oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.Gone(), Result: oracle.SetNotDone}, true
+		return oracle.Setting{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection(), Result: oracle.SetNotDone}, true
 	}
 	var setting oracle.Setting
 	done := false
@@ -145,7 +145,7 @@ func (v *witness) setting(request *setRequest, send func() oracle.Setting) {
 	defer w.Unlock()
 	w.held += held - w.armedLate()
 	w.of(request.user).looks = nil // another password, another count
-	w.stage.Tally.Add("set requests: "+string(setting.Result), 1)
+	w.stage.Counters.Add("set requests: "+string(setting.Result), 1)
 	if setting.Result == oracle.SetAccepted {
 		w.of(request.user).said[request.password] = true
 	}

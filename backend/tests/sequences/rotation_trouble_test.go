@@ -29,7 +29,7 @@ func (w *world) rotatesInTrouble(rt *rapid.T) {
 		w.rotatesBySchedule(rt)
 	}
 	w.revive()
-	w.stage.Tally.Add("rotations in trouble: "+w.phase(), 1)
+	w.stage.Counters.Add("rotations in trouble: "+w.phase(), 1)
 }
 
 // wellFirst heals the account, and has it checked where nobody knows whether it logs in.
@@ -80,7 +80,7 @@ func (w *world) loginFault(rt *rapid.T) {
 		fault.Status = rapid.SampledFrom([]int{401, 503}).Draw(rt, "status")
 	}
 	w.log("  %+v", fault)
-	mounttest.MustPlay(rt, w.stage.Pod.Inject(fault))
+	mounttest.MustRapid(rt, w.stage.Pod.Inject(fault))
 }
 
 // rotatesBySchedule makes the schedule want a rotation now.

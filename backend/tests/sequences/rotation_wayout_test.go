@@ -32,7 +32,7 @@ func (w *world) settleDown() {
 // inVain says whether Oracle answers 2xx to a password that is set, and sets none, or takes it so late that both of the
 // engine's tries are refused.
 func (w *world) inVain() bool {
-	usual := w.stage.Usual
+	usual := w.stage.DefaultSwitches
 	return usual.PasswordDelay > max(time.Minute, w.policy().UnlockDelay) || usual.ScimPasswordIgnored && w.directory != domainDirectory || usual.DomainNotLoginStore && w.directory == domainDirectory
 }
 
@@ -52,12 +52,12 @@ func (w *world) statesRightly(rt *rapid.T, name, message string) {
 		fields["action"] = "use_previous"
 	default:
 		w.log("  live is none of %d", len(passwords))
-		mounttest.MustPlay(rt, w.stage.Pod.SetPassword(name, "Adopted-Horse-7"))
+		mounttest.MustRapid(rt, w.stage.Pod.SetPassword(name, "Adopted-Horse-7"))
 		fields["action"], fields["password"] = "adopt", "Adopted-Horse-7"
 	}
 	got := w.ask(logical.UpdateOperation, "reconcile/gl", w.side(name, fields), asking)
 	w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)
-	w.stage.Tally.Add(fmt.Sprintf("ways out: state, %v", fields["action"]), 1)
+	w.stage.Counters.Add(fmt.Sprintf("ways out: state, %v", fields["action"]), 1)
 }
 
 func (w *world) candidates(name string) (kept []string) {
@@ -100,7 +100,7 @@ func (w *world) followDirectory(rt *rapid.T) {
 		} else if d.Rotation.Turn != nil && live == d.Rotation.Turn.Password {
 			fields = map[string]any{"action": "use_pending"}
 		} else {
-			mounttest.MustPlay(rt, w.stage.Pod.SetPassword(mounttest.AdminUser, "Admin-Horse-99"))
+			mounttest.MustRapid(rt, w.stage.Pod.SetPassword(mounttest.AdminUser, "Admin-Horse-99"))
 		}
 		got := w.ask(logical.UpdateOperation, "directories/d/reconcile", fields, statingD)
 		w.log("  %v: %v %.150s", fields["action"], got.ok, got.text)

@@ -20,9 +20,9 @@ func (w *world) setUp(rt *rapid.T) {
 		w.pair = true
 		w.directory = rapid.SampledFrom([]string{fusionDirectory, domainDirectory}).Draw(rt, "directory")
 	}
-	w.stage.Usual = w.switches(rt)
-	w.stage.UpAgain(rt)
-	w.log("%s, %s, %+v", w.stage.Kind, w.directory, w.stage.Usual)
+	w.stage.DefaultSwitches = w.switches(rt)
+	w.stage.EndOutages(rt)
+	w.log("%s, %s, %+v", w.stage.Kind, w.directory, w.stage.DefaultSwitches)
 	w.addUsers(rt)
 	w.boot()
 	w.mustAnswer(rt, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"}, nil)
@@ -57,18 +57,18 @@ func (w *world) switches(rt *rapid.T) oraclesim.Switches {
 func (w *world) addUsers(rt *rapid.T) {
 	pod := w.stage.Pod
 	access := map[oraclesim.Module]oraclesim.Access{oraclesim.GeneralLedger: oraclesim.AccessGranted, oraclesim.Payables: oraclesim.AccessGranted}
-	mounttest.MustPlay(rt, pod.AddUser(oraclesim.User{Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.stage.Kind == selfManaged}))
-	mounttest.MustPlay(rt, pod.AddUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true}))
+	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.stage.Kind == selfManaged}))
+	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true}))
 	if w.pair {
-		mounttest.MustPlay(rt, pod.AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword, Access: access}))
+		mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword, Access: access}))
 	}
 	w.clientMay(rt, oraclesim.Rights())
 }
 
 // clientMay gives the domain's client its rights.
 func (w *world) clientMay(rt *rapid.T, rights []oraclesim.Right) {
-	mounttest.MustPlay(rt, w.stage.Pod.Domain.RemoveClient(mounttest.ClientID))
-	mounttest.MustPlay(rt, w.stage.Pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
+	mounttest.MustRapid(rt, w.stage.Pod.Domain.RemoveClient(mounttest.ClientID))
+	mounttest.MustRapid(rt, w.stage.Pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
 }
 
 func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string, data map[string]any, by any) {
@@ -80,9 +80,9 @@ func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string
 func (w *world) directoryFields() map[string]any {
 	fields := map[string]any{"type": w.directory, "allowed_usernames": "API_*", "ca_cert": string(w.stage.Sim.CACertPEM())}
 	if w.directory == fusionDirectory {
-		return mounttest.Laid(fields, map[string]any{"url": w.stage.PodURL(), "username": mounttest.AdminUser, "password": mounttest.AdminSecret})
+		return mounttest.Merge(fields, map[string]any{"url": w.stage.PodURL(), "username": mounttest.AdminUser, "password": mounttest.AdminSecret})
 	}
-	return mounttest.Laid(fields, map[string]any{
+	return mounttest.Merge(fields, map[string]any{
 		"url": w.stage.DomainURL(), "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey, "allowed_server_hosts": "127.0.0.1",
 	})
 }

@@ -24,7 +24,7 @@ func peeker(storage logical.Storage) func(key string) *logical.StorageEntry {
 
 func (w *world) keys() []string {
 	keys, err := logical.CollectKeys(context.Background(), w.storage)
-	mounttest.MustPlay(w.rt, err)
+	mounttest.MustRapid(w.rt, err)
 	return keys
 }
 
@@ -32,7 +32,7 @@ func (w *world) keys() []string {
 func (w *world) ledgers() map[string]account.Ledger {
 	all := map[string]account.Ledger{}
 	for _, key := range w.keys() {
-		if user, ledger, found := mounttest.LedgerIn(w.peek(key)); found {
+		if user, ledger, found := mounttest.DecodeLedger(w.peek(key)); found {
 			all[mounttest.UserOf(user)] = ledger
 		}
 	}
@@ -61,10 +61,10 @@ func (w *world) shiftTimes(by time.Duration) {
 		var value any
 		decoder := json.NewDecoder(strings.NewReader(string(entry.Value)))
 		decoder.UseNumber()
-		mounttest.MustPlay(w.rt, decoder.Decode(&value))
+		mounttest.MustRapid(w.rt, decoder.Decode(&value))
 		text, err := json.Marshal(shifted(value, by))
-		mounttest.MustPlay(w.rt, err)
-		mounttest.MustPlay(w.rt, w.storage.Put(context.Background(), &logical.StorageEntry{Key: key, Value: text}))
+		mounttest.MustRapid(w.rt, err)
+		mounttest.MustRapid(w.rt, w.storage.Put(context.Background(), &logical.StorageEntry{Key: key, Value: text}))
 	}
 }
 

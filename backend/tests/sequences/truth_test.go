@@ -15,7 +15,7 @@ import (
 func (w *world) invariants(rt *rapid.T) {
 	status := w.status()
 	if status != nil {
-		w.stage.Tally.Add("status "+status["state"].(string), 1)
+		w.stage.Counters.Add("status "+status["state"].(string), 1)
 		w.confirmed(w.current(), status)
 		if standby, found := status["standby"].(map[string]any); found {
 			w.confirmed(standby["username"].(string), standby)

@@ -76,7 +76,7 @@ func (w *world) mayTryNow(p *process, name, password string, by party) {
 	if held := a.waits.refused; !watched && !settling && !held.IsZero() && !a.waits.lagIsOver(policy, now) && (policy.HoldPeriod == 0 || now.Before(held.Add(policy.HoldPeriod))) {
 		w.book.fault("promise 2: the engine logged in %v after a refusal, hold_period is %v", now.Sub(held), policy.HoldPeriod)
 	}
-	agree := w.stage.Moved >= -clock.MaxStep // else a lock looks over before it is, by the domain's own date
+	agree := w.stage.ClockOffset >= -clock.MaxStep // else a lock looks over before it is, by the domain's own date
 	if lifted := a.waits.lifted; agree && !lifted.IsZero() && now.Before(lifted.Add(policy.UnlockDelay)) {
 		w.book.fault("promise 2: the engine logged in %v after it saw the account unlocked, unlock_delay is %v", now.Sub(lifted), policy.UnlockDelay)
 	}

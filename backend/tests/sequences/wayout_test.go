@@ -28,7 +28,7 @@ func (w *world) end(rt *rapid.T) {
 		w.sleep(w.lag())
 		p := w.policy()
 		if w.getsOK(p.HoldPeriod + p.UnlockDelay + p.OperatorLoginWindow + 3*p.CheckPeriod + w.retries() + slack) {
-			w.stage.Tally.Add("ends in ok by itself", 1)
+			w.stage.Counters.Add("ends in ok by itself", 1)
 			return
 		}
 		for range 8 {
@@ -39,7 +39,7 @@ func (w *world) end(rt *rapid.T) {
 			w.log("  %v", message)
 			w.follow(rt, message)
 			if w.getsOK(p.UnlockDelay + p.OperatorLoginWindow + p.CheckPeriod + slack) {
-				w.stage.Tally.Add("ends in ok by following the message", 1)
+				w.stage.Counters.Add("ends in ok by following the message", 1)
 				return
 			}
 		}
@@ -62,10 +62,10 @@ func (w *world) retries() time.Duration {
 
 // isOK says whether every account logs in, and no rotation is under way.
 func isOK(status map[string]any) bool {
-	if standby, found := status["standby"].(map[string]any); found && !mounttest.Accepted(standby) {
+	if standby, found := status["standby"].(map[string]any); found && !mounttest.LoginAccepted(standby) {
 		return false
 	}
-	return mounttest.Accepted(status) && status["rotation_phase"] == "idle"
+	return mounttest.LoginAccepted(status) && status["rotation_phase"] == "idle"
 }
 
 // getsOK lets time pass until everything is well, at most for so long.
@@ -94,7 +94,7 @@ func (w *world) follow(rt *rapid.T, message string) bool {
 		way = ways[i] // it was set by hand already, and could not be written
 	}
 	w.followed[way.name]++
-	w.stage.Tally.Add("ways out: "+way.name, 1)
+	w.stage.Counters.Add("ways out: "+way.name, 1)
 	w.log("  followed: %s", way.name)
 	way.follow()
 	return true
@@ -152,7 +152,7 @@ func (w *world) waysOut(rt *rapid.T, name, message string) []wayOut {
 func (w *world) followDenial(rt *rapid.T, got answer) {
 	w.show(got)
 	if says(got.text, "grant the user its roles") {
-		mounttest.MustPlay(rt, w.stage.Pod.SetPrivilege(w.troubled(), oraclesim.FixedAssets, oraclesim.AccessGranted)) // the others are granted from the start
+		mounttest.MustRapid(rt, w.stage.Pod.SetPrivilege(w.troubled(), oraclesim.FixedAssets, oraclesim.AccessGranted)) // the others are granted from the start
 	}
 	if w.denied {
 		return
@@ -181,7 +181,7 @@ func (w *world) field(name string) string {
 // troubled is the account that needs a hand: the standby of a pair where the current one is well.
 func (w *world) troubled() string {
 	status := w.status()
-	if standby, found := status["standby"].(map[string]any); found && (mounttest.Accepted(status) || w.phase() != "idle") {
+	if standby, found := status["standby"].(map[string]any); found && (mounttest.LoginAccepted(status) || w.phase() != "idle") {
 		return fmt.Sprint(standby["username"])
 	}
 	return w.current()

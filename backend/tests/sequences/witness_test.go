@@ -39,7 +39,7 @@ type witness struct {
 // Ping implements rotation.Oracle.
 func (v *witness) Ping(ctx context.Context, endpoint oracle.Endpoint) oracle.Answer {
 	if !v.process.drive.pass() {
-		return mounttest.Gone()
+		return mounttest.NoConnection()
 	}
 	v.w.tick()
 	answer := v.Client.Ping(ctx, endpoint)
@@ -97,7 +97,7 @@ func (v *witness) carry(ctx context.Context, l login) {
 // Survey implements rotation.Oracle.
 func (v *witness) Survey(ctx context.Context, endpoint oracle.Endpoint, who oracle.Login, plans []oracle.Plan) oracle.Findings {
 	if !v.process.drive.pass() {
-		return oracle.Findings{Login: oracle.LoginUnproved, Cause: mounttest.Gone()}
+		return oracle.Findings{Login: oracle.LoginUnproved, Cause: mounttest.NoConnection()}
 	}
 	v.w.tick()
 	var findings oracle.Findings
@@ -132,7 +132,7 @@ func (v *witness) LookUp(ctx context.Context, directory oracle.Directory, userna
 	v.looking.Add(1)
 	defer v.looking.Add(-1)
 	if !v.process.drive.pass() {
-		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.Gone()}
+		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection()}
 	}
 	v.w.tick()
 	var look oracle.LookUp
@@ -164,7 +164,7 @@ func (v *witness) LookUpByToken(ctx context.Context, directory oracle.Directory,
 	v.looking.Add(1)
 	defer v.looking.Add(-1)
 	if !v.process.drive.pass() {
-		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.Gone()}, true
+		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: mounttest.NoConnection()}, true
 	}
 	v.waitsFor(ctx, username)
 	v.w.tick()

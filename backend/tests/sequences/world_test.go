@@ -14,7 +14,7 @@ import (
 
 // world is one sequence: a mount, its processes, a pod, and what the test knows of them.
 type world struct {
-	stage          *mounttest.Stage
+	stage          *mounttest.SharedPod
 	rt             *rapid.T
 	directory      string // the kind of the directory; noDirectory without one
 	pair           bool
@@ -36,9 +36,9 @@ type world struct {
 }
 
 // newWorld begins a sequence on a cleared stage.
-func newWorld(rt *rapid.T, s *mounttest.Stage) *world {
-	s.Begin(rt)
-	w := &world{stage: s, rt: rt, directory: noDirectory, book: newBook(s.Tally), began: time.Now(), storage: &logical.InmemStorage{}, strange: map[string]bool{}, followed: map[string]int{}, knowledge: newKnowledge()}
+func newWorld(rt *rapid.T, s *mounttest.SharedPod) *world {
+	s.Reset(rt)
+	w := &world{stage: s, rt: rt, directory: noDirectory, book: newBook(s.Counters), began: time.Now(), storage: &logical.InmemStorage{}, strange: map[string]bool{}, followed: map[string]int{}, knowledge: newKnowledge()}
 	w.peek = peeker(w.storage)
 	w.process = &process{}
 	rt.Cleanup(func() {
@@ -85,7 +85,7 @@ func (w *world) step(name string, action func(*rapid.T)) func(*rapid.T) {
 		action(rt)
 		synctest.Wait()
 		w.revive()
-		w.stage.Tally.Add("steps", 1)
+		w.stage.Counters.Add("steps", 1)
 	}
 }
 

@@ -16,26 +16,26 @@ import (
 // Storage that loses a write, or makes it and says that it failed, as raft does when its answer is late.
 
 // wavers runs a test in fake time on such a storage, with one integration stored and verified.
-func wavers(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.ClockedPod, *mounttest.Wavering)) {
+func wavers(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.FakePod, *mounttest.Storage)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk := &mounttest.Wavering{Storage: &logical.InmemStorage{}}
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, disk, pod)
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
-		pod.Set(func(p *mounttest.ClockedPod) { p.Logins = nil })
+		disk := mounttest.NewStorage(nil, nil)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, disk, pod)
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		pod.Set(func(p *mounttest.FakePod) { p.Logins = nil })
 		body(t, m, pod, disk)
 		m.Backend.Cleanup(t.Context())
 	})
 }
 
 func TestARefusalShowsThoughItsRecordWasLost(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, disk *mounttest.Wavering) {
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
-		disk.Decide(mounttest.Lose("record/"))
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+		disk.SetHook(mounttest.FailPuts("record/"))
 		time.Sleep(2 * time.Hour)
-		disk.Decide(nil)
+		disk.SetHook(nil)
 		time.Sleep(10 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "rejected" || pod.Count() != 1 {
 			t.Errorf("after %d failed logins status answered %v", pod.Count(), status)
@@ -44,12 +44,12 @@ func TestARefusalShowsThoughItsRecordWasLost(t *testing.T) {
 }
 
 func TestAUserThatWasNeverVerifiedIsUnchecked(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, disk *mounttest.Wavering) {
-		disk.Decide(mounttest.Lose("record/"))
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+		disk.SetHook(mounttest.FailPuts("record/"))
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"username": "OTHER", "password": mounttest.Password, "verify_connection": false, "replace_user": true})
-		disk.Decide(nil)
+		disk.SetHook(nil)
 		m.Backend.Cleanup(t.Context())
-		*m = *mounttest.Clocked(t, disk, pod)
+		*m = *mounttest.NewFakePodMount(t, disk, pod)
 		if status := m.Read("status/gl"); status["state"] != "unchecked" {
 			t.Errorf("status answered %v", status)
 		}
@@ -57,17 +57,12 @@ func TestAUserThatWasNeverVerifiedIsUnchecked(t *testing.T) {
 }
 
 func TestAWriteThatWasMadeThoughItFailedIsSeen(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, disk *mounttest.Wavering) {
-		disk.Decide(func(key string, write func() error) error {
-			if err := write(); err != nil || key != "integration/gl" {
-				return err
-			}
-			return mounttest.ErrLate
-		})
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+		disk.SetHook(mounttest.On(mounttest.Put, "integration/gl", mounttest.ApplyAndFail))
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); err == nil {
 			t.Fatal("the write said nothing")
 		}
-		disk.Decide(nil)
+		disk.SetHook(nil)
 		if status, creds := m.Read("status/gl"), m.Read("creds/gl"); status["credential_version"] != 2 || creds["credential_version"] != 2 {
 			t.Errorf("status speaks of version %v, creds of %v", status["credential_version"], creds["credential_version"])
 		}
@@ -79,12 +74,12 @@ func TestAWriteThatWasMadeThoughItFailedIsSeen(t *testing.T) {
 }
 
 func TestANewPasswordIsTriedWhenThePeoplesWindowHasMovedOn(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, _ *mounttest.Wavering) {
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_budget": 1})
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) // the third in a row, and all that people may add
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginAccepted })
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		if next := m.Read("status/gl")["next_check_time"]; next == nil {
 			t.Error("status names no next check")
@@ -97,13 +92,13 @@ func TestANewPasswordIsTriedWhenThePeoplesWindowHasMovedOn(t *testing.T) {
 }
 
 func TestANewPasswordOutlivesAPodThatIsDown(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, _ *mounttest.Wavering) {
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginUnproved })
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginUnproved })
 		time.Sleep(5 * time.Hour)
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginAccepted })
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("with the pod up again status answered %v", status)
@@ -112,14 +107,14 @@ func TestANewPasswordOutlivesAPodThatIsDown(t *testing.T) {
 }
 
 func TestAWriteThatFailedLetsNothingBeTried(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, disk *mounttest.Wavering) {
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
-		disk.Decide(mounttest.Lose("integration/"))
+		disk.SetHook(mounttest.FailPuts("integration/"))
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false}); err == nil {
 			t.Fatal("the write said nothing")
 		}
-		disk.Decide(nil)
+		disk.SetHook(nil)
 		m.Ok(logical.UpdateOperation, "check/gl", nil)
 		time.Sleep(48 * time.Hour)
 		if pod.Count() != 2 {
@@ -129,8 +124,8 @@ func TestAWriteThatFailedLetsNothingBeTried(t *testing.T) {
 }
 
 func TestModulesThatWereNotAskedAreNotOK(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, _ *mounttest.Wavering) {
-		pod.Set(func(p *mounttest.ClockedPod) {
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+		pod.Set(func(p *mounttest.FakePod) {
 			p.During = func() {
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP", "verify_connection": false})
 			}
@@ -143,15 +138,15 @@ func TestModulesThatWereNotAskedAreNotOK(t *testing.T) {
 }
 
 func TestTheCalendarHearsOfTheLedger(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, disk *mounttest.Wavering) {
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginAccepted })
-		disk.Decide(mounttest.Lose("record/"))
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
+		disk.SetHook(mounttest.FailPuts("record/"))
 		if _, err := m.Do(logical.UpdateOperation, "check/gl", map[string]any{"force": true}); err == nil {
 			t.Fatal("the check said nothing")
 		}
-		disk.Decide(nil)
+		disk.SetHook(nil)
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("status answered %v", status)
@@ -160,12 +155,12 @@ func TestTheCalendarHearsOfTheLedger(t *testing.T) {
 }
 
 func TestALoginThatCouldNotBeStoredStillEndsTheHold(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, _ *mounttest.Wavering) {
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login, p.Module = oracle.LoginAccepted, oracle.NoPrivilege })
+		pod.Set(func(p *mounttest.FakePod) { p.Login, p.Module = oracle.LoginAccepted, oracle.NoPrivilege })
 		m.RefusedAs(usererror.NoPrivilege, logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP"})
-		pod.Set(func(p *mounttest.ClockedPod) { p.Module = oracle.Accessible })
+		pod.Set(func(p *mounttest.FakePod) { p.Module = oracle.Accessible })
 		time.Sleep(2 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "ok" {
 			t.Errorf("after Oracle accepted the user's login status answered %v", status)
@@ -174,8 +169,8 @@ func TestALoginThatCouldNotBeStoredStillEndsTheHold(t *testing.T) {
 }
 
 func TestLagShowsThatNothingCanBeStored(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.ClockedPod, disk *mounttest.Wavering) {
-		disk.Decide(mounttest.Lose(""))
+	wavers(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.FakePod, disk *mounttest.Storage) {
+		disk.SetHook(mounttest.FailPuts(""))
 		time.Sleep(30*time.Hour + 30*time.Second)
 		sweep := m.Read("report")["sweep"].(map[string]any)
 		if lag := sweep["lag_seconds"].(int64); lag < 28*3600 || sweep["due"] != 1 {
@@ -185,10 +180,10 @@ func TestLagShowsThatNothingCanBeStored(t *testing.T) {
 }
 
 func TestALoginOutlivesTheClientThatAskedForIt(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, _ *mounttest.Wavering) {
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		for range 3 {
 			ctx, cancel := context.WithCancel(t.Context())
-			pod.Set(func(p *mounttest.ClockedPod) {
+			pod.Set(func(p *mounttest.FakePod) {
 				p.During = func() {
 					cancel() // the client hangs up while Oracle thinks
 					time.Sleep(2 * time.Second)
@@ -203,9 +198,9 @@ func TestALoginOutlivesTheClientThatAskedForIt(t *testing.T) {
 }
 
 func TestAPasswordIsNotSentOnceItsIntegrationIsGone(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.ClockedPod, _ *mounttest.Wavering) {
+	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		waited := make(chan struct{})
-		pod.Set(func(p *mounttest.ClockedPod) {
+		pod.Set(func(p *mounttest.FakePod) {
 			p.During = func() {
 				go func() { // waits for its turn behind the login that is under way
 					defer close(waited)

@@ -1,8 +1,6 @@
 package storage_test
 
 import (
-	"context"
-	"strings"
 	"testing"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -11,30 +9,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// faulty is storage that does not give what some keys hold.
-type faulty struct {
-	logical.Storage
-	prefixes []string
-}
-
-func (s *faulty) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	for _, prefix := range s.prefixes {
-		if strings.HasPrefix(key, prefix) {
-			return nil, mounttest.ErrDisk
-		}
-	}
-	return s.Storage.Get(ctx, key)
-}
-
 // Vault Secrets Operator never reads again after one answer without these two, and then holds a dead password after the next
 // rotation, whoever made it.
 func TestReadersAreAlwaysToldWhenToReadAgain(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	disk := &faulty{Storage: m.Storage}
-	m.Storage = disk
-	m.Restart()
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	disk := m.WrapStorage(nil)
+	failReads := func(op *mounttest.Op) error {
+		for _, prefix := range []string{"policy/", "config", "directory/", "ledger/"} {
+			if op.Is(mounttest.Get, prefix) {
+				return mounttest.ErrStorage
+			}
+		}
+		return op.Do()
+	}
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Ok(logical.UpdateOperation, "policies/monthly", map[string]any{"rotation_period": "30d"})
 	m.Write(map[string]any{"directory": "fusion", "policy": "monthly"})
 	month, quarter := int64(30*86400), int64(90*86400)
@@ -45,17 +34,17 @@ func TestReadersAreAlwaysToldWhenToReadAgain(t *testing.T) {
 	}{
 		{"scheduled", func() {}, month, 3600},
 		{"storage fails after a restart", func() {
-			disk.prefixes = []string{"policy/", "config", "directory/", "ledger/"}
+			disk.SetHook(failReads)
 			m.Restart()
 		}, quarter, 60},
-		{"it is back", func() { disk.prefixes = nil }, month, 3600},
+		{"it is back", func() { disk.SetHook(nil) }, month, 3600},
 		{"memory is old, and storage fails", func() {
 			m.Ok(logical.ListOperation, "integrations", nil)
-			disk.prefixes = []string{"policy/", "config", "directory/", "ledger/"}
+			disk.SetHook(failReads)
 			m.Backend.InvalidateKey(t.Context(), "policy/monthly")
 		}, month, 60},
 		{"automated rotation is disabled", func() {
-			disk.prefixes = nil
+			disk.SetHook(nil)
 			m.Ok(logical.PatchOperation, "policies/monthly", map[string]any{"disable_automated_rotation": true})
 		}, month, 60},
 		{"nothing is scheduled", func() {

@@ -3,8 +3,6 @@ package storage_test
 import (
 	"context"
 	"fmt"
-	"strings"
-	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,56 +13,42 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// blinking is wavering storage that cannot be read for a while.
-type blinking struct {
-	mounttest.Wavering
-	blind atomic.Bool
-}
-
-func (s *blinking) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	if s.blind.Load() {
-		return nil, mounttest.ErrLate
-	}
-	return s.Wavering.Get(ctx, key)
-}
-
-// Put goes on when its caller has given up.
-func (s *blinking) Put(ctx context.Context, entry *logical.StorageEntry) error {
-	return s.Wavering.Put(context.WithoutCancel(ctx), entry)
+// applyLate is a mounttest.Hook that fails an operation and applies it three seconds later, after its caller has given up.
+func applyLate(op *mounttest.Op) error {
+	op.Ctx = context.WithoutCancel(op.Ctx)
+	time.AfterFunc(3*time.Second, func() { _ = op.Do() })
+	return mounttest.ErrStorage
 }
 
 // A create that failed and was made all the same is swept like any other, though nobody asks for anything: whether
 // storage could not be read either when it was asked what became of it, or the write was made only after that.
 func TestACreateThatFailedButWasMadeIsSwept(t *testing.T) {
 	t.Parallel()
-	for name, lands := range map[string]func(disk *blinking, write func() error){
-		"made, and not read": func(disk *blinking, write func() error) {
-			_ = write()
-			disk.blind.Store(true)
-			time.AfterFunc(90*time.Second, func() { disk.blind.Store(false) })
-		},
-		"made late": func(_ *blinking, write func() error) {
-			time.AfterFunc(3*time.Second, func() { _ = write() })
-		},
-		"made": func(_ *blinking, write func() error) { _ = write() },
+	for name, c := range map[string]struct {
+		put        mounttest.Hook
+		unreadable time.Duration // how long reads fail after the write
+	}{
+		"applied, then reads fail": {mounttest.ApplyAndFail, 90 * time.Second},
+		"applied late":             {applyLate, 0},
+		"applied":                  {mounttest.ApplyAndFail, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				disk := &blinking{Wavering: mounttest.Wavering{Storage: &logical.InmemStorage{}}}
-				pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-				m := mounttest.Clocked(t, disk, pod)
+				disk := mounttest.NewStorage(nil, nil)
+				pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+				m := mounttest.NewFakePodMount(t, disk, pod)
 				defer m.Backend.Cleanup(t.Context())
 				synctest.Wait() // it has read the empty mount
-				disk.Decide(func(key string, write func() error) error {
-					if !strings.HasPrefix(key, "integration/") {
-						return write()
+				disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
+					disk.SetHook(nil)
+					if c.unreadable > 0 {
+						disk.SetHook(mounttest.On(mounttest.Get, "", mounttest.Fail))
+						time.AfterFunc(c.unreadable, func() { disk.SetHook(nil) })
 					}
-					disk.Decide(nil)
-					lands(disk, write)
-					return mounttest.ErrLate
-				})
-				if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"verify_connection": false})); err == nil {
+					return c.put(op)
+				}))
+				if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false})); err == nil {
 					t.Fatal("the write said nothing")
 				}
 				time.Sleep(3 * time.Hour)
@@ -83,17 +67,17 @@ func TestACreateThatFailedButWasMadeIsSwept(t *testing.T) {
 func TestAfterAWriteThatFailedStorageIsAskedOnceMore(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		storage := &watchedStorage{}
-		m := mounttest.Clocked(t, storage, &mounttest.ClockedPod{Login: oracle.LoginAccepted})
+		storage, log := newLoggedStorage()
+		m := mounttest.NewFakePodMount(t, storage, &mounttest.FakePod{Login: oracle.LoginAccepted})
 		defer m.Backend.Cleanup(t.Context())
 		synctest.Wait()
-		storage.fails.Store(true)
-		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"verify_connection": false})); err == nil {
+		storage.SetHook(mounttest.FailPuts("integration/"))
+		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false})); err == nil {
 			t.Fatal("the write said nothing")
 		}
-		before := storage.reads.Load()
+		log.take()
 		time.Sleep(24 * time.Hour)
-		if n := storage.reads.Load() - before; n != 1 {
+		if n := len(log.takeReads("integration/")); n != 1 {
 			t.Errorf("in a day storage was asked %d times", n)
 		}
 	})
@@ -103,25 +87,22 @@ func TestAfterAWriteThatFailedStorageIsAskedOnceMore(t *testing.T) {
 func TestOtherFailuresDoNotPutTheSecondQuestionOff(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk := &blinking{Wavering: mounttest.Wavering{Storage: &logical.InmemStorage{}}}
-		m := mounttest.Clocked(t, disk, &mounttest.ClockedPod{Login: oracle.LoginAccepted})
+		disk := mounttest.NewStorage(nil, nil)
+		m := mounttest.NewFakePodMount(t, disk, &mounttest.FakePod{Login: oracle.LoginAccepted})
 		defer m.Backend.Cleanup(t.Context())
 		synctest.Wait()
-		disk.Decide(func(key string, write func() error) error {
-			switch {
-			case !strings.HasPrefix(key, "integration/"):
-				return write()
-			case key == "integration/gl":
-				time.AfterFunc(3*time.Second, func() { _ = write() })
+		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
+			if op.Key == "integration/gl" {
+				return applyLate(op)
 			}
-			return mounttest.ErrLate
-		})
+			return mounttest.ErrStorage
+		}))
 		for i := range 10 {
 			name := "gl"
 			if i > 0 {
 				name = fmt.Sprint("other-", i)
 			}
-			fields := mounttest.ClockedFields(map[string]any{"verify_connection": false, "username": "API_" + name})
+			fields := mounttest.FakePodFields(map[string]any{"verify_connection": false, "username": "API_" + name})
 			if _, err := m.Do(logical.UpdateOperation, "integrations/"+name, fields); err == nil {
 				t.Fatal("the write said nothing")
 			}

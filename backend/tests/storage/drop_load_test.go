@@ -4,9 +4,9 @@ import (
 	"sync"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // What another process writes while the mount is being read is seen by the next question, though the one that reads has
@@ -14,28 +14,19 @@ import (
 func TestALoadDoesNotHideWhatWasWrittenMeanwhile(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	disk := &holding{}
-	m.Storage = disk
-	m.Restart()
-	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"})
+	disk := m.WrapStorage(nil)
 	m.Write(map[string]any{"verify_connection": false})
 	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
 	other.Restart()
 	other.Ok(logical.ListOperation, "integrations", nil)
 
 	m.Backend.InvalidateKey(t.Context(), "integration/gl")
-	var first sync.Once
 	var load sync.WaitGroup
 	isRead, isWritten := make(chan struct{}), make(chan struct{})
-	disk.hold(func() {
-		first.Do(func() {
-			close(isRead)
-			<-isWritten
-		})
-	}, nil)
+	disk.SetHook(holdFirstRead(isRead, isWritten))
 	load.Go(func() { _, _ = m.Do(logical.ListOperation, "integrations", nil) })
 	<-isRead
-	disk.hold(nil, nil)
+	disk.SetHook(nil)
 	other.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": "2099-01-01T00:00:00Z", "pause_reason": "year end"})
 	m.Backend.InvalidateKey(t.Context(), "integration/gl")
 	close(isWritten)

@@ -20,8 +20,8 @@ import (
 
 func TestVaultsEventBusHearsOfChanges(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{NoAPILockLag: true}, "")
-	b := m.Heard()
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true}, "")
+	b := m.RestartWithBus()
 	pod := m.Sim.Pod()
 	patch := func(fields map[string]any) { m.Ok(logical.PatchOperation, "integrations/gl", fields) }
 	// Each step is followed by the events that it sends: type, path, state and reason.
@@ -31,7 +31,7 @@ func TestVaultsEventBusHearsOfChanges(t *testing.T) {
 		want string
 	}{
 		{"created", func() { m.Write() }, "integration-write integrations/gl ok logged_in, state-change status/gl ok logged_in"},
-		{"checked", func() { m.Checks() }, ""},
+		{"checked", func() { m.Check() }, ""},
 		{"read", func() { m.Read("creds/gl"); m.Read("status/gl"); m.Read("report") }, ""},
 		{"a policy", func() { m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"unlock_delay": 0}) }, ""},
 		{"a directory is written", func() { m.Ok(logical.PatchOperation, "directories/domain", map[string]any{"timeout": 9}) }, ""},
@@ -42,9 +42,9 @@ func TestVaultsEventBusHearsOfChanges(t *testing.T) {
 		}, ""},
 		{"the hold that it began", func() { m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) }, ""},
 		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, "integration-write integrations/gl ok logged_in"},
-		{"locked", func() { mounttest.Must(t, pod.Lock(mounttest.User)); m.Checks() }, "state-change status/gl locked account_locked"},
-		{"still locked", func() { m.Checks() }, ""},
-		{"unlocked", func() { mounttest.Must(t, pod.Unlock(mounttest.User)); m.Checks() }, "state-change status/gl ok logged_in"},
+		{"locked", func() { mounttest.Must(t, pod.Lock(mounttest.User)); m.Check() }, "state-change status/gl locked account_locked"},
+		{"still locked", func() { m.Check() }, ""},
+		{"unlocked", func() { mounttest.Must(t, pod.Unlock(mounttest.User)); m.Check() }, "state-change status/gl ok logged_in"},
 		{"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) }, "integration-write integrations/gl paused paused, state-change status/gl paused paused"},
 		{"unverified", func() {
 			patch(map[string]any{"paused_until": nil, "password": "Second-Horse-9", "verify_connection": false})
@@ -77,13 +77,13 @@ func TestWhatWasNotStoredIsNotAnnounced(t *testing.T) {
 	for prefix, want := range map[string]string{"integration/": "", "history/": "", "record/": "", "ledger/": ""} {
 		t.Run(prefix, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.Watched(t, oraclesim.Switches{}, "domain")
-			m.Happens(account.MaxRecent - 1) // the next needs a write of the history too
-			disk := &mounttest.Wavering{Storage: m.Storage}
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
+			m.AddEvents(account.MaxRecent - 1) // the next needs a write of the history too
+			disk := mounttest.NewStorage(m.Storage, nil)
 			m.Storage = disk
-			b := m.Heard()
+			b := m.RestartWithBus()
 			mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-			disk.Decide(mounttest.Lose(prefix))
+			disk.SetHook(mounttest.FailPuts(prefix))
 			_, _ = m.Do(logical.UpdateOperation, "check/gl", nil)
 			if prefix == "integration/" { // a check does not write it
 				b.Take()
@@ -94,8 +94,8 @@ func TestWhatWasNotStoredIsNotAnnounced(t *testing.T) {
 					t.Errorf("%s, %v: %s was sent: %v (want %q)", prefix, err, event.Kind, event.Data, want)
 				}
 			}
-			disk.Decide(nil)
-			m.Checks()
+			disk.SetHook(nil)
+			m.Check()
 			if prefix == "integration/" {
 				return
 			}
@@ -115,8 +115,8 @@ func TestWhatWasNotStoredIsNotAnnounced(t *testing.T) {
 func TestABusThatFailsDelaysNobody(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	b := m.Heard()
-	b.Fail = mounttest.ErrDisk
+	b := m.RestartWithBus()
+	b.Fail = mounttest.ErrStorage
 	if answer := m.Write(); answer.Data["state"] != "ok" || strings.Contains(fmt.Sprint(answer.Warnings), "event") {
 		t.Errorf("the write answered %v %v", answer.Data, answer.Warnings)
 	}
@@ -128,7 +128,7 @@ func TestABusThatFailsDelaysNobody(t *testing.T) {
 func TestTheSweepAnnouncesWhatTimeChanged(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		b, pod := &mounttest.Bus{}, &mounttest.ClockedPod{Login: oracle.LoginAccepted}
+		b, pod := &mounttest.Bus{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
 		m := &mounttest.Mount{T: t, Storage: &logical.InmemStorage{}}
 		m.Config = logical.TestBackendConfig()
 		m.Config.StorageView, m.Config.Logger, m.Config.EventsSender = m.Storage, log.NewNullLogger(), b
@@ -137,7 +137,7 @@ func TestTheSweepAnnouncesWhatTimeChanged(t *testing.T) {
 		mounttest.Must(t, engine.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
 		defer engine.Cleanup(t.Context())
 		m.Backend = engine
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"password_set_time": mounttest.Stamped(time.Now().Add(-75 * 24 * time.Hour))}))
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(time.Now().Add(-75 * 24 * time.Hour))}))
 		b.Take()
 		time.Sleep(30 * 24 * time.Hour)
 		var got []string

@@ -14,8 +14,7 @@ import (
 func TestAWriteToAMountThatCannotBeReadSaysWhy(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	m.Storage = &faulty{Storage: m.Storage, prefixes: []string{"config"}}
-	m.Restart()
+	m.WrapStorage(mounttest.On(mounttest.Get, "config", mounttest.Fail))
 	reason := m.Refused(500, logical.ReadOperation, "status/gl", nil)
 	if !strings.Contains(reason, "read config from storage") || !strings.Contains(reason, "send the request again") {
 		t.Errorf("a read says %q", reason)

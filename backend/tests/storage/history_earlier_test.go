@@ -17,15 +17,15 @@ func TestARecordWithoutEventsIsAnEarlierEngines(t *testing.T) {
 	for _, count := range []int{1, 5, account.MaxRecent + 2, 2*account.MaxRecent + 3} {
 		m := mounttest.NewMount(t)
 		m.Write()
-		m.Happens(count - 1)
-		before := m.Told("as stored now")
-		m.AsEarlier()
-		if events := m.Told("as an earlier engine stored it"); !reflect.DeepEqual(events, before) {
+		m.AddEvents(count - 1)
+		before := m.ConsistentEvents("as stored now")
+		m.UseOldHistoryLayout()
+		if events := m.ConsistentEvents("as an earlier engine stored it"); !reflect.DeepEqual(events, before) {
 			t.Errorf("%d: told are %v, not %v", count, events, before)
 		}
 		for more := 1; more <= account.MaxRecent+2; more++ {
-			m.Happens(1)
-			if events := m.Told("and more"); len(events) != count+more || !reflect.DeepEqual(events[:count], before) {
+			m.AddEvents(1)
+			if events := m.ConsistentEvents("and more"); len(events) != count+more || !reflect.DeepEqual(events[:count], before) {
 				t.Fatalf("%d and %d more: told are %v", count, more, events)
 			}
 		}
@@ -37,24 +37,24 @@ func TestWhatAnEarlierEngineDidNotFinishIsReplaced(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Happens(3)
+	m.AddEvents(3)
 	before := m.Stored()["record/gl"]
-	m.Happens(1)
-	m.AsEarlier()
+	m.AddEvents(1)
+	m.UseOldHistoryLayout()
 	mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: "record/gl", Value: []byte(before)}))
 	record := m.Entry("record/gl")
 	delete(record, "events")
-	m.Puts("record/gl", record)
+	m.PutEntry("record/gl", record)
 	m.Restart()
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-	m.Checks()
-	if events := m.Told("replaced"); len(events) != 5 || events[4]["to_state"] != "rejected" {
+	m.Check()
+	if events := m.ConsistentEvents("replaced"); len(events) != 5 || events[4]["to_state"] != "rejected" {
 		t.Errorf("told are %v", events)
 	}
 	m.Restart()
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-	m.Happens(account.MaxRecent) // moved into the history, where the other still is
-	if events := m.Told("moved"); len(events) != 6+account.MaxRecent || events[4]["to_state"] != "rejected" {
+	m.AddEvents(account.MaxRecent) // moved into the history, where the other still is
+	if events := m.ConsistentEvents("moved"); len(events) != 6+account.MaxRecent || events[4]["to_state"] != "rejected" {
 		t.Errorf("told are %v", events)
 	}
 }
@@ -63,14 +63,14 @@ func TestARecordThatCannotBeReadBeginsTheEventsAnew(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Happens(account.MaxRecent + 1)
-	m.Spoil("record/gl")
-	m.Checks()
-	if events := m.Told("made anew"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
+	m.AddEvents(account.MaxRecent + 1)
+	m.Corrupt("record/gl")
+	m.Check()
+	if events := m.ConsistentEvents("made anew"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
 		t.Errorf("told are %v", events)
 	}
-	m.Happens(account.MaxRecent)
-	if events := m.Told("moved"); len(events) != 2+account.MaxRecent {
+	m.AddEvents(account.MaxRecent)
+	if events := m.ConsistentEvents("moved"); len(events) != 2+account.MaxRecent {
 		t.Errorf("told are %v", events)
 	}
 }
@@ -79,13 +79,13 @@ func TestAHistoryThatCannotBeReadTakesNothingElseAway(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Happens(account.MaxRecent + 1)
-	m.Puts("history/gl", map[string]any{"history": 7})
+	m.AddEvents(account.MaxRecent + 1)
+	m.PutEntry("history/gl", map[string]any{"history": 7})
 	m.Restart()
 	if events := m.Events(); len(events) != 2 || events[0]["seq"] != int64(account.MaxRecent+1) {
 		t.Errorf("told are %v", events)
 	}
-	m.Happens(account.MaxRecent)
+	m.AddEvents(account.MaxRecent)
 	if events := m.Events(); len(events) != account.MaxRecent+2 || events[0]["seq"] != int64(account.MaxRecent+1) {
 		t.Errorf("told are %v", events)
 	}
@@ -97,21 +97,20 @@ func TestANamesakesEventsEndWithIt(t *testing.T) {
 	for n := 4; n <= 5; n++ { // the writes are: the password's age, audit event, integration, record, history
 		m := mounttest.NewMount(t)
 		m.Write()
-		m.Happens(account.MaxRecent + 2)
+		m.AddEvents(account.MaxRecent + 2)
 		healthy := m.Storage
-		m.Storage = &mounttest.Failing{Storage: healthy, FailsAt: n}
-		m.Restart()
+		m.WrapStorage((&mounttest.FailNth{N: n}).Hook)
 		if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
 			t.Fatal("the delete said it was done")
 		}
 		m.Write()
-		if events := m.Told("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
+		if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
 			t.Errorf("created anew it tells %v", events)
 		}
 		m.Storage = healthy
 		m.Restart()
-		m.Happens(account.MaxRecent)
-		if events := m.Told("moved"); len(events) != 1+account.MaxRecent {
+		m.AddEvents(account.MaxRecent)
+		if events := m.ConsistentEvents("moved"); len(events) != 1+account.MaxRecent {
 			t.Errorf("told are %v", events)
 		}
 	}

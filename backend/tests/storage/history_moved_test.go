@@ -44,18 +44,18 @@ func TestNoEventIsLostWhereItsProcessDies(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var before []map[string]any
 			var done error
-			mounttest.Dies(t, func(m *mounttest.Mount) {
+			mounttest.ForEachCrashPoint(t, func(m *mounttest.Mount) {
 				m.Write()
-				m.Happens(account.MaxRecent - 1)
+				m.AddEvents(account.MaxRecent - 1)
 			}, func(m *mounttest.Mount) {
 				done = mover.do(m)
 			}, func(m *mounttest.Mount, point string) {
 				before = m.Events()
-				m.Kept(point, before, done == nil, mover.events)
-				m.Checks()
+				m.AssertEventsKept(point, before, done == nil, mover.events)
+				m.Check()
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
-				events := m.Told(point)
-				if !strings.HasPrefix(m.Seqs(events), m.Seqs(before)) {
+				events := m.ConsistentEvents(point)
+				if !strings.HasPrefix(m.FormatEvents(events), m.FormatEvents(before)) {
 					t.Errorf("%s: what was told as %v is told as %v", point, before, events)
 				}
 			})
@@ -69,35 +69,30 @@ func TestNoEventIsLostWhereStorageFails(t *testing.T) {
 	for name, mover := range movers {
 		for _, key := range []string{"history/", "record/"} {
 			for _, made := range []bool{false, true} {
-				m := mounttest.Watched(t, oraclesim.Switches{}, "")
+				m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 				m.Write()
-				m.Happens(account.MaxRecent - 1)
-				disk := &mounttest.Wavering{Storage: m.Storage}
-				m.Storage = disk
-				m.Restart()
+				m.AddEvents(account.MaxRecent - 1)
+				disk := m.WrapStorage(nil)
 				failed := 0
-				disk.Decide(func(at string, write func() error) error {
-					if !strings.HasPrefix(at, key) {
-						return write()
-					}
+				disk.SetHook(mounttest.On(mounttest.Put, key, func(op *mounttest.Op) error {
 					failed++
 					if made {
-						mounttest.Must(t, write())
+						mounttest.Must(t, op.Do())
 					}
-					return mounttest.ErrLate
-				})
+					return mounttest.ErrStorage
+				}))
 				point := fmt.Sprintf("%s, %s, made %v", name, key, made)
 				if err := mover.do(m); err == nil || failed == 0 {
 					t.Errorf("%s: %d writes failed, and it said %v", point, failed, err)
 				}
-				disk.Decide(nil)
+				disk.SetHook(nil)
 				before := m.Events()
-				m.Kept(point, before, false, mover.events)
-				m.Checks()
-				m.Happens(2)
-				events := m.Told(point)
+				m.AssertEventsKept(point, before, false, mover.events)
+				m.Check()
+				m.AddEvents(2)
+				events := m.ConsistentEvents(point)
 				m.Restart()
-				if after := m.Told(point); !reflect.DeepEqual(after, events) {
+				if after := m.ConsistentEvents(point); !reflect.DeepEqual(after, events) {
 					t.Errorf("%s: in memory are %v, in storage %v", point, events, after)
 				}
 			}
@@ -109,10 +104,10 @@ func TestAHistoryOfALaterVersionIsNotWrittenOver(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Happens(2*account.MaxRecent - 1)
+	m.AddEvents(2*account.MaxRecent - 1)
 	history := m.Entry("history/gl")
 	history["storage_version"] = 4
-	m.Puts("history/gl", history)
+	m.PutEntry("history/gl", history)
 	before := m.Stored()["history/gl"]
 	if err := movers["a write"].do(m); err == nil {
 		t.Error("the write said nothing")
@@ -121,9 +116,9 @@ func TestAHistoryOfALaterVersionIsNotWrittenOver(t *testing.T) {
 		t.Errorf("it is %s by now", after)
 	}
 	history["storage_version"] = 1
-	m.Puts("history/gl", history)
-	m.Happens(1)
-	if events := m.Told("once it can be read"); len(events) != 2*account.MaxRecent+1 {
+	m.PutEntry("history/gl", history)
+	m.AddEvents(1)
+	if events := m.ConsistentEvents("once it can be read"); len(events) != 2*account.MaxRecent+1 {
 		t.Errorf("told are %v", events)
 	}
 }

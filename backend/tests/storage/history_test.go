@@ -16,7 +16,7 @@ import (
 
 func TestHistoryTellsWhatChanged(t *testing.T) {
 	t.Parallel()
-	m := mounttest.Watched(t, oraclesim.Switches{}, "")
+	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	pod := m.Sim.Pod()
 	ada := logical.Request{DisplayName: "token-ada"}
 	patch := func(fields map[string]any) { m.As(ada, logical.PatchOperation, "integrations/gl", fields) }
@@ -33,8 +33,8 @@ func TestHistoryTellsWhatChanged(t *testing.T) {
 		}, map[string]any{"kind": "hold", "from_state": "ok", "to_state": "rejected", "reason": "login_refused", "actor": "token-ada"}},
 		{"paused", func() { patch(map[string]any{"paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"}) }, map[string]any{"kind": "pause", "from_state": "rejected", "to_state": "rejected"}},
 		{"a directory", func() { patch(map[string]any{"directory": "domain"}) }, map[string]any{"kind": "write"}},
-		{"locked", func() { m.Checks() }, map[string]any{"kind": "check", "from_state": "rejected", "to_state": "locked", "reason": "account_locked", "actor": "unknown"}},
-		{"unlocked", func() { mounttest.Must(t, pod.Unlock(mounttest.User)); m.Checks() }, map[string]any{"kind": "check", "to_state": "rejected", "reason": "unlocked_waiting"}},
+		{"locked", func() { m.Check() }, map[string]any{"kind": "check", "from_state": "rejected", "to_state": "locked", "reason": "account_locked", "actor": "unknown"}},
+		{"unlocked", func() { mounttest.Must(t, pod.Unlock(mounttest.User)); m.Check() }, map[string]any{"kind": "check", "to_state": "rejected", "reason": "unlocked_waiting"}},
 		{"released", func() {
 			pod.AdvanceClock(2 * time.Hour)
 			m.As(ada, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
@@ -48,15 +48,15 @@ func TestHistoryTellsWhatChanged(t *testing.T) {
 	}
 	for i, step := range steps {
 		step.do()
-		events := m.Told(step.what)
+		events := m.ConsistentEvents(step.what)
 		if len(events) != i+1 {
 			t.Fatalf("%s: %d events, not %d: %v", step.what, len(events), i+1, events)
 		}
-		mounttest.Shows(t, step.what, events[i], step.want)
+		mounttest.AssertFields(t, step.what, events[i], step.want)
 		m.Restart()
 	}
 	m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 0})
-	if n := len(m.Told("a refused write")); n != len(steps) {
+	if n := len(m.ConsistentEvents("a refused write")); n != len(steps) {
 		t.Errorf("a refused write is the event %d", n)
 	}
 }
@@ -65,15 +65,15 @@ func TestHistoryIsBoundedAndEndsWithItsIntegration(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Happens(105)
-	events := m.Told("105 writes")
+	m.AddEvents(105)
+	events := m.ConsistentEvents("105 writes")
 	if len(events) != 100 || events[0]["seq"] != int64(7) {
 		t.Errorf("kept are %d, the first %v", len(events), events[0])
 	}
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 	m.Refused(404, logical.ReadOperation, "history/gl", nil)
 	m.Write()
-	if events := m.Told("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
+	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
 		t.Errorf("created anew it tells %v", events)
 	}
 	m.Refused(404, logical.ReadOperation, "history/no", nil)
@@ -83,7 +83,7 @@ func TestTheHistoryOfANamesakeIsNotIts(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Happens(9)
+	m.AddEvents(9)
 	left := m.Stored()
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 	m.Write(map[string]any{"verify_connection": false})
@@ -92,19 +92,19 @@ func TestTheHistoryOfANamesakeIsNotIts(t *testing.T) {
 		m.Restart()
 	}
 	leave("history/gl") // as if the delete had not come to it
-	if events := m.Told("created anew"); len(events) != 1 || events[0]["to_state"] != "unchecked" {
+	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["to_state"] != "unchecked" {
 		t.Errorf("beside the history of a deleted one is told: %v", events)
 	}
 	leave("record/gl") // nor to this, and the create had died before its own
 	if events := m.Events(); len(events) != 0 {
 		t.Errorf("the history of a deleted one is told: %v", events)
 	}
-	m.Spoil("history/gl")
+	m.Corrupt("history/gl")
 	if events := m.Events(); len(events) != 0 {
 		t.Errorf("spoilt, it tells %v", events)
 	}
-	m.Checks()
-	if events := m.Told("checked"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
+	m.Check()
+	if events := m.ConsistentEvents("checked"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
 		t.Errorf("after a check it tells %v", events)
 	}
 }
@@ -114,28 +114,28 @@ func TestHistoryTellsOfPoliciesAndSettings(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Aged(80)
-	m.Told("expiring")
+	m.SetPasswordAge(80)
+	m.ConsistentEvents("expiring")
 	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"expiry_warning": "1d"})
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-	m.Checks()
-	m.Told("no longer, then refused")
+	m.Check()
+	m.ConsistentEvents("no longer, then refused")
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 	m.Ok(logical.DeleteOperation, "config", nil)
 	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"})
 	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"expiry_warning": "89d"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 9})
-	m.Told("settings, a policy, then a write")
+	m.ConsistentEvents("settings, a policy, then a write")
 }
 
 func TestTheSweepTellsWhatTimeChanged(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
 		began := time.Now()
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{
 			"password_set_time": began.Add(-70 * 24 * time.Hour).Format(time.RFC3339),
 			"paused_until":      began.Add(48 * time.Hour).Format(time.RFC3339), "pause_reason": "month end",
 		}))
@@ -144,18 +144,18 @@ func TestTheSweepTellsWhatTimeChanged(t *testing.T) {
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"password_max_age": 0})
 		time.Sleep(time.Minute)
 		want := []map[string]any{
-			{"kind": "pause", "to_state": "paused", "time": mounttest.Stamped(began)},
-			{"kind": "pause", "from_state": "paused", "to_state": "ok", "time": mounttest.Stamped(began.Add(48 * time.Hour)), "actor": "engine"},
-			{"kind": "check", "from_state": "ok", "to_state": "expiring", "reason": "password_expiring", "time": mounttest.Stamped(began.Add(6 * 24 * time.Hour)), "actor": "engine"},
-			{"kind": "check", "to_state": "expiring", "reason": "password_past_expiry", "time": mounttest.Stamped(began.Add(20 * 24 * time.Hour)), "actor": "engine"},
-			{"kind": "check", "from_state": "expiring", "to_state": "ok", "time": mounttest.Stamped(began.Add(30 * 24 * time.Hour)), "actor": "engine"},
+			{"kind": "pause", "to_state": "paused", "time": mounttest.FormatTime(began)},
+			{"kind": "pause", "from_state": "paused", "to_state": "ok", "time": mounttest.FormatTime(began.Add(48 * time.Hour)), "actor": "engine"},
+			{"kind": "check", "from_state": "ok", "to_state": "expiring", "reason": "password_expiring", "time": mounttest.FormatTime(began.Add(6 * 24 * time.Hour)), "actor": "engine"},
+			{"kind": "check", "to_state": "expiring", "reason": "password_past_expiry", "time": mounttest.FormatTime(began.Add(20 * 24 * time.Hour)), "actor": "engine"},
+			{"kind": "check", "from_state": "expiring", "to_state": "ok", "time": mounttest.FormatTime(began.Add(30 * 24 * time.Hour)), "actor": "engine"},
 		}
-		events := m.Told("a month")
+		events := m.ConsistentEvents("a month")
 		if len(events) != len(want) {
 			t.Fatalf("%d events: %v", len(events), events)
 		}
 		for i := range want {
-			mounttest.Shows(t, fmt.Sprint("event ", i), events[i], want[i])
+			mounttest.AssertFields(t, fmt.Sprint("event ", i), events[i], want[i])
 		}
 	})
 }
@@ -164,24 +164,24 @@ func TestTheSweepTellsWhatTimeChanged(t *testing.T) {
 func TestHistoryCatchesUp(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		storage, pod := &logical.InmemStorage{}, &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, storage, pod)
+		storage, pod := &logical.InmemStorage{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, storage, pod)
 		began := time.Now()
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"password_set_time": mounttest.Stamped(began)}))
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": mounttest.FormatTime(began)}))
 		m.Backend.Cleanup(t.Context())
 		time.Sleep(95 * 24 * time.Hour)
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginRefused })
-		m = mounttest.Clocked(t, storage, pod)
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
+		m = mounttest.NewFakePodMount(t, storage, pod)
 		defer m.Backend.Cleanup(t.Context())
 		time.Sleep(time.Second)
-		events := m.Told("a season later")
+		events := m.ConsistentEvents("a season later")
 		for i, want := range []map[string]any{
 			{"to_state": "ok"},
-			{"to_state": "expiring", "reason": "password_expiring", "time": mounttest.Stamped(began.Add(76 * 24 * time.Hour))},
-			{"to_state": "expiring", "reason": "password_past_expiry", "time": mounttest.Stamped(began.Add(90 * 24 * time.Hour))},
+			{"to_state": "expiring", "reason": "password_expiring", "time": mounttest.FormatTime(began.Add(76 * 24 * time.Hour))},
+			{"to_state": "expiring", "reason": "password_past_expiry", "time": mounttest.FormatTime(began.Add(90 * 24 * time.Hour))},
 			{"to_state": "expired", "kind": "hold", "reason": "login_refused_past_age", "actor": "engine"},
 		} {
-			mounttest.Shows(t, fmt.Sprint("event ", i), events[i], want)
+			mounttest.AssertFields(t, fmt.Sprint("event ", i), events[i], want)
 		}
 	})
 }

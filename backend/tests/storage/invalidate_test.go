@@ -1,40 +1,14 @@
 package storage_test
 
 import (
-	"context"
 	"fmt"
 	"slices"
-	"sync"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
-
-// noting notes which keys are read.
-type noting struct {
-	logical.Storage
-	mu   sync.Mutex
-	read []string
-}
-
-func (s *noting) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	s.mu.Lock()
-	s.read = append(s.read, key)
-	s.mu.Unlock()
-	return s.Storage.Get(ctx, key)
-}
-
-// since gives the keys that were read since it was last asked.
-func (s *noting) since() []string {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	keys := s.read
-	s.read = nil
-	slices.Sort(keys)
-	return keys
-}
 
 // On a performance standby each write of another node is heard of by its key, and only that is read again.
 func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
@@ -49,11 +23,11 @@ func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
 		"allowed_usernames": "API_*", "verify_connection": false,
 	}
 	m.Ok(logical.UpdateOperation, "directories/d", directory)
-	disk := &noting{Storage: m.Storage}
-	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
+	log := &opLog{}
+	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: mounttest.NewStorage(m.Storage, log.record)}
 	standby.Restart()
 	revision := standby.Read("report")["revision"]
-	disk.since()
+	log.take()
 	for _, step := range []struct {
 		name  string
 		write func()
@@ -71,7 +45,7 @@ func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
 			"a deletion", func() { m.Ok(logical.DeleteOperation, "integrations/i4", nil) },
 			[]string{"integration/i4", "record/i4", "history/i4"},
 			[]string{"integration/i4"},
-			func() bool { return mounttest.Names(standby.ReadSince(revision)) == "i3" },
+			func() bool { return mounttest.ReportNames(standby.ReadSince(revision)) == "i3" },
 		},
 		{
 			"a policy", func() { m.Ok(logical.PatchOperation, "policies/p", map[string]any{"check_period": "3h"}) },
@@ -108,14 +82,14 @@ func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
 		for _, key := range step.keys {
 			standby.Backend.InvalidateKey(t.Context(), key)
 		}
-		disk.since()
+		log.take()
 		if !step.shows() {
 			t.Errorf("%s does not show", step.name)
 		}
-		if reads := disk.since(); !slices.Equal(reads, step.reads) {
+		if reads := log.takeReads(""); !slices.Equal(reads, step.reads) {
 			t.Errorf("%s: %v were read, want %v", step.name, reads, step.reads)
 		}
-		if step.shows(); len(disk.since()) != 0 {
+		if step.shows(); len(log.takeReads("")) != 0 {
 			t.Errorf("%s: storage was asked a second time", step.name)
 		}
 	}
@@ -126,8 +100,8 @@ func TestTheLoginsOfAnotherNodeAreReadAgain(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-9"})
-	disk := &noting{Storage: m.Storage}
-	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
+	log := &opLog{}
+	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: mounttest.NewStorage(m.Storage, log.record)}
 	standby.Restart()
 	standby.Read("status/gl")
 	before := m.Stored()
@@ -137,11 +111,11 @@ func TestTheLoginsOfAnotherNodeAreReadAgain(t *testing.T) {
 			standby.Backend.InvalidateKey(t.Context(), key)
 		}
 	}
-	disk.since()
+	log.take()
 	if status := standby.Read("status/gl"); status["refused_logins"] != 1 || status["state"] != "rejected" {
 		t.Errorf("on the standby status answered %v", status)
 	}
-	if reads := disk.since(); slices.Contains(reads, "config") {
+	if reads := log.takeReads(""); slices.Contains(reads, "config") {
 		t.Errorf("the whole mount was read: %v", reads)
 	}
 }

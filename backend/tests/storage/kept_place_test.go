@@ -16,7 +16,7 @@ import (
 // slowPod takes five seconds for a login. Of users with a kept password it refuses the stored one, and has no answer to the
 // other.
 type slowPod struct {
-	mounttest.ClockedPod
+	mounttest.FakePod
 	asked, most, kept int
 }
 
@@ -48,18 +48,18 @@ func TestAKeptPasswordIsTriedInAPlace(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const pods = 300
 		pod := &slowPod{}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"max_concurrent_checks": 1})
 		for i := range pods {
 			name, fields := fmt.Sprintf("gl%d", i), map[string]any{"server_url": fmt.Sprintf("https://pod%d.oraclecloud.com", i), "verify_connection": false}
 			if i%10 > 0 {
-				m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.ClockedFields(fields))
+				m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.FakePodFields(fields))
 				continue
 			}
 			fields["username"] = "KEPT"
-			m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.ClockedFields(fields))
-			m.Keeps(name, "Set-Late-1")
+			m.Ok(logical.UpdateOperation, "integrations/"+name, mounttest.FakePodFields(fields))
+			m.StoreCandidate(name, "Set-Late-1")
 		}
 		time.Sleep(6 * time.Hour)
 		pod.Mu.Lock()

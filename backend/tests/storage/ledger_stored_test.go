@@ -1,10 +1,8 @@
 package storage_test
 
 import (
-	"context"
 	"errors"
 	"slices"
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,24 +14,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// ledgerReads counts how often an login ledger was asked for.
-type ledgerReads struct {
-	mounttest.Wavering
-	asked []string
-}
-
-func (s *ledgerReads) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	if strings.HasPrefix(key, "ledger/") {
-		s.asked = append(s.asked, key)
-	}
-	return s.Wavering.Get(ctx, key)
-}
-
-// foreign writes a ledger as another process does.
-func (s *ledgerReads) foreign(t *testing.T, change func(account.Ledger) account.Ledger) {
+// changeLedger changes the mount's only login ledger in storage, as another process would.
+func changeLedger(m *mounttest.Mount, change func(account.Ledger) account.Ledger) {
+	t := m.T
 	t.Helper()
-	key := s.asked[len(s.asked)-1]
-	entry, err := s.Storage.Get(t.Context(), key)
+	key := m.OnlyKey("ledger/")
+	entry, err := m.Storage.Get(t.Context(), key)
 	if err != nil || entry == nil {
 		t.Fatalf("read the ledger: %v, %v", entry, err)
 	}
@@ -44,7 +30,7 @@ func (s *ledgerReads) foreign(t *testing.T, change func(account.Ledger) account.
 	}
 	stored["ledger"] = change(ledger.Ledger)
 	changed, err := logical.StorageEntryJSON(key, stored)
-	if err := errors.Join(err, s.Storage.Put(t.Context(), changed)); err != nil {
+	if err := errors.Join(err, m.Storage.Put(t.Context(), changed)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -56,14 +42,14 @@ func TestALoginIsSettledOnWhatIsStored(t *testing.T) {
 	later := account.Charge{ID: "later", By: account.ByEngine, State: account.ChargeRefused, Time: time.Unix(0, 0), Deadline: time.Unix(0, 0)}
 	for _, takes := range []time.Duration{0, 100 * time.Millisecond, 10 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
-			disk := &ledgerReads{Wavering: mounttest.Wavering{Storage: &logical.InmemStorage{}}}
-			pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-			m := mounttest.Clocked(t, disk, pod)
+			disk := mounttest.NewStorage(nil, nil)
+			pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+			m := mounttest.NewFakePodMount(t, disk, pod)
 			defer m.Backend.Cleanup(t.Context())
-			m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"verify_connection": false}))
+			m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false}))
 			pod.During = func() {
 				time.Sleep(takes)
-				disk.foreign(t, func(l account.Ledger) account.Ledger {
+				changeLedger(m, func(l account.Ledger) account.Ledger {
 					l.Charges = append(slices.Clone(l.Charges), later)
 					return l
 				})
@@ -80,16 +66,16 @@ func TestALoginIsSettledOnWhatIsStored(t *testing.T) {
 func TestAFailedWriteOfALedgerIsAskedFor(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk := &ledgerReads{Wavering: mounttest.Wavering{Storage: &logical.InmemStorage{}}}
-		pod := &mounttest.ClockedPod{Login: oracle.LoginRefused}
-		m := mounttest.Clocked(t, disk, pod)
+		disk := mounttest.NewStorage(nil, nil)
+		pod := &mounttest.FakePod{Login: oracle.LoginRefused}
+		m := mounttest.NewFakePodMount(t, disk, pod)
 		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"verify_connection": false}))
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false}))
 		pod.During = func() {
-			disk.Decide(func(key string, write func() error) error {
-				disk.Decide(nil)
-				return errors.Join(write(), mounttest.ErrLate)
-			})
+			disk.SetHook(mounttest.On(mounttest.Put, "", func(op *mounttest.Op) error {
+				disk.SetHook(nil)
+				return mounttest.ApplyAndFail(op)
+			}))
 		}
 		_, _ = m.Do(logical.UpdateOperation, "check/gl", nil)
 		if status := m.Read("status/gl"); status["refused_logins"] != 1 {

@@ -29,12 +29,12 @@ func TestNobodyIsBlamedForAnOutageOfTheStorage(t *testing.T) {
 		{logical.UpdateOperation, "integrations/gl", func(m *mounttest.Mount) map[string]any { return m.Fields() }},
 		{logical.PatchOperation, "integrations/gl", sends("timeout", 20)},
 		{logical.DeleteOperation, "integrations/gl", nil},
-		{logical.UpdateOperation, "directories/new", func(m *mounttest.Mount) map[string]any { return m.Domain(nil) }},
+		{logical.UpdateOperation, "directories/new", func(m *mounttest.Mount) map[string]any { return m.DomainFields(nil) }},
 		{logical.PatchOperation, "directories/idm", sends("password", mounttest.AdminSecret)},
 		{logical.UpdateOperation, "directories/idm/rotate", nil},
 		{logical.UpdateOperation, "directories/idm/reconcile", sends("action", "use_current")},
 		{logical.DeleteOperation, "directories/spare", nil},
-		{logical.UpdateOperation, "signers/new", func(m *mounttest.Mount) map[string]any { return m.Signer(nil) }},
+		{logical.UpdateOperation, "signers/new", func(m *mounttest.Mount) map[string]any { return m.SignerFields(nil) }},
 		{logical.PatchOperation, "signers/fin", sends("renew_before", "20d")},
 		{logical.UpdateOperation, "signers/fin/check", nil},
 		{logical.UpdateOperation, "signers/fin/rotate", nil},
@@ -48,8 +48,8 @@ func TestNobodyIsBlamedForAnOutageOfTheStorage(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 			m.Ok(logical.UpdateOperation, "policies/monthly", map[string]any{"rotation_period": "30d"})
-			m.Ok(logical.UpdateOperation, "directories/idm", m.Fusion(nil))
-			m.Ok(logical.UpdateOperation, "directories/spare", m.Domain(nil))
+			m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+			m.Ok(logical.UpdateOperation, "directories/spare", m.DomainFields(nil))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
 			before := m.Stored()
 			var data map[string]any
@@ -58,11 +58,11 @@ func TestNobodyIsBlamedForAnOutageOfTheStorage(t *testing.T) {
 			}
 			for _, short := range []bool{false, true} {
 				for n := 1; ; n++ {
-					disk := &mounttest.Failing{Storage: stores(t, before), FailsAt: n, Stays: !short, ReadsCount: true}
-					m.Storage = disk
+					outage := &mounttest.FailNth{N: n, Reads: true, Forever: !short}
+					m.Storage = mounttest.NewStorage(stores(t, before), outage.Hook)
 					m.Restart()
-					status, text := m.Answered(row.operation, row.path, data)
-					if !disk.Reached() {
+					status, text := m.StatusOf(row.operation, row.path, data)
+					if !outage.Reached() {
 						if status != 200 {
 							t.Errorf("without an outage: %d %s", status, text)
 						}

@@ -1,7 +1,6 @@
 package storage_test
 
 import (
-	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,20 +15,16 @@ import (
 func TestAUserReplacedByALateWriteIsFree(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		disk := &blinking{Wavering: mounttest.Wavering{Storage: &logical.InmemStorage{}}}
-		m := mounttest.Clocked(t, disk, &mounttest.ClockedPod{Login: oracle.LoginAccepted})
+		disk := mounttest.NewStorage(nil, nil)
+		m := mounttest.NewFakePodMount(t, disk, &mounttest.FakePod{Login: oracle.LoginAccepted})
 		defer m.Backend.Cleanup(t.Context())
-		unverified := mounttest.ClockedFields(map[string]any{"verify_connection": false})
+		unverified := mounttest.FakePodFields(map[string]any{"verify_connection": false})
 		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
-		disk.Decide(func(key string, write func() error) error {
-			if !strings.HasPrefix(key, "integration/") {
-				return write()
-			}
-			disk.Decide(nil)
-			time.AfterFunc(3*time.Second, func() { _ = write() })
-			return mounttest.ErrLate
-		})
-		other := mounttest.ClockedFields(map[string]any{"username": "ANOTHER", "verify_connection": false, "replace_user": true})
+		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
+			disk.SetHook(nil)
+			return applyLate(op)
+		}))
+		other := mounttest.FakePodFields(map[string]any{"username": "ANOTHER", "verify_connection": false, "replace_user": true})
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", other); err == nil {
 			t.Fatal("the write said nothing")
 		}

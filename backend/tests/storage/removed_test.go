@@ -1,49 +1,25 @@
 package storage_test
 
 import (
-	"context"
-	"strings"
 	"sync"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// holding is storage of which a test holds back an answer about an integration, or a delete of one.
-type holding struct {
-	logical.InmemStorage
-	mu      sync.Mutex
-	read    func() // after an integration was read, before the answer is given; nil: nothing
-	deletes func() // before an integration is deleted; nil: nothing
-}
-
-func (s *holding) hold(read, deletes func()) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.read, s.deletes = read, deletes
-}
-
-func (s *holding) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	entry, err := s.InmemStorage.Get(ctx, key)
-	s.mu.Lock()
-	read := s.read
-	s.mu.Unlock()
-	if read != nil && strings.HasPrefix(key, "integration/") {
-		read()
-	}
-	return entry, err
-}
-
-func (s *holding) Delete(ctx context.Context, key string) error {
-	s.mu.Lock()
-	deletes := s.deletes
-	s.mu.Unlock()
-	if deletes != nil && strings.HasPrefix(key, "integration/") {
-		deletes()
-	}
-	return s.InmemStorage.Delete(ctx, key)
+// holdFirstRead returns a hook that closes isRead once an integration has been read, and holds back the result until resume is closed.
+func holdFirstRead(isRead chan<- struct{}, resume <-chan struct{}) mounttest.Hook {
+	var first sync.Once
+	return mounttest.On(mounttest.Get, "integration/", func(op *mounttest.Op) error {
+		err := op.Do()
+		first.Do(func() {
+			close(isRead)
+			<-resume
+		})
+		return err
+	})
 }
 
 // A load of the mount that has read an integration before it was deleted does not bring it back, whether memory knew it
@@ -54,10 +30,7 @@ func TestALoadThatIsUnderWayBringsNothingDeletedBack(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
-			disk := &holding{}
-			m.Storage = disk
-			m.Restart()
-			m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost"})
+			disk := m.WrapStorage(nil)
 			writer := m
 			if !known {
 				writer = &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
@@ -66,20 +39,15 @@ func TestALoadThatIsUnderWayBringsNothingDeletedBack(t *testing.T) {
 			writer.Write(map[string]any{"verify_connection": false})
 
 			var load sync.WaitGroup
-			var first sync.Once
 			isRead, isDeleted := make(chan struct{}), make(chan struct{})
-			loads := func() {
-				first.Do(func() {
-					close(isRead)
-					<-isDeleted
-				})
-			}
-			disk.hold(nil, func() { // the delete is under way, and now the mount is read anew
+			// While the delete is under way, the mount is loaded again.
+			disk.SetHook(mounttest.On(mounttest.Delete, "integration/", func(op *mounttest.Op) error {
 				m.Backend.InvalidateKey(t.Context(), "integration/gl")
-				disk.hold(loads, nil)
+				disk.SetHook(holdFirstRead(isRead, isDeleted))
 				load.Go(func() { _, _ = m.Do(logical.ListOperation, "integrations", nil) })
 				<-isRead
-			})
+				return op.Do()
+			}))
 			m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 			close(isDeleted)
 			load.Wait()

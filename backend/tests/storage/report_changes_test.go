@@ -7,10 +7,10 @@ import (
 	"testing"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
 	"pgregory.net/rapid"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // Whatever is written and deleted in whatever order: what changed since a revision is what was touched since, and the
@@ -20,14 +20,14 @@ func TestAReportOfChangesHasWhatWasTouched(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		m := mounttest.NewMount(t)
 		there := map[string]bool{}
-		_, _, _, base := m.Reported(nil)
+		_, _, _, base := m.Report(nil)
 		touched := map[string]bool{}
 		for range rapid.IntRange(1, 25).Draw(rt, "steps") {
 			name := fmt.Sprintf("i-%d", rapid.IntRange(0, 4).Draw(rt, "name"))
 			path := "integrations/" + name
 			switch what := rapid.SampledFrom([]string{"write", "pause", "delete", "policy", "look"}).Draw(rt, "what"); {
 			case what == "look":
-				_, _, _, base = m.Reported(nil)
+				_, _, _, base = m.Report(nil)
 				touched = map[string]bool{}
 			case what == "policy":
 				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": 3600})
@@ -47,7 +47,7 @@ func TestAReportOfChangesHasWhatWasTouched(t *testing.T) {
 				m.Ok(logical.UpdateOperation, path, m.Fields(map[string]any{"username": name, "verify_connection": false, "paused_until": "", "pause_reason": ""}))
 				there[name], touched[name] = true, true
 			}
-			names, deleted, counts, _ := m.Reported(base)
+			names, deleted, counts, _ := m.Report(base)
 			if got, want := slices.Sorted(slices.Values(slices.Concat(names, deleted))), slices.Sorted(maps.Keys(touched)); !slices.Equal(got, want) {
 				rt.Fatalf("since %s %q changed, want %q", base, got, want)
 			}
@@ -56,7 +56,7 @@ func TestAReportOfChangesHasWhatWasTouched(t *testing.T) {
 					rt.Fatalf("%s is reported as there", name)
 				}
 			}
-			if want := m.Counted(); !maps.Equal(counts, want) {
+			if want := m.CountStates(); !maps.Equal(counts, want) {
 				rt.Fatalf("the counts are %v, want %v", counts, want)
 			}
 		}
@@ -70,7 +70,7 @@ func TestCountsAreThoseOfTheMountAsItWasReadLast(t *testing.T) {
 	for _, name := range []string{"a", "b", "c"} {
 		m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(map[string]any{"username": name, "verify_connection": false}))
 	}
-	m.Reported(nil)
+	m.Report(nil)
 	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: m.Storage}
 	other.Restart()
 	other.Ok(logical.DeleteOperation, "integrations/a", nil)
@@ -78,7 +78,7 @@ func TestCountsAreThoseOfTheMountAsItWasReadLast(t *testing.T) {
 	for _, key := range []string{"integration/a", "integration/b", "record/b"} {
 		m.Backend.InvalidateKey(t.Context(), key)
 	}
-	if _, _, counts, _ := m.Reported(nil); !maps.Equal(counts, map[string]any{"paused": 1, "unchecked": 1}) {
+	if _, _, counts, _ := m.Report(nil); !maps.Equal(counts, map[string]any{"paused": 1, "unchecked": 1}) {
 		t.Errorf("the counts are %v", counts)
 	}
 }
@@ -89,7 +89,7 @@ func TestADirectoryOfTheSameUserChangesAnIntegration(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false}))
-	_, _, _, revision := m.Reported(nil)
+	_, _, _, revision := m.Report(nil)
 	for _, change := range []func(){
 		func() {
 			m.Ok(logical.UpdateOperation, "directories/idm", map[string]any{
@@ -101,7 +101,7 @@ func TestADirectoryOfTheSameUserChangesAnIntegration(t *testing.T) {
 	} {
 		change()
 		var names []string
-		if names, _, _, revision = m.Reported(revision); !slices.Equal(names, []string{"gl"}) {
+		if names, _, _, revision = m.Report(revision); !slices.Equal(names, []string{"gl"}) {
 			t.Errorf("%q changed, want gl", names)
 		}
 	}

@@ -16,19 +16,19 @@ import (
 func TestTheSweepChecksByThePolicysSchedule(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
 		time.Sleep(24 * time.Hour)
 		if n := pod.Count(); n < 25 || n > 27 {
 			t.Errorf("in a day of hourly checks, each up to a tenth early, it logged in %d times", n)
 		}
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_schedule": "30 2 * * *"})
-		pod.Set(func(p *mounttest.ClockedPod) { p.Logins = nil })
+		pod.Set(func(p *mounttest.FakePod) { p.Logins = nil })
 		time.Sleep(10 * 24 * time.Hour)
 		var logins []time.Time
-		pod.Set(func(p *mounttest.ClockedPod) { logins = slices.Clone(p.Logins) })
+		pod.Set(func(p *mounttest.FakePod) { logins = slices.Clone(p.Logins) })
 		for _, at := range logins {
 			if minute := at.UTC().Hour()*60 + at.UTC().Minute(); minute < 150 || minute >= 165 {
 				t.Errorf("with a cron at 02:30 it logged in at %v", at.UTC())
@@ -43,15 +43,15 @@ func TestTheSweepChecksByThePolicysSchedule(t *testing.T) {
 func TestWhatWasMissedWhileVaultWasDownRunsOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		storage, pod := &logical.InmemStorage{}, &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, storage, pod)
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
+		storage, pod := &logical.InmemStorage{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, storage, pod)
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
 		m.Backend.Cleanup(t.Context())
 		time.Sleep(50 * time.Hour)
 		if pod.Count() != 1 {
 			t.Fatalf("with the engine down it logged in %d times", pod.Count())
 		}
-		m = mounttest.Clocked(t, storage, pod)
+		m = mounttest.NewFakePodMount(t, storage, pod)
 		defer m.Backend.Cleanup(t.Context())
 		time.Sleep(time.Second)
 		if pod.Count() != 2 {
@@ -63,11 +63,11 @@ func TestWhatWasMissedWhileVaultWasDownRunsOnce(t *testing.T) {
 func TestARefusedPasswordIsTriedTwiceInAYear(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login, p.Logins = oracle.LoginRefused, nil })
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		pod.Set(func(p *mounttest.FakePod) { p.Login, p.Logins = oracle.LoginRefused, nil })
 		time.Sleep(12 * time.Hour)
 		if status := m.Read("status/gl"); status["state"] != "rejected" || status["held"] != true || status["held_until"] != status["next_check_time"] {
 			t.Errorf("half a day later status answered %v", status)
@@ -80,7 +80,7 @@ func TestARefusedPasswordIsTriedTwiceInAYear(t *testing.T) {
 		if status["state"] != "expired" || status["confidence"] != "inferred" || status["next_check_time"] != nil {
 			t.Errorf("a year later status answered %v", status)
 		}
-		pod.Set(func(p *mounttest.ClockedPod) { p.Login = oracle.LoginAccepted })
+		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
 		if status := m.Read("status/gl"); status["state"] != "ok" || status["held"] != false {
 			t.Errorf("with a new password status answered %v", status)
@@ -91,11 +91,11 @@ func TestARefusedPasswordIsTriedTwiceInAYear(t *testing.T) {
 func TestTimeAloneMovesTheStateAndTheReport(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
 		defer m.Backend.Cleanup(t.Context())
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)}))
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"password_set_time": time.Now().Add(-75 * 24 * time.Hour).Format(time.RFC3339)}))
 		revision := m.Read("report")["revision"]
 		if changed := m.ReadSince(revision); len(changed["integrations"].([]any)) != 0 || changed["full"] != false {
 			t.Errorf("at once, changed: %v", changed["integrations"])
@@ -115,10 +115,10 @@ func TestTimeAloneMovesTheStateAndTheReport(t *testing.T) {
 func TestCleanEndsEverythingWithinASecond(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	synctest.Test(t, func(t *testing.T) {
-		pod := &mounttest.ClockedPod{Login: oracle.LoginAccepted}
-		m := mounttest.Clocked(t, &logical.InmemStorage{}, pod)
-		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.ClockedFields(nil))
-		pod.Set(func(p *mounttest.ClockedPod) { p.Hangs = true })
+		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
+		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, pod)
+		m.Ok(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(nil))
+		pod.Set(func(p *mounttest.FakePod) { p.Hangs = true })
 		time.Sleep(time.Hour) // a check is under way and hangs
 		began := time.Now()
 		m.Backend.Cleanup(t.Context())

@@ -94,7 +94,7 @@ func (m *memory) within(v reflect.Value) {
 // Of the passwords in storage, memory keeps the served one, once it was read, and on the node that writes.
 func TestOnlyWhatIsServedIsKept(t *testing.T) {
 	t.Parallel()
-	m, _ := newServing(t)
+	m, _, _ := newServing(t)
 	const second = "Another-Horse-1"
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, second))
 	m.Write(map[string]any{"password": second}) // the first is kept in storage, as the previous one

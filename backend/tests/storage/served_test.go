@@ -3,7 +3,6 @@ package storage_test
 import (
 	"context"
 	"errors"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -18,76 +17,40 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// watchedStorage counts reads of integrations, and can hold one back, fail writes, or carry out a write that it fails.
-type watchedStorage struct {
-	logical.InmemStorage
-	reads atomic.Int64
-	fails atomic.Bool
-	late  atomic.Bool
-	read  func(done *logical.StorageEntry) // after storage was read, before the answer is given; nil: nothing
-	put   func()                           // before an integration is written; nil: nothing
-}
-
-func (s *watchedStorage) Get(ctx context.Context, key string) (*logical.StorageEntry, error) {
-	entry, err := s.InmemStorage.Get(ctx, key)
-	if strings.HasPrefix(key, "integration/") {
-		s.reads.Add(1)
-		if s.read != nil {
-			s.read(entry)
-		}
-	}
-	return entry, err
-}
-
-var errRefused = errors.New("storage refuses")
-
-func (s *watchedStorage) Put(ctx context.Context, entry *logical.StorageEntry) error {
-	if s.fails.Load() && strings.HasPrefix(entry.Key, "integration/") {
-		if s.late.Load() {
-			_ = s.InmemStorage.Put(ctx, entry)
-		}
-		return errRefused
-	}
-	if s.put != nil && strings.HasPrefix(entry.Key, "integration/") {
-		s.put()
-	}
-	return s.InmemStorage.Put(ctx, entry)
-}
-
 // newServing is a mount on the active node, whose sweep is off.
-func newServing(t *testing.T) (*mounttest.Mount, *watchedStorage) {
+func newServing(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog) {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: mounttest.User, Password: mounttest.Password}}})
 	mounttest.Must(t, err)
 	t.Cleanup(sim.Close)
-	storage := &watchedStorage{}
+	storage, log := newLoggedStorage()
 	m := &mounttest.Mount{T: t, Sim: sim, Storage: storage}
 	m.Restart()
 	m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "localhost", "disable_automated_sweep": true})
 	mounttest.Must(t, m.Backend.Initialize(t.Context(), &logical.InitializationRequest{Storage: storage}))
 	m.Write()
-	return m, storage
+	return m, storage, log
 }
 
 func TestACredentialIsReadFromStorageOnce(t *testing.T) {
 	t.Parallel()
-	m, storage := newServing(t)
+	m, _, log := newServing(t)
 	m.Read("creds/gl")
-	before := storage.reads.Load()
+	log.take()
 	for range 5 {
 		if got := m.Read("creds/gl")["password"]; got != mounttest.Password {
 			t.Errorf("creds has the password %v", got)
 		}
 		m.Read("connector/gl")
 	}
-	if n := storage.reads.Load() - before; n != 0 {
+	if n := len(log.takeReads("integration/")); n != 0 {
 		t.Errorf("ten more reads asked storage %d times", n)
 	}
 }
 
 func TestACredentialIsNeverOld(t *testing.T) {
 	t.Parallel()
-	m, storage := newServing(t)
+	m, storage, _ := newServing(t)
 	m.Read("creds/gl")
 
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
@@ -117,17 +80,19 @@ func TestACredentialIsNeverOld(t *testing.T) {
 // A read that asked storage before a write, and comes back after it, must not be kept.
 func TestWhatWasReadBeforeAWriteIsNotKept(t *testing.T) {
 	t.Parallel()
-	m, storage := newServing(t)
+	m, storage, _ := newServing(t)
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
 	var first atomic.Bool
 	var slow sync.WaitGroup
 	asked, written := make(chan struct{}), make(chan struct{})
-	storage.read = func(*logical.StorageEntry) {
+	storage.SetHook(mounttest.On(mounttest.Get, "integration/", func(op *mounttest.Op) error {
+		err := op.Do()
 		if first.CompareAndSwap(false, true) { // the reader below
 			close(asked)
 			<-written
 		}
-	}
+		return err
+	}))
 	slow.Go(func() { m.Read("creds/gl") })
 	<-asked
 	m.Write(map[string]any{"password": "Another-Horse-1"})
@@ -141,15 +106,16 @@ func TestWhatWasReadBeforeAWriteIsNotKept(t *testing.T) {
 // A read while a write is under way may have either, and must not be kept.
 func TestWhatWasReadDuringAWriteIsNotKept(t *testing.T) {
 	t.Parallel()
-	m, storage := newServing(t)
+	m, storage, _ := newServing(t)
 	m.Read("creds/gl")
-	storage.put = func() {
+	storage.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 		if got := m.Read("creds/gl")["timeout"]; got != int64(30) {
 			t.Errorf("before the write was made, the timeout is %v", got)
 		}
-	}
+		return op.Do()
+	}))
 	m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17})
-	storage.put = nil
+	storage.SetHook(nil)
 	if got := m.Read("creds/gl")["timeout"]; got != int64(17) {
 		t.Errorf("after the write, the timeout is %v", got)
 	}
@@ -158,41 +124,41 @@ func TestWhatWasReadDuringAWriteIsNotKept(t *testing.T) {
 // A write that failed may have been made, or be made later: nothing is kept until another succeeds.
 func TestAfterADoubtfulWriteStorageIsAsked(t *testing.T) {
 	t.Parallel()
-	for _, late := range []bool{false, true} {
-		m, storage := newServing(t)
+	for late, fail := range map[bool]mounttest.Hook{false: mounttest.Fail, true: mounttest.ApplyAndFail} {
+		m, storage, log := newServing(t)
 		m.Read("creds/gl")
-		storage.fails.Store(true)
-		storage.late.Store(late)
+		storage.SetHook(mounttest.On(mounttest.Put, "integration/", fail))
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17}); err == nil {
 			t.Fatal("the write succeeded")
 		}
-		storage.fails.Store(false)
+		storage.SetHook(nil)
 		m.Read("creds/gl")
-		before := storage.reads.Load()
+		log.take()
 		got := m.Read("creds/gl")["timeout"]
 		if want := map[bool]int64{false: 30, true: 17}[late]; got != want {
 			t.Errorf("carried out %t: the timeout is %v, want %d", late, got, want)
 		}
-		if storage.reads.Load() == before {
+		if len(log.takeReads("integration/")) == 0 {
 			t.Error("after a write whose outcome is not known, storage was not asked")
 		}
 		m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 18})
 		m.Read("creds/gl")
-		before = storage.reads.Load()
-		if got := m.Read("creds/gl")["timeout"]; got != int64(18) || storage.reads.Load() != before {
-			t.Errorf("after a good write, the timeout is %v, and storage was asked %d times", got, storage.reads.Load()-before)
+		log.take()
+		got = m.Read("creds/gl")["timeout"]
+		if n := len(log.takeReads("integration/")); got != int64(18) || n != 0 {
+			t.Errorf("after a good write, the timeout is %v, and storage was asked %d times", got, n)
 		}
 	}
 }
 
 func TestOnlyTheNodeThatWritesKeepsCredentials(t *testing.T) {
 	t.Parallel()
-	m, storage := newServing(t)
-	asks := func(m *mounttest.Mount) int64 {
+	m, storage, log := newServing(t)
+	asks := func(m *mounttest.Mount) int {
 		m.Read("creds/gl")
-		before := storage.reads.Load()
+		log.take()
 		m.Read("creds/gl")
-		return storage.reads.Load() - before
+		return len(log.takeReads("integration/"))
 	}
 	standby := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}
 	standby.Restart()
@@ -215,7 +181,7 @@ func TestOnlyTheNodeThatWritesKeepsCredentials(t *testing.T) {
 func TestAfterAPauseStorageIsAsked(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		storage := &watchedStorage{}
+		storage, log := newLoggedStorage()
 		m := &mounttest.Mount{T: t, Storage: storage}
 		m.Restart()
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
@@ -224,12 +190,12 @@ func TestAfterAPauseStorageIsAsked(t *testing.T) {
 			"server_url": "https://pod.fa.oraclecloud.com", "username": mounttest.User, "password": mounttest.Password, "verify_connection": false,
 		}
 		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
-		storage.reads.Store(0)
+		log.take()
 		for range 30 { // nobody pauses for long
 			m.Read("creds/gl")
 			time.Sleep(900 * time.Millisecond)
 		}
-		if n := storage.reads.Load(); n > 1 {
+		if n := len(log.takeReads("integration/")); n > 1 {
 			t.Errorf("reads that follow each other asked storage %d times", n)
 		}
 		m.Read("creds/gl")
@@ -246,7 +212,7 @@ func TestAfterAPauseStorageIsAsked(t *testing.T) {
 // Another process wrote, and Vault does not say so; a check finds it out.
 func TestWhatIsFoundToBeOldIsNotServed(t *testing.T) {
 	t.Parallel()
-	m, storage := newServing(t)
+	m, storage, _ := newServing(t)
 	m.Read("creds/gl")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
 	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // A write whose n-th storage operation fails leaves, after a restart, an engine that serves either the old
@@ -19,15 +19,14 @@ func TestAWriteWhoseStorageFailsAtEachOperation(t *testing.T) {
 		m := mounttest.NewMount(t)
 		m.Write()
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
-		disk := &mounttest.Failing{Storage: m.Storage, FailsAt: n}
-		m.Storage = disk
-		m.Restart()
+		failure := &mounttest.FailNth{N: n}
+		disk := m.WrapStorage(failure.Hook)
 		_, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-		if !disk.Reached() {
+		if !failure.Reached() {
 			break // the write has fewer operations than n
 		}
 		points++
-		m.Storage = disk.Storage
+		m.Storage = disk.Inner
 		m.Restart()
 		creds := m.Read("creds/gl")
 		switch version := fmt.Sprint(creds["password"], creds["credential_version"]); version {
@@ -55,8 +54,7 @@ func TestADeleteWhoseStorageFailsCanBeRepeated(t *testing.T) {
 	m := mounttest.NewMount(t)
 	m.Write()
 	healthy := m.Storage
-	m.Storage = &mounttest.Failing{Storage: healthy, FailsAt: 1}
-	m.Restart()
+	m.WrapStorage((&mounttest.FailNth{N: 1}).Hook)
 	if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
 		t.Fatal("the delete said it was done")
 	}

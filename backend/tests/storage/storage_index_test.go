@@ -15,53 +15,53 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// indexed is storage as a plugin reaches it: after each write Vault's SDK notes the index of storage in the request's context,
-// without a lock. It finds who does that at the same time as another, or after the request was answered.
-type indexed struct {
-	logical.InmemStorage
+// indexTracker imitates Vault's SDK, which after each write records the storage index in the request's context, without a lock. It fails
+// the test if two writes do that at the same time, or if one does it after the request was answered.
+type indexTracker struct {
 	t        *testing.T
 	mu       sync.Mutex
-	noting   map[*logical.WALState]int
+	writing  map[*logical.WALState]int
 	answered map[*logical.WALState]bool
 	last     uint64
 }
 
-func (s *indexed) Put(ctx context.Context, entry *logical.StorageEntry) error {
-	state := logical.IndexStateFromContext(ctx)
-	if state == nil { // of work that no request began
-		return s.InmemStorage.Put(ctx, entry)
+// put is the mounttest.Hook for writes.
+func (s *indexTracker) put(op *mounttest.Op) error {
+	state := logical.IndexStateFromContext(op.Ctx)
+	if state == nil { // background work, which no request started
+		return op.Do()
 	}
-	s.enter(state, entry.Key)
+	s.enter(state, op.Key)
 	defer s.leave(state)
-	time.Sleep(time.Millisecond) // of fake time, so that writes that begin together overlap
-	return s.InmemStorage.Put(ctx, entry)
+	time.Sleep(time.Millisecond) // in fake time, so that writes that begin together overlap
+	return op.Do()
 }
 
-func (s *indexed) enter(state *logical.WALState, key string) {
+func (s *indexTracker) enter(state *logical.WALState, key string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.answered[state] {
 		s.t.Errorf("%s was written in the context of a request that is answered", key)
 	}
-	if s.noting[state]++; s.noting[state] > 1 {
+	if s.writing[state]++; s.writing[state] > 1 {
 		s.t.Errorf("%s was written while another write noted its index in the same context", key)
 	}
 }
 
-func (s *indexed) leave(state *logical.WALState) {
+func (s *indexTracker) leave(state *logical.WALState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.noting[state]--
+	s.writing[state]--
 	s.last++
 	state.LocalIndex = s.last
 }
 
 // request makes a request as Vault's plugin server does, and gives the index that the client is told.
-func (s *indexed) request(m *mounttest.Mount, operation logical.Operation, path string, patience time.Duration) uint64 {
+func (s *indexTracker) request(m *mounttest.Mount, operation logical.Operation, path string, patience time.Duration) uint64 {
 	state := &logical.WALState{}
 	ctx, hangUp := context.WithTimeout(logical.IndexStateContext(m.T.Context(), state), patience)
 	defer hangUp()
-	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{Operation: operation, Path: path, Storage: s})
+	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{Operation: operation, Path: path, Storage: m.Storage})
 	var coded logical.HTTPCodedError
 	late := ctx.Err() != nil || errors.As(err, &coded) && coded.Code() == http.StatusBadGateway // token/ answers just before its deadline
 	if !late && (err != nil || answer.IsError()) {
@@ -74,30 +74,31 @@ func (s *indexed) request(m *mounttest.Mount, operation logical.Operation, path 
 }
 
 // written is the index of the last write.
-func (s *indexed) written() uint64 {
+func (s *indexTracker) written() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.last
 }
 
 // onIndexed plays a story with the integration gl, which has two accounts, a directory and a signer.
-func onIndexed(t *testing.T, story func(*mounttest.Mount, *indexed)) {
+func onIndexed(t *testing.T, story func(*mounttest.Mount, *indexTracker)) {
 	t.Helper()
-	stage := mounttest.NewStage(t, "")
-	storage := &indexed{t: t, noting: map[*logical.WALState]int{}, answered: map[*logical.WALState]bool{}}
-	stage.Play(t, stage.Began, oraclesim.Switches{}, storage, func(m *mounttest.Mount) {
+	stage := mounttest.NewSharedPod(t, "")
+	tracker := &indexTracker{t: t, writing: map[*logical.WALState]int{}, answered: map[*logical.WALState]bool{}}
+	storage := mounttest.NewStorage(nil, mounttest.On(mounttest.Put, "", tracker.put))
+	stage.Run(t, stage.Start, oraclesim.Switches{}, storage, func(m *mounttest.Mount) {
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
-		m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
+		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 		m.Write(map[string]any{"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
-		story(m, storage)
+		story(m, tracker)
 	})
 }
 
 func TestAClientIsToldTheIndexOfAllThatWasWritten(t *testing.T) {
 	t.Parallel()
-	onIndexed(t, func(m *mounttest.Mount, storage *indexed) {
+	onIndexed(t, func(m *mounttest.Mount, tracker *indexTracker) {
 		for _, path := range []string{"check/gl", "rotate/gl"} {
-			if got, want := storage.request(m, logical.UpdateOperation, path, time.Minute), storage.written(); got != want {
+			if got, want := tracker.request(m, logical.UpdateOperation, path, time.Minute), tracker.written(); got != want {
 				t.Errorf("after %s the client is told the index %d, not %d", path, got, want)
 			}
 		}
@@ -117,27 +118,27 @@ func TestWhatOutlivesItsRequestNotesNoIndexInIt(t *testing.T) {
 		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallOther, 0, time.Minute},
 		"a look-up":  {func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation, "check/gl", mounttest.CallOther, 2, time.Minute},
 		"a request for a token": {func(m *mounttest.Mount) {
-			m.Signs(nil)
+			m.AddSigner(nil)
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
-			m.Passes(16 * time.Minute) // the first token has ended
+			m.Advance(16 * time.Minute) // the first token has ended
 			mounttest.Must(m.T, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
 		}, logical.ReadOperation, "token/gl", mounttest.CallToken, 0, time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			onIndexed(t, func(m *mounttest.Mount, storage *indexed) {
+			onIndexed(t, func(m *mounttest.Mount, tracker *indexTracker) {
 				c.before(m)
 				var calls atomic.Int64
-				m.Wire.Asked(func(call mounttest.Call) {
+				m.Spy.BeforeCall(func(call mounttest.Call) {
 					if call == c.slow && calls.Add(1) > c.quick {
 						time.Sleep(20 * time.Second)
 					}
 				})
-				storage.request(m, c.operation, c.path, c.patience)
-				answered := storage.written()
-				m.Wire.Asked(nil)
-				m.Passes(time.Minute)
-				if storage.written() == answered {
+				tracker.request(m, c.operation, c.path, c.patience)
+				answered := tracker.written()
+				m.Spy.BeforeCall(nil)
+				m.Advance(time.Minute)
+				if tracker.written() == answered {
 					t.Error("nothing was written after the request was answered: this tries nothing")
 				}
 			})

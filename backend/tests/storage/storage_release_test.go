@@ -25,16 +25,16 @@ func TestStorageOf511a03eOpens(t *testing.T) {
 	ok := map[string]any{"state": "ok", "severity": "ok"}
 	for name, version := range written.Versions {
 		wantServed(name, version)
-		mounttest.Shows(t, name+" is opened", m.Read("status/"+name), ok)
-		mounttest.Shows(t, name+" is checked", write("check/"+name), ok)
-		mounttest.Shows(t, name+" is rotated", write("rotate/"+name), ok)
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), ok)
+		mounttest.AssertFields(t, name+" is checked", write("check/"+name), ok)
+		mounttest.AssertFields(t, name+" is rotated", write("rotate/"+name), ok)
 		wantServed(name, version+1)
 	}
-	mounttest.Shows(t, "the directory is rotated", write("directories/pod/rotate"), map[string]any{"state": "ok"})
-	mounttest.Shows(t, "the retired password", write("check/retired"), map[string]any{
+	mounttest.AssertFields(t, "the directory is rotated", write("directories/pod/rotate"), map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "the retired password", write("check/retired"), map[string]any{
 		"state": "ok", "access": "token", "password_invalidated": true,
 	})
-	mounttest.Shows(t, "the hold", write("check/held"), map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
+	mounttest.AssertFields(t, "the hold", write("check/held"), map[string]any{"state": "rejected", "held": true, "refused_logins": 1})
 	m.Read("token/gl")
 	m.Read("token/retired")
 	m.Read("connector/gl")

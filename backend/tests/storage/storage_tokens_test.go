@@ -37,21 +37,21 @@ func TestStorageOfFormat2GoesOn(t *testing.T) {
 	m, _ := openGolden(t, "testdata/storage-2.json")
 	trustsStored(m)
 	signer := m.Read("signers/fin")
-	mounttest.Shows(t, "the signer", signer, map[string]any{"state": "ok", "client_id": mounttest.Application, "allowed_usernames": "[API_*]"})
+	mounttest.AssertFields(t, "the signer", signer, map[string]any{"state": "ok", "client_id": mounttest.Application, "allowed_usernames": "[API_*]"})
 	if n := len(signer["certificates"].([]any)); n != 2 {
 		t.Errorf("the signer has %d certificates", n)
 	}
 	for name, access := range map[string]string{"gl": "both", "ap": "token"} {
-		mounttest.Shows(t, name+" is opened", m.Read("status/"+name), map[string]any{"state": "ok", "access": access})
-		mounttest.Shows(t, name+" is checked", m.Ok(logical.UpdateOperation, "check/"+name, nil).Data, map[string]any{"state": "ok", "access": access})
+		mounttest.AssertFields(t, name+" is opened", m.Read("status/"+name), map[string]any{"state": "ok", "access": access})
+		mounttest.AssertFields(t, name+" is checked", m.Ok(logical.UpdateOperation, "check/"+name, nil).Data, map[string]any{"state": "ok", "access": access})
 		m.Read("token/" + name)
 	}
 	if creds := m.Read("creds/gl"); !m.Sim.Pod().HasPassword(mounttest.User, creds["password"].(string)) {
 		t.Error("creds/gl has a password that is not the live one")
 	}
-	m.Trusts("fin") // the next certificate, which waited
-	mounttest.Shows(t, "imported", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
-	mounttest.Shows(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+	m.TrustSigner("fin") // the next certificate, which waited
+	mounttest.AssertFields(t, "imported", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	m.Restart()
 	m.Read("token/ap")
 }
@@ -68,13 +68,13 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 			}
 		}
 	}
-	for _, w := range mounttest.Ways() {
+	for _, w := range mounttest.RotationModes() {
 		m := mounttest.NewRotatingMount(t, w, oraclesim.Switches{})
 		m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
-		m.Rotates()
-		m.Checks()
+		m.Rotate()
+		m.Check()
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
-		m.Checks()
+		m.Check()
 		inFirst(m, string(w))
 	}
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})

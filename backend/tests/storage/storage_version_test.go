@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // Going back to a version that does not know the storage must not cost a login or a password: where an entry is of a later
@@ -22,8 +22,8 @@ func TestStorageOfALaterVersionIsLeftAlone(t *testing.T) {
 			m.Ok(logical.UpdateOperation, "policies/p", map[string]any{"check_period": "2h"})
 			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
 			m.Ok(logical.UpdateOperation, "check/gl", nil) // refused, so that there is a ledger
-			key := m.EntryOf(prefix)
-			later := m.OfLaterVersion(key)
+			key := m.OnlyKey(prefix)
+			later := m.MarkAsNewerVersion(key)
 			m.Sim.Pod().ResetLogs()
 			m.Restart()
 			for path, operation := range map[string]logical.Operation{

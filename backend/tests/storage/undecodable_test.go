@@ -3,16 +3,16 @@ package storage_test
 import (
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 func TestARecordThatCannotBeReadIsMadeAnew(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Spoil("record/gl")
+	m.Corrupt("record/gl")
 	if status := m.Read("status/gl"); status["state"] != "unchecked" {
 		t.Errorf("status answered %v", status)
 	}
@@ -27,7 +27,7 @@ func TestAnIntegrationThatCannotBeReadClosesNoOther(t *testing.T) {
 	for name, user := range map[string]string{"a": "API_0", "b": "API_1"} {
 		m.Ok(logical.UpdateOperation, "integrations/"+name, m.Fields(map[string]any{"username": user}))
 	}
-	m.Spoil("integration/a")
+	m.Corrupt("integration/a")
 	if status := m.Read("status/b"); status["state"] != "ok" {
 		t.Errorf("status of the other answered %v", status)
 	}

@@ -22,7 +22,7 @@ func TestTheConnectorOfAProxy(t *testing.T) {
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"proxy_url": address + "/", "signer": "fin"})
 	first := m.Read("connector/gl")
-	mounttest.Shows(t, "the connector", first, map[string]any{server: address, "oracle-financials-username": mounttest.User})
+	mounttest.AssertFields(t, "the connector", first, map[string]any{server: address, "oracle-financials-username": mounttest.User})
 	if first[password] == mounttest.Password || first[password] == "" {
 		t.Errorf("it answers with %v", first[password])
 	}
@@ -38,7 +38,7 @@ func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		const username, password = "oracle-financials-username", "oracle-financials-password"
-		m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+		m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
 			"directory": "d", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword, "proxy_url": "http://localhost:1",
@@ -47,10 +47,10 @@ func TestProxyLoginSurvivesRotationsUntilItIsReplaced(t *testing.T) {
 		for range 3 {
 			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 			m.Restart()
-			mounttest.Shows(m.T, "after a rotation", m.Read("connector/gl"), first)
+			mounttest.AssertFields(m.T, "after a rotation", m.Read("connector/gl"), first)
 			watched := m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true}).Data
 			other := map[any]string{mounttest.User: mounttest.StandbyUser, mounttest.StandbyUser: mounttest.User}[watched["username"]]
-			mounttest.Shows(m.T, "creds", watched, map[string]any{"standby_username": other})
+			mounttest.AssertFields(m.T, "creds", watched, map[string]any{"standby_username": other})
 		}
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"rotate_proxy_password": true})
 		if next := m.Read("connector/gl"); next[username] != first[username] || next[password] == first[password] {
@@ -65,25 +65,25 @@ func TestWatchedPassword(t *testing.T) {
 		want := func(refusedVersion int, state string) {
 			m.T.Helper()
 			read := m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true, "refused_version": refusedVersion})
-			mounttest.Shows(m.T, "creds", read.Data, map[string]any{"password_state": state})
+			mounttest.AssertFields(m.T, "creds", read.Data, map[string]any{"password_state": state})
 		}
-		m.Ok(logical.UpdateOperation, "directories/d", m.Domain(nil))
+		m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "d"})
 		if _, found := m.Read("creds/gl")["password_state"]; found {
 			m.T.Error("a plain read has a field that changes between rotations")
 		}
 		want(0, "usable")
 		go m.Ok(logical.UpdateOperation, "rotate/gl", nil)
-		m.Passes(1900 * time.Millisecond)
+		m.Advance(1900 * time.Millisecond)
 		if want(0, "rotating"); !m.Sim.Pod().HasPassword(mounttest.User, mounttest.Password) {
 			m.T.Error("the password changed before the notice was over")
 		}
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		want(1, "usable")
 		want(2, "verified")
 		mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Other-67890"))
 		for range 10 {
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			want(2, "refused")
 		}
 		if state, _ := m.Sim.Pod().State(mounttest.User); state.RefusedInARowMax != 1 {
@@ -113,10 +113,10 @@ func TestReportedFailuresCountTowardsTheLock(t *testing.T) {
 	t.Parallel()
 	for reported, want := range map[int]int{2: 2, 3: 1} {
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Other-67890"))
 			m.Ok(logical.ReadOperation, "creds/gl", map[string]any{"watch": true, "refused_version": 1, "refused_logins": reported})
-			m.Passes(7 * 24 * time.Hour)
+			m.Advance(7 * 24 * time.Hour)
 			if got := m.Sim.Pod().FailedInARow(mounttest.User); got != want {
 				m.T.Errorf("after %d reported failures the engine added %d, want %d", reported, got, want)
 			}
@@ -132,28 +132,28 @@ func TestReportedTestReplacesTheCheck(t *testing.T) {
 		"unanswered": {"reason": "login_unanswered", "severity": "critical", "held": true},
 	} {
 		mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			m.Restart()
-			logins := func() int { return m.Requests(func(r oraclesim.Request) bool { return r.User == mounttest.User }) }
+			logins := func() int { return m.CountRequests(func(r oraclesim.Request) bool { return r.User == mounttest.User }) }
 			before := logins()
 			report := map[string]any{"watch": true, "doubted_version": 1, "refused_logins": 4, "test_result": result}
-			mounttest.Shows(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 1})
+			mounttest.AssertFields(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 1})
 			for range 5 {
-				mounttest.Shows(m.T, "a repeated report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 2})
+				mounttest.AssertFields(m.T, "a repeated report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"failed_logins": 2})
 			}
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.Stamped(time.Now().Add(time.Hour)), "pause_reason": "close"})
-			m.Passes(time.Minute)
-			m.Is("during a pause", want)
-			m.Passes(7 * 24 * time.Hour)
-			message := m.Is("after the report", want)["message"].(string)
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
+			m.Advance(time.Minute)
+			m.CheckAndAssert("during a pause", want)
+			m.Advance(7 * 24 * time.Hour)
+			message := m.CheckAndAssert("after the report", want)["message"].(string)
 			if logins() != before || !strings.Contains(message, "would lock the account") {
 				m.T.Errorf("%s: the engine logged in %d times, and says: %s", result, logins()-before, message)
 			}
 			m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			delete(report, "test_result")
-			mounttest.Shows(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"password_state": "verified", "failed_logins": 0})
-			m.Is("after the release", map[string]any{"severity": "ok"})
+			mounttest.AssertFields(m.T, "creds", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"password_state": "verified", "failed_logins": 0})
+			m.CheckAndAssert("after the release", map[string]any{"severity": "ok"})
 		})
 	}
 }
@@ -161,14 +161,14 @@ func TestReportedTestReplacesTheCheck(t *testing.T) {
 func TestLaterCheckAnswersAReport(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.Stamped(time.Now().Add(time.Hour)), "pause_reason": "close"})
-		m.Passes(10 * time.Minute)
+		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})
+		m.Advance(10 * time.Minute)
 		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
-		m.Passes(time.Minute)
+		m.Advance(time.Minute)
 		report := map[string]any{"watch": true, "refused_version": 1, "refused_logins": 4, "refused_age": 120, "test_result": "refused"}
-		mounttest.Shows(m.T, "a report from before the check", m.Ok(logical.ReadOperation, "creds/gl", report).Data,
+		mounttest.AssertFields(m.T, "a report from before the check", m.Ok(logical.ReadOperation, "creds/gl", report).Data,
 			map[string]any{"password_state": "verified", "failed_logins": 0})
 		report = map[string]any{"watch": true, "refused_version": 1, "refused_logins": 1, "refused_age": 30}
-		mounttest.Shows(m.T, "a later report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"password_state": "usable"})
+		mounttest.AssertFields(m.T, "a later report", m.Ok(logical.ReadOperation, "creds/gl", report).Data, map[string]any{"password_state": "usable"})
 	})
 }

@@ -14,7 +14,7 @@ import (
 
 // mishap is what happens at the n-th operation of storage, or at the n-th request to the domain or the pod.
 type mishap struct {
-	disk  mounttest.Mishap
+	disk  mounttest.Fault
 	fault oraclesim.FaultKind
 	pod   bool // else the domain
 	dies  bool // the process, with the request
@@ -22,10 +22,10 @@ type mishap struct {
 
 func mishaps() []mishap {
 	all := []mishap{
-		{disk: mounttest.WriteLies}, {disk: mounttest.DiesUnsaved}, {fault: oraclesim.FaultLostReply, dies: true},
+		{disk: mounttest.WriteAppliedButFails}, {disk: mounttest.CrashBeforeWrite}, {fault: oraclesim.FaultLostReply, dies: true},
 	}
-	if mounttest.Soaks() {
-		all = append(all, mishap{fault: oraclesim.FaultLostReply}, mishap{disk: mounttest.WriteFails}, mishap{disk: mounttest.DiesSaved},
+	if mounttest.Soaking() {
+		all = append(all, mishap{fault: oraclesim.FaultLostReply}, mishap{disk: mounttest.WriteFails}, mishap{disk: mounttest.CrashAfterWrite},
 			mishap{disk: mounttest.ReadFails}, mishap{fault: oraclesim.FaultReset}, mishap{fault: oraclesim.FaultStatus},
 			mishap{fault: oraclesim.FaultReset, dies: true}, mishap{fault: oraclesim.FaultLostReply, pod: true}, mishap{fault: oraclesim.FaultLostReply, pod: true, dies: true})
 	}
@@ -46,19 +46,19 @@ func does(operation logical.Operation, path string, data map[string]any) func(*m
 	return func(m *mounttest.Mount) { _, _ = m.Do(operation, path, data) }
 }
 
-func steps(t *testing.T, s *mounttest.Stage) []step {
+func steps(t *testing.T, s *mounttest.SharedPod) []step {
 	t.Helper()
 	create := func(m *mounttest.Mount) {
-		_, _ = m.Do(logical.UpdateOperation, "signers/fin", m.Signer(map[string]any{"directory": "idm"}))
-		m.Passes(2 * time.Minute)
+		_, _ = m.Do(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
+		m.Advance(2 * time.Minute)
 	}
 	signer := func(more map[string]any) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(more))
+			m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(more))
 			if more["directory"] == nil {
-				m.Trusts("fin")
+				m.TrustSigner("fin")
 			}
-			m.Passes(2 * time.Hour)
+			m.Advance(2 * time.Hour)
 		}
 	}
 	withGL := func(more map[string]any) func(*mounttest.Mount) {
@@ -70,12 +70,12 @@ func steps(t *testing.T, s *mounttest.Stage) []step {
 	withDirectory := map[string]any{"directory": "idm"}
 	rotate := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
-		m.Passes(5 * time.Minute)
+		m.Advance(5 * time.Minute)
 	}
 	byHand := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/rotate", nil)
-		if answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil); err == nil && !answer.IsError() && !trusts(m.Stage.Pod, answer.Data["alias"].(string)) {
-			m.Trusts("fin")
+		if answer, err := m.Do(logical.ReadOperation, "signers/fin/certificate", nil); err == nil && !answer.IsError() && !trusts(m.SharedPod.Pod, answer.Data["alias"].(string)) {
+			m.TrustSigner("fin")
 		}
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/check", nil)
 	}
@@ -86,8 +86,8 @@ func steps(t *testing.T, s *mounttest.Stage) []step {
 		{"destroying a retired key", newScene(t, s, func(m *mounttest.Mount) {
 			withGL(withDirectory)(m)
 			rotate(m)
-			m.Passes(50 * time.Minute)
-		}), true, func(m *mounttest.Mount) { m.Passes(20 * time.Minute) }, nil},
+			m.Advance(50 * time.Minute)
+		}), true, func(m *mounttest.Mount) { m.Advance(20 * time.Minute) }, nil},
 		{"renewing by a person", newScene(t, s, withGL(nil)), false, byHand, nil},
 		{"giving gl a signer", newScene(t, s, signer(withDirectory)), true, give, give},
 		{"removing the password", newScene(t, s, withGL(withDirectory)), true, remove, remove},
@@ -99,7 +99,7 @@ func steps(t *testing.T, s *mounttest.Stage) []step {
 // one. In the end everything rests by itself, with one key, its certificate alone in the domain, and nobody locked.
 func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 	t.Parallel()
-	s := mounttest.NewStage(t, "tokens")
+	s := mounttest.NewSharedPod(t, "tokens")
 	stride := 1
 	if testing.Short() {
 		stride = 2
@@ -129,40 +129,40 @@ func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 func (st step) try(t *testing.T, what mishap, n int) (reached bool, lost string) {
 	t.Helper()
 	st.scene.play(t, func(m *mounttest.Mount) {
-		m.Passes(0)
-		disk := m.Storage.(*mounttest.Disk)
+		m.Advance(0)
+		disk := m.Storage.(*mounttest.ProcessStorage)
 		base := disk.Storage
 		had := false
 		holds := func(string) {
-			has := slices.ContainsFunc(keysOf(base), func(k storedKey) bool { return k.Private != "" && trusts(m.Stage.Pod, k.Alias) })
+			has := slices.ContainsFunc(keysOf(base), func(k storedKey) bool { return k.Private != "" && trusts(m.SharedPod.Pod, k.Alias) })
 			if had && !has && lost == "" {
 				lost = "a key that the domain trusts was forgotten"
 			}
 			had = had || has
 		}
 		holds("")
-		disk.Watch(holds)
+		disk.OnWrite(holds)
 		if what.disk != "" {
 			disk.Arm(what.disk, n)
 		} else {
-			mounttest.Must(t, m.Stage.Pod.Inject(oraclesim.Fault{Kind: what.fault, Domain: !what.pod, Skip: n - 1, Count: 1, Status: map[bool]int{true: 503}[what.fault == oraclesim.FaultStatus]}))
-			m.Wire.Was(func(mounttest.Call) {
-				if what.dies && len(m.Stage.Pod.Faults()) == 0 {
+			mounttest.Must(t, m.SharedPod.Pod.Inject(oraclesim.Fault{Kind: what.fault, Domain: !what.pod, Skip: n - 1, Count: 1, Status: map[bool]int{true: 503}[what.fault == oraclesim.FaultStatus]}))
+			m.Spy.AfterCall(func(mounttest.Call) {
+				if what.dies && len(m.SharedPod.Pod.Faults()) == 0 {
 					disk.Kill()
 				}
 			})
 		}
 		st.act(m)
-		m.Passes(0) // what the engine does by itself ends, too
+		m.Advance(0) // what the engine does by itself ends, too
 		if reached = disk.Disarm(); what.disk == "" {
-			reached = len(m.Stage.Pod.Faults()) == 0
-			m.Wire.Was(nil)
-			m.Stage.Pod.ClearFaults()
+			reached = len(m.SharedPod.Pod.Faults()) == 0
+			m.Spy.AfterCall(nil)
+			m.SharedPod.Pod.ClearFaults()
 		}
 		if disk.IsDead() {
-			m.End()
-			m.Passes(3 * time.Second)
-			m.Storage = &mounttest.Disk{Storage: base, Wrote: holds}
+			m.Stop()
+			m.Advance(3 * time.Second)
+			m.Storage = mounttest.NewProcessStorage(base, holds)
 			m.Restart()
 		}
 		if why := st.rests(m); lost == "" {
@@ -175,8 +175,8 @@ func (st step) try(t *testing.T, what mishap, n int) (reached bool, lost string)
 // rests lets time pass until all is as it should be, for two days at most.
 func (st step) rests(m *mounttest.Mount) (why string) {
 	for _, d := range []time.Duration{time.Minute, 10 * time.Minute, time.Hour, 2 * time.Hour, 9 * time.Hour, day, day} {
-		m.Passes(d)
-		if state, err := m.Stage.Pod.State(mounttest.User); err != nil || state.Locks > 0 {
+		m.Advance(d)
+		if state, err := m.SharedPod.Pod.State(mounttest.User); err != nil || state.Locks > 0 {
 			return fmt.Sprintf("the user was locked %d times (%v)", state.Locks, err)
 		}
 		if why = unrest(m, st.directory); why == "" {

@@ -15,14 +15,14 @@ import (
 func spare(m *mounttest.Mount, directory bool) {
 	m.T.Helper()
 	if !directory {
-		m.Signs(nil)
+		m.AddSigner(nil)
 		return
 	}
 	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-	m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
-	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(map[string]any{"directory": "idm"}))
-	m.Passes(5 * time.Minute)
-	mounttest.Shows(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
+	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
+	m.Advance(5 * time.Minute)
+	mounttest.AssertFields(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
 }
 
 // Who deletes a signer wants its certificates gone, too. What the engine cannot remove it names, and deletes the signer all the same.
@@ -36,13 +36,13 @@ func TestADeletedSignerIsNotTrusted(t *testing.T) {
 		"by its directory": {},
 		"after a renewal": {before: func(m *mounttest.Mount) {
 			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 		}},
 		"without one": {alone: true, left: true},
 		"the domain is down": {left: true, before: func(m *mounttest.Mount) {
-			m.Stage.Outside(func() { mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true)) })
+			m.SharedPod.Outside(func() { mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true)) })
 		}},
-		"the domain hangs": {left: true, before: func(m *mounttest.Mount) { m.Wire.Hang(mounttest.CallWithdraw) }},
+		"the domain hangs": {left: true, before: func(m *mounttest.Mount) { m.Spy.Hang(mounttest.CallRemove) }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -73,22 +73,22 @@ func TestADeletedSignerIsNotTrusted(t *testing.T) {
 func TestACrashWhileASignerIsDeleted(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		disk := &mounttest.Disk{Storage: m.Storage}
+		disk := mounttest.NewProcessStorage(m.Storage, nil)
 		m.Storage = disk
 		m.Restart()
 		spare(m, true)
-		m.Wire.Was(func(what mounttest.Call) {
-			if what == mounttest.CallWithdraw && trusted(m) == "" {
+		m.Spy.AfterCall(func(what mounttest.Call) {
+			if what == mounttest.CallRemove && trusted(m) == "" {
 				disk.Kill()
 			}
 		})
 		if answer, err := m.Do(logical.DeleteOperation, "signers/fin", nil); err == nil && !answer.IsError() {
 			t.Fatal("a dead process says that it deleted the signer")
 		}
-		m.End()
+		m.Stop()
 		m.Storage = disk.Storage
 		m.Restart()
-		m.Passes(2 * day)
+		m.Advance(2 * day)
 		m.Read("signers/fin")
 		m.Ok(logical.DeleteOperation, "signers/fin", nil)
 		if left := trusted(m); left != "" {

@@ -16,7 +16,7 @@ const day = 24 * time.Hour
 // signed gives gl the signer fin.
 func signed(m *mounttest.Mount, more map[string]any) {
 	m.T.Helper()
-	m.Signs(more)
+	m.AddSigner(more)
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 }
 
@@ -34,15 +34,15 @@ func TestPasswordLoginsEnd(t *testing.T) {
 	for name, arrange := range map[string]func(*mounttest.Mount){
 		"alone": func(*mounttest.Mount) {},
 		"with the domain's directory": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
+			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
 		},
 		"with Fusion's directory": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "directories/idm", m.Fusion(nil))
+			m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
 		},
 		"as a pair": func(m *mounttest.Mount) {
-			m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
+			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
 				"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 			})
@@ -54,17 +54,17 @@ func TestPasswordLoginsEnd(t *testing.T) {
 				arrange(m)
 				signed(m, nil)
 				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "20d"})
-				m.Passes(2 * day)
-				mounttest.Shows(t, "before", m.Read("status/gl"), map[string]any{"state": "ok", "access": "both"})
+				m.Advance(2 * day)
+				mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok", "access": "both"})
 				passwordsEnd(m)
-				m.Passes(25 * time.Hour)
+				m.Advance(25 * time.Hour)
 				for range 3 {
 					status := m.Read("status/gl")
-					mounttest.Shows(t, "after", status, map[string]any{
+					mounttest.AssertFields(t, "after", status, map[string]any{
 						"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false, "rotation_phase": "idle", "next_rotation_time": nil,
 					})
-					mounttest.Shows(t, "its token", status["token"].(map[string]any), map[string]any{"state": "ok"})
-					m.Passes(8 * day)
+					mounttest.AssertFields(t, "its token", status["token"].(map[string]any), map[string]any{"state": "ok"})
+					m.Advance(8 * day)
 				}
 				for _, user := range []string{mounttest.User, mounttest.StandbyUser, mounttest.AdminUser} {
 					if logins := m.Sim.Pod().Logins(user); len(logins) > 2 {
@@ -83,19 +83,19 @@ func TestNothingOpensAfterTheEnd(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
 		passwordsEnd(m)
-		m.Passes(2 * day)
+		m.Advance(2 * day)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
-		m.Passes(10 * day)
+		m.Advance(10 * day)
 		status := m.Read("status/gl")
-		mounttest.Shows(t, "without tokens", status, map[string]any{"reason": "signer_trouble", "held": false})
+		mounttest.AssertFields(t, "without tokens", status, map[string]any{"reason": "signer_trouble", "held": false})
 		if text := status["message"].(string); !strings.Contains(text, "signers/fin") || strings.Contains(text, "right password") {
 			t.Errorf("it says %q", text)
 		}
-		m.Spent(1)
+		m.AssertLogins(1)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
-		m.Passes(day)
-		mounttest.Shows(t, "with tokens again", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
-		m.Spent(2)
+		m.Advance(day)
+		mounttest.AssertFields(t, "with tokens again", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
+		m.AssertLogins(2)
 	})
 }
 
@@ -104,11 +104,11 @@ func TestWrongPasswordWithoutAToken(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
-		m.Passes(2 * day)
+		m.Advance(2 * day)
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Sim.Pod().ResetLogs()
-		m.Passes(10 * day)
-		mounttest.Shows(t, "disabled", m.Read("status/gl"), map[string]any{"state": "rejected", "severity": "critical", "reason": "login_refused", "held": true})
+		m.Advance(10 * day)
+		mounttest.AssertFields(t, "disabled", m.Read("status/gl"), map[string]any{"state": "rejected", "severity": "critical", "reason": "login_refused", "held": true})
 		if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks != 0 {
 			t.Errorf("the user was locked %d times (%v)", state.Locks, err)
 		}
@@ -116,8 +116,8 @@ func TestWrongPasswordWithoutAToken(t *testing.T) {
 			t.Errorf("%d logins were spent", n)
 		}
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
-		m.Passes(2 * day)
-		mounttest.Shows(t, "enabled", m.Read("status/gl"), map[string]any{"reason": "login_refused"}) // not that passwords have ended
-		mounttest.Shows(t, "released", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok"})
+		m.Advance(2 * day)
+		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"reason": "login_refused"}) // not that passwords have ended
+		mounttest.AssertFields(t, "released", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok"})
 	})
 }

@@ -17,21 +17,21 @@ func TestARemovedPasswordHoldsNothing(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
 		passwordsEnd(m)
-		m.Passes(4 * day)
+		m.Advance(4 * day)
 		for range 2 {
 			m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
 		}
-		m.Spent(4)
+		m.AssertLogins(4)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		for range 2 {
 			status := m.Read("status/gl")
-			mounttest.Shows(t, "without a password", status, map[string]any{"state": "ok", "held": false, "held_since": nil, "held_until": nil, "refused_logins": 0})
+			mounttest.AssertFields(t, "without a password", status, map[string]any{"state": "ok", "held": false, "held_since": nil, "held_until": nil, "refused_logins": 0})
 			if text := status["message"].(string); strings.Contains(text, "release") {
 				t.Errorf("it says %q", text)
 			}
 			listed := m.Ok(logical.ListOperation, "status/", nil).Data["key_info"].(map[string]any)["gl"].(map[string]any)
-			mounttest.Shows(t, "in the list", listed, map[string]any{"held": false})
-			m.Passes(3 * day)
+			mounttest.AssertFields(t, "in the list", listed, map[string]any{"held": false})
+			m.Advance(3 * day)
 			if last, err := time.Parse(time.RFC3339, m.Read("status/gl")["last_success_time"].(string)); err != nil || time.Since(last) > 25*time.Hour {
 				t.Errorf("its token was last checked at %v (%v)", last, err)
 			}
@@ -45,19 +45,19 @@ func TestRefusalsAtTheDomainEndByThemselves(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-		m.Ok(logical.UpdateOperation, "signers/spare", m.Signer(nil)) // which no integration uses
-		m.Trusts("spare")
+		m.Ok(logical.UpdateOperation, "signers/spare", m.SignerFields(nil)) // which no integration uses
+		m.TrustSigner("spare")
 		m.Ok(logical.UpdateOperation, "signers/spare/check", nil)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
-		began := mounttest.Stamped(time.Now())
+		began := mounttest.FormatTime(time.Now())
 		m.Ok(logical.UpdateOperation, "signers/spare/check", nil)
-		m.Passes(10 * day)
-		mounttest.Shows(t, "refused", m.Read("signers/spare"), map[string]any{"state": "refused", "state_since": began})
-		mounttest.Shows(t, "refused", m.Read("status/gl"), map[string]any{"reason": "signer_trouble", "refused_logins": 0})
+		m.Advance(10 * day)
+		mounttest.AssertFields(t, "refused", m.Read("signers/spare"), map[string]any{"state": "refused", "state_since": began})
+		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"reason": "signer_trouble", "refused_logins": 0})
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
-		m.Passes(2 * time.Hour)
-		mounttest.Shows(t, "permitted again", m.Read("signers/spare"), map[string]any{"state": "ok"})
-		mounttest.Shows(t, "permitted again", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
+		m.Advance(2 * time.Hour)
+		mounttest.AssertFields(t, "permitted again", m.Read("signers/spare"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "permitted again", m.Read("status/gl"), map[string]any{"state": "ok", "held": false})
 	})
 }
 
@@ -69,20 +69,20 @@ func TestFourRefusedTokensAndADirectory(t *testing.T) {
 			t.Parallel()
 			switches := oraclesim.Switches{LockedUserTokenRefused: true, DomainLockedUserGetsToken: true, BearerRefusalsCount: counts, LockDuration: 30 * day}
 			mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
-				m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
+				m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
 				signed(m, nil)
-				m.Passes(3 * day)
+				m.Advance(3 * day)
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 				mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
-				m.Passes(20 * day)
-				mounttest.Shows(t, "locked", m.Read("status/gl"), map[string]any{"reason": "account_locked", "severity": "critical"})
+				m.Advance(20 * day)
+				mounttest.AssertFields(t, "locked", m.Read("status/gl"), map[string]any{"reason": "account_locked", "severity": "critical"})
 				if n := len(m.Sim.Pod().BearerRequests(mounttest.User)); n > 40 {
 					t.Errorf("%d tokens were sent", n)
 				}
 				mounttest.Must(t, m.Sim.Pod().Unlock(mounttest.User))
-				m.Passes(3 * day)
-				mounttest.Shows(t, "unlocked", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
+				m.Advance(3 * day)
+				mounttest.AssertFields(t, "unlocked", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
 				if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks != 1 {
 					t.Errorf("the user was locked %d times (%v)", state.Locks, err)
 				}

@@ -21,8 +21,8 @@ func TestALongLockIsNotTheEnd(t *testing.T) {
 		after     time.Duration // its end everything is well
 	}{
 		"alone":                       {nil, false, 30 * time.Hour},
-		"with the domain's directory": {func(m *mounttest.Mount) map[string]any { return m.Domain(nil) }, true, 4 * time.Hour},
-		"with Fusion's directory":     {func(m *mounttest.Mount) map[string]any { return m.Fusion(nil) }, false, 30 * time.Hour},
+		"with the domain's directory": {func(m *mounttest.Mount) map[string]any { return m.DomainFields(nil) }, true, 4 * time.Hour},
+		"with Fusion's directory":     {func(m *mounttest.Mount) map[string]any { return m.FusionFields(nil) }, false, 30 * time.Hour},
 	} {
 		for lock, lasts := range map[string]time.Duration{"a night": 13 * time.Hour, "a day": day} {
 			t.Run(name+", "+lock, func(t *testing.T) {
@@ -34,16 +34,16 @@ func TestALongLockIsNotTheEnd(t *testing.T) {
 					}
 					signed(m, nil)
 					m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "1h"})
-					m.Passes(2 * day)
+					m.Advance(2 * day)
 					mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
 					m.Sim.Pod().ResetLogs()
-					m.Passes(2 * time.Hour)
+					m.Advance(2 * time.Hour)
 					status := m.Read("status/gl")
 					if ended := status["reason"] == string(account.ReasonPasswordsEnded); status["state"] == "ok" || ended == with.sees {
 						t.Errorf("locked, it is %v, %v", status["state"], status["reason"])
 					}
-					m.Passes(lasts - 2*time.Hour + with.after)
-					mounttest.Shows(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "reason": "logged_in", "refused_logins": 0})
+					m.Advance(lasts - 2*time.Hour + with.after)
+					mounttest.AssertFields(t, "after it", m.Read("status/gl"), map[string]any{"state": "ok", "reason": "logged_in", "refused_logins": 0})
 					if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks != 1 {
 						t.Errorf("the user was locked %d times (%v)", state.Locks, err)
 					}

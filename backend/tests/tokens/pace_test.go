@@ -20,7 +20,7 @@ import (
 
 // limitedDomain issues 40 tokens in any second and 1,000 in any minute, without the cost of signatures.
 type limitedDomain struct {
-	mounttest.ClockedPod
+	mounttest.FakePod
 	mu        sync.Mutex
 	issued    []time.Time
 	throttled int
@@ -66,7 +66,7 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 	}{{100, 1, 5 * time.Second}, {100, 2, time.Second}, {1000, 2, time.Minute}} {
 		synctest.Test(t, func(t *testing.T) {
 			domain := &limitedDomain{}
-			m := mounttest.Clocked(t, &logical.InmemStorage{}, domain)
+			m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, domain)
 			defer m.Backend.Cleanup(t.Context())
 			m.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
 			signers := []string{"even", "odd"} // they share the domain's pace
@@ -94,7 +94,7 @@ func TestColdStartStaysBelowTheDomainsLimits(t *testing.T) {
 			if domain.throttled > 0 || len(domain.issued) > tt.readers*105/100 {
 				t.Errorf("%+v: %d tokens and %d throttled requests", tt, len(domain.issued), domain.throttled)
 			}
-			mounttest.Shows(t, "afterwards", m.Read("signers/odd"), map[string]any{"state": "ok", "state_since": since})
+			mounttest.AssertFields(t, "afterwards", m.Read("signers/odd"), map[string]any{"state": "ok", "state_since": since})
 		})
 	}
 }
@@ -113,7 +113,7 @@ func TestTransientFailuresAreRetriedWithinTheRead(t *testing.T) {
 		since := m.Read("signers/fin")["state_since"]
 		for _, status := range []int{429, 500, 503} {
 			for header, least := range map[string]time.Duration{"": 0, "0": 0, "soon": 0, "4": 8 * time.Second} {
-				m.Passes(16 * time.Minute)
+				m.Advance(16 * time.Minute)
 				failTokens(m, status, 2, header)
 				began := time.Now()
 				if _, said := reads(m.T.Context(), m); said != "" || time.Since(began) < least {
@@ -121,7 +121,7 @@ func TestTransientFailuresAreRetriedWithinTheRead(t *testing.T) {
 				}
 			}
 		}
-		mounttest.Shows(t, "afterwards", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
+		mounttest.AssertFields(t, "afterwards", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
 	})
 }
 
@@ -129,24 +129,24 @@ func TestThrottlingIsAnOutageOnlyIfItLasts(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		kept(m)
-		m.Passes(16 * time.Minute)
+		m.Advance(16 * time.Minute)
 		failTokens(m, 429, 0, "300")
 		made := asked(m)
 		for range 4 {
 			m.Refused(503, logical.ReadOperation, "token/gl", nil)
 			m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
 			says(m, "throttled", "ok")
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 		}
 		if n := made(); n != 1 {
 			t.Errorf("%d requests before the end of Retry-After", n)
 		}
-		mounttest.Shows(t, "throttled", m.Read("status/gl"), map[string]any{"state": "ok"})
-		m.Passes(2 * time.Minute)
+		mounttest.AssertFields(t, "throttled", m.Read("status/gl"), map[string]any{"state": "ok"})
+		m.Advance(2 * time.Minute)
 		m.Refused(502, logical.ReadOperation, "token/gl", nil)
 		says(m, "still throttled", "unreachable", "throttled")
 		m.Sim.Pod().ClearFaults()
-		m.Passes(5 * time.Minute)
+		m.Advance(5 * time.Minute)
 		m.Read("token/gl")
 	})
 }
@@ -155,11 +155,11 @@ func TestAccessWithdrawnDuringAWaitServesNoToken(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
-		m.Passes(16 * time.Minute)
+		m.Advance(16 * time.Minute)
 		failTokens(m, 429, 1, "10")
 		var reader sync.WaitGroup
 		reader.Go(func() { m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil) })
-		m.Passes(time.Second)
+		m.Advance(time.Second)
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "OTHER"})
 		reader.Wait()
 	})
@@ -170,7 +170,7 @@ func TestUnexpectedLifetimesGetAWarning(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
 		read := func(minTTL string, warns bool, period int64) {
-			m.Passes(time.Hour)
+			m.Advance(time.Hour)
 			answer := m.Ok(logical.ReadOperation, "token/gl", map[string]any{"min_ttl": minTTL})
 			if strings.Contains(fmt.Sprint(answer.Warnings), "token_ttl") != warns || answer.Data["rotation_period"] != period {
 				t.Errorf("min_ttl=%s: rotation_period %v, warnings %q", minTTL, answer.Data["rotation_period"], answer.Warnings)

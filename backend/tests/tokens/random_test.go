@@ -32,15 +32,15 @@ type event struct {
 
 // events are all that can happen.
 func events() map[string]func(*history) {
-	pod := func(h *history) *oraclesim.Pod { return h.m.Stage.Pod }
+	pod := func(h *history) *oraclesim.Pod { return h.m.SharedPod.Pod }
 	domain := func(down bool) func(*history) {
-		return func(h *history) { h.m.Stage.Outside(func() { _ = pod(h).SetDomainDown(down) }) }
+		return func(h *history) { h.m.SharedPod.Outside(func() { _ = pod(h).SetDomainDown(down) }) }
 	}
 	asks := func(operation logical.Operation, path string, data map[string]any) func(*history) {
 		return func(h *history) { _, _ = h.m.Do(operation, path, data) }
 	}
-	dies := func(what mounttest.Mishap, n int) func(*history) {
-		return func(h *history) { h.m.Storage.(*mounttest.Disk).Arm(what, n) }
+	dies := func(what mounttest.Fault, n int) func(*history) {
+		return func(h *history) { h.m.Storage.(*mounttest.ProcessStorage).Arm(what, n) }
 	}
 	return map[string]func(*history){
 		"nothing":                       func(*history) {},
@@ -53,10 +53,10 @@ func events() map[string]func(*history) {
 		"the user is locked":            func(h *history) { _ = pod(h).Lock(mounttest.User); h.locks++ },
 		"the user is unlocked":          func(h *history) { _ = pod(h).Unlock(mounttest.User) },
 		"the certificates are gone":     distrustAll,
-		"the process dies":              func(h *history) { h.m.Storage.(*mounttest.Disk).Kill() },
-		"it dies before a write":        dies(mounttest.DiesUnsaved, 1),
-		"it dies after the third":       dies(mounttest.DiesSaved, 3),
-		"a write lies":                  dies(mounttest.WriteLies, 2),
+		"the process dies":              func(h *history) { h.m.Storage.(*mounttest.ProcessStorage).Kill() },
+		"it dies before a write":        dies(mounttest.CrashBeforeWrite, 1),
+		"it dies after the third":       dies(mounttest.CrashAfterWrite, 3),
+		"a write lies":                  dies(mounttest.WriteAppliedButFails, 2),
 		"a person renews":               asks(logical.UpdateOperation, "signers/fin/rotate", nil),
 		"a person checks the signer":    asks(logical.UpdateOperation, "signers/fin/check", nil),
 		"a person checks gl":            asks(logical.UpdateOperation, "check/gl", nil),
@@ -73,7 +73,7 @@ func events() map[string]func(*history) {
 
 // distrustAll is somebody who takes every certificate out of the domain.
 func distrustAll(h *history) {
-	pod := h.m.Stage.Pod
+	pod := h.m.SharedPod.Pod
 	for _, c := range pod.Domain.Certificates() {
 		for _, id := range c.Applications {
 			_ = pod.Domain.UnassignCertificate(id, c.Alias)
@@ -84,25 +84,25 @@ func distrustAll(h *history) {
 
 // passes lets time pass, and starts the next process where one died.
 func (h *history) passes(d time.Duration) {
-	h.m.Passes(d)
-	if h.m.Storage.(*mounttest.Disk).IsDead() {
-		h.m.End()
-		h.m.Storage = &mounttest.Disk{Storage: h.base}
+	h.m.Advance(d)
+	if h.m.Storage.(*mounttest.ProcessStorage).IsDead() {
+		h.m.Stop()
+		h.m.Storage = mounttest.NewProcessStorage(h.base, nil)
 		h.m.Restart()
-		h.m.Passes(time.Minute)
+		h.m.Advance(time.Minute)
 	}
-	if state, err := h.m.Stage.Pod.State(mounttest.User); h.lost == "" && (err != nil || state.Locks > h.locks) {
+	if state, err := h.m.SharedPod.Pod.State(mounttest.User); h.lost == "" && (err != nil || state.Locks > h.locks) {
 		h.lost = fmt.Sprintf("the user was locked %d times, by people %d times (%v)", state.Locks, h.locks, err)
 	}
 }
 
 // mends ends every trouble that is not the engine's, and lets a person do what the status says, once.
 func (h *history) mends() {
-	pod, all := h.m.Stage.Pod, events()
+	pod, all := h.m.SharedPod.Pod, events()
 	for _, what := range []string{"the domain is up", "the application is on", "the user is enabled", "the user is unlocked"} {
 		all[what](h)
 	}
-	h.m.Storage.(*mounttest.Disk).Disarm()
+	h.m.Storage.(*mounttest.ProcessStorage).Disarm()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
 	h.passes(2 * day)
 	if text := fmt.Sprint(h.m.Read("status/gl")["message"]); strings.Contains(text, "action=release") {
@@ -115,15 +115,15 @@ func (h *history) mends() {
 // without a person at the signer.
 func TestTokensInAnyOrder(t *testing.T) {
 	for name, usual := range map[string]string{"rapid.seed": "2027", "rapid.checks": "6"} { // make soak draws more, and anew
-		if f := flag.Lookup(name); !mounttest.Soaks() && f.Value.String() == f.DefValue {
+		if f := flag.Lookup(name); !mounttest.Soaking() && f.Value.String() == f.DefValue {
 			mounttest.Must(t, f.Value.Set(usual))
 		}
 	}
 	t.Parallel() // from here on others read the flags, too
-	s := mounttest.NewStage(t, "tokens in any order")
+	s := mounttest.NewSharedPod(t, "tokens in any order")
 	begin := newScene(t, s, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(mounttest.Laid(map[string]any{"directory": "idm"}, shortLived)))
-		m.Passes(2 * time.Hour)
+		m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
+		m.Advance(2 * time.Hour)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	})
 	names := []string{}
@@ -138,7 +138,7 @@ func TestTokensInAnyOrder(t *testing.T) {
 		plan := rapid.SliceOfN(drawn, 1, 12).Draw(rt, "plan")
 		lost := ""
 		begin.play(t, func(m *mounttest.Mount) {
-			h := &history{m: m, base: m.Storage.(*mounttest.Disk).Storage}
+			h := &history{m: m, base: m.Storage.(*mounttest.ProcessStorage).Inner}
 			for _, e := range plan {
 				events()[e.What](h)
 				h.passes(e.Then)

@@ -18,9 +18,9 @@ import (
 
 // asked counts the requests for tokens since the last time that it was asked.
 func asked(m *mounttest.Mount) func() int {
-	before := m.Wire.Made(mounttest.CallToken)
+	before := m.Spy.Count(mounttest.CallToken)
 	return func() int {
-		n := m.Wire.Made(mounttest.CallToken) - before
+		n := m.Spy.Count(mounttest.CallToken) - before
 		before += n
 		return n
 	}
@@ -43,9 +43,9 @@ func TestOneRequestForAllReaders(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
-		m.Passes(16 * time.Minute) // the first token has ended
+		m.Advance(16 * time.Minute) // the first token has ended
 		made := asked(m)
-		m.Wire.Asked(func(mounttest.Call) { time.Sleep(2 * time.Second) })
+		m.Spy.BeforeCall(func(mounttest.Call) { time.Sleep(2 * time.Second) })
 		hasty, hangUp := context.WithTimeout(m.T.Context(), time.Second)
 		defer hangUp()
 		var readers sync.WaitGroup
@@ -67,7 +67,7 @@ func TestOneRequestForAllReaders(t *testing.T) {
 		if n := made(); n != 1 || different != 1 {
 			t.Errorf("51 readers made %d requests, and got %d tokens", n, different)
 		}
-		mounttest.Shows(t, "the signer", m.Read("signers/fin"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "the signer", m.Read("signers/fin"), map[string]any{"state": "ok"})
 	})
 }
 
@@ -77,19 +77,19 @@ func TestTokensWhileTheDomainIsDown(t *testing.T) {
 	t.Parallel()
 	for name, trouble := range map[string]func(m *mounttest.Mount, on bool){
 		"down": func(m *mounttest.Mount, on bool) {
-			m.Stage.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(on)) })
+			m.SharedPod.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(on)) })
 		},
 		"hangs": func(m *mounttest.Mount, on bool) {
-			m.Wire.Hang(map[bool]mounttest.Call{true: mounttest.CallToken}[on])
+			m.Spy.Hang(map[bool]mounttest.Call{true: mounttest.CallToken}[on])
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				signed(m, nil)
-				m.Passes(16 * time.Minute)
+				m.Advance(16 * time.Minute)
 				m.Read("token/gl")
-				m.Passes(9 * time.Minute)
+				m.Advance(9 * time.Minute)
 				made := asked(m)
 				trouble(m, true)
 				for range 34 { // to 14:30
@@ -105,14 +105,14 @@ func TestTokensWhileTheDomainIsDown(t *testing.T) {
 				if n := made(); n < 1 || n > 20 {
 					t.Errorf("in five minutes the domain was asked %d times", n)
 				}
-				m.Passes(time.Minute)
+				m.Advance(time.Minute)
 				if _, said := reads(m.T.Context(), m); !strings.Contains(said, "identity domain") {
 					t.Errorf("without a token a reader is told %q", said)
 				}
 				trouble(m, false)
-				m.Passes(time.Minute)
+				m.Advance(time.Minute)
 				m.Read("token/gl")
-				mounttest.Shows(t, "after it", m.Read("signers/fin"), map[string]any{"state": "ok"})
+				mounttest.AssertFields(t, "after it", m.Read("signers/fin"), map[string]any{"state": "ok"})
 			})
 		})
 	}
@@ -129,7 +129,7 @@ func TestReadingByTTL(t *testing.T) {
 			if ttl := token["ttl"].(int64); ttl < 190 {
 				t.Errorf("to be read again after %d s", ttl)
 			}
-			m.Passes(time.Duration(token["ttl"].(int64)) * time.Second)
+			m.Advance(time.Duration(token["ttl"].(int64)) * time.Second)
 		}
 		if n := made(); n > 21 {
 			t.Errorf("%d tokens for 20 reads", n)

@@ -17,10 +17,10 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 		signed(m, nil)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User)) // in Fusion alone
-		m.Passes(25 * time.Hour)
-		mounttest.Shows(t, "refused", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused", "severity": "critical"})
+		m.Advance(25 * time.Hour)
+		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused", "severity": "critical"})
 		m.Sim.Pod().ResetLogs()
-		m.Passes(20 * day)
+		m.Advance(20 * day)
 		if n := len(m.Sim.Pod().BearerRequests(mounttest.User)); n > 3 {
 			t.Errorf("%d refused tokens were sent", n)
 		}
@@ -28,8 +28,8 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 		// Nobody knows whether Oracle counts refused tokens: after four the engine waits for a person, and applications go on.
 		m.Read("token/gl")
 		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
-		m.Spent(0)
-		mounttest.Shows(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok"})
+		m.AssertLogins(0)
+		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok"})
 	})
 }
 
@@ -40,9 +40,9 @@ func TestAcceptedTokensAfterRefusedOnes(t *testing.T) {
 		signed(m, nil)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
-		m.Passes(20 * time.Hour)
+		m.Advance(20 * time.Hour)
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
-		m.Passes(28 * time.Hour)
-		mounttest.Shows(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok", "held": false, "refused_logins": 0})
+		m.Advance(28 * time.Hour)
+		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"state": "ok", "held": false, "refused_logins": 0})
 	})
 }

@@ -19,10 +19,10 @@ var shortLived = map[string]any{"certificate_ttl": "20d", "renew_before": "5d"}
 func kept(m *mounttest.Mount) {
 	m.T.Helper()
 	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-	m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
-	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(mounttest.Laid(map[string]any{"directory": "idm"}, shortLived)))
-	m.Passes(5 * time.Minute)
-	mounttest.Shows(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
+	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
+	m.Advance(5 * time.Minute)
+	mounttest.AssertFields(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 }
@@ -43,7 +43,7 @@ func works(m *mounttest.Mount, days int) {
 		if _, said := reads(m.T.Context(), m); said != "" {
 			m.T.Fatalf("on %s a reader is told %q; the signer: %v", time.Now().Format(time.DateOnly), said, m.Read("signers/fin"))
 		}
-		m.Passes(day)
+		m.Advance(day)
 	}
 }
 
@@ -57,8 +57,8 @@ func TestADirectoryRenewsCertificates(t *testing.T) {
 		if now := trusted(m); now == first || strings.Contains(now, " ") {
 			t.Errorf("the domain trusted %s, and now %s", first, now)
 		}
-		mounttest.Shows(t, "after a month", m.Read("signers/fin"), map[string]any{"state": "ok"})
-		mounttest.Shows(t, "its user", m.Read("status/gl"), map[string]any{"state": "ok", "access": "token"})
+		mounttest.AssertFields(t, "after a month", m.Read("signers/fin"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "its user", m.Read("status/gl"), map[string]any{"state": "ok", "access": "token"})
 	})
 }
 
@@ -69,22 +69,22 @@ func TestAPersonRenewsACertificate(t *testing.T) {
 		signed(m, shortLived)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		works(m, 14)
-		mounttest.Shows(t, "before", m.Read("status/gl"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok"})
 		works(m, 4)
 		next := m.Read("signers/fin/certificate")
-		mounttest.Shows(t, "the next one is there", next, map[string]any{"phase": "next"})
+		mounttest.AssertFields(t, "the next one is there", next, map[string]any{"phase": "next"})
 		status := m.Read("status/gl")
-		mounttest.Shows(t, "nobody imported it", status, map[string]any{"state": "expiring", "reason": "certificate_expiring"})
-		m.Passes(2 * day)
-		mounttest.Shows(t, "too late", m.Read("status/gl"), map[string]any{"state": "expired", "reason": "certificate_expired", "severity": "critical"})
-		m.Trusts("fin")
-		m.Passes(2 * time.Hour)
-		mounttest.Shows(t, "imported", m.Read("status/gl"), map[string]any{"state": "ok"})
+		mounttest.AssertFields(t, "nobody imported it", status, map[string]any{"state": "expiring", "reason": "certificate_expiring"})
+		m.Advance(2 * day)
+		mounttest.AssertFields(t, "too late", m.Read("status/gl"), map[string]any{"state": "expired", "reason": "certificate_expired", "severity": "critical"})
+		m.TrustSigner("fin")
+		m.Advance(2 * time.Hour)
+		mounttest.AssertFields(t, "imported", m.Read("status/gl"), map[string]any{"state": "ok"})
 		works(m, 1)
 
-		m.Passes(36 * day) // nobody comes for as long as two certificates live
-		m.Trusts("fin")
-		m.Passes(2 * time.Hour)
+		m.Advance(36 * day) // nobody comes for as long as two certificates live
+		m.TrustSigner("fin")
+		m.Advance(2 * time.Hour)
 		works(m, 1)
 	})
 }
@@ -95,11 +95,11 @@ func TestARemovalThatFails(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		kept(m)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-		m.Passes(10 * time.Minute)
-		m.Stage.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(true)) })
-		m.Passes(3 * time.Hour)
-		m.Stage.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(false)) })
-		m.Passes(3 * time.Hour)
+		m.Advance(10 * time.Minute)
+		m.SharedPod.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(true)) })
+		m.Advance(3 * time.Hour)
+		m.SharedPod.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(false)) })
+		m.Advance(3 * time.Hour)
 		if now := trusted(m); strings.Contains(now, " ") {
 			t.Errorf("the domain still trusts %s, and the signer says %v", now, m.Read("signers/fin")["message"])
 		}
@@ -111,14 +111,14 @@ func TestARemovalThatFails(t *testing.T) {
 func TestADirectoryThatMayNot(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
-		m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(map[string]any{"directory": "idm"}))
-		m.Passes(2 * time.Hour)
+		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+		m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
+		m.Advance(2 * time.Hour)
 		signer := m.Read("signers/fin")
-		mounttest.Shows(t, "without its application", signer, map[string]any{"state": "unproven"})
+		mounttest.AssertFields(t, "without its application", signer, map[string]any{"state": "unproven"})
 		mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-		m.Passes(2 * time.Hour)
-		mounttest.Shows(t, "with it", m.Read("signers/fin"), map[string]any{"state": "ok"})
+		m.Advance(2 * time.Hour)
+		mounttest.AssertFields(t, "with it", m.Read("signers/fin"), map[string]any{"state": "ok"})
 	})
 }
 
@@ -140,15 +140,15 @@ func TestAnOldSnapshotAfterARenewal(t *testing.T) {
 				first := m.Read("signers/fin/certificate")["alias"].(string)
 				m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 				if !directory {
-					m.Trusts("fin")
+					m.TrustSigner("fin")
 				}
-				m.Passes(4 * time.Hour)
+				m.Advance(4 * time.Hour)
 				if !directory { // as the message asks
 					mounttest.Must(t, m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, first))
 					mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(first))
 				}
 				works(m, 1)
-				m.End()
+				m.Stop()
 				for key := range m.Stored() {
 					mounttest.Must(t, m.Storage.Delete(m.T.Context(), key))
 				}
@@ -156,22 +156,22 @@ func TestAnOldSnapshotAfterARenewal(t *testing.T) {
 					mounttest.Must(t, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(value)}))
 				}
 				m.Restart()
-				m.Passes(day)
+				m.Advance(day)
 				if directory {
 					works(m, 2)
 					return
 				}
 				signer := m.Read("signers/fin")
-				mounttest.Shows(t, "restored", signer, map[string]any{"state": "refused"})
+				mounttest.AssertFields(t, "restored", signer, map[string]any{"state": "refused"})
 				for _, part := range []string{"signers/fin/certificate", first} {
 					if !strings.Contains(signer["message"].(string), part) {
 						t.Errorf("it says %q, without %q", signer["message"], part)
 					}
 				}
-				m.Trusts("fin")
-				m.Passes(13 * time.Hour)
+				m.TrustSigner("fin")
+				m.Advance(13 * time.Hour)
 				works(m, 1)
-				mounttest.Shows(t, "imported again", m.Read("signers/fin"), map[string]any{"state": "ok"})
+				mounttest.AssertFields(t, "imported again", m.Read("signers/fin"), map[string]any{"state": "ok"})
 			})
 		})
 	}
@@ -183,8 +183,8 @@ func TestARenewalIsQuick(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		kept(m)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-		m.Passes(5 * time.Second)
-		mounttest.Shows(t, "after 5 s", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+		m.Advance(5 * time.Second)
+		mounttest.AssertFields(t, "after 5 s", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	})
 }
 
@@ -195,7 +195,7 @@ func TestANextKeyIsDiscarded(t *testing.T) {
 		signed(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
-		m.Trusts("fin")
+		m.TrustSigner("fin")
 		answer := m.Ok(logical.UpdateOperation, "signers/fin/rotate", map[string]any{"discard_next": true})
 		if text := strings.Join(answer.Warnings, " "); !strings.Contains(text, leaked) {
 			t.Errorf("it warns %q", text)
@@ -208,15 +208,15 @@ func TestANextKeyIsDiscarded(t *testing.T) {
 				t.Error("the key that may have leaked is still stored")
 			}
 		}
-		m.Passes(2 * time.Hour)
+		m.Advance(2 * time.Hour)
 		next := m.Read("signers/fin/certificate")
-		mounttest.Shows(t, "the next one", next, map[string]any{"phase": "next"})
+		mounttest.AssertFields(t, "the next one", next, map[string]any{"phase": "next"})
 		if next["alias"] == leaked {
 			t.Error("the same key waits on")
 		}
-		m.Trusts("fin")
-		m.Passes(2 * time.Hour)
-		mounttest.Shows(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": next["alias"]})
+		m.TrustSigner("fin")
+		m.Advance(2 * time.Hour)
+		mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": next["alias"]})
 		works(m, 2)
 	})
 }
@@ -229,17 +229,17 @@ func TestADiscardedCertificateLeavesTheDomain(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)) // the emergency brake
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
-		m.Passes(5 * time.Minute)
+		m.Advance(5 * time.Minute)
 		if !strings.Contains(trusted(m), leaked) {
 			t.Fatalf("the domain trusts %s", trusted(m))
 		}
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", map[string]any{"discard_next": true})
-		m.Passes(5 * time.Minute)
+		m.Advance(5 * time.Minute)
 		if strings.Contains(trusted(m), leaked) {
 			t.Errorf("the domain still trusts %s", leaked)
 		}
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
-		m.Passes(4 * time.Hour)
+		m.Advance(4 * time.Hour)
 		works(m, 1)
 		if now := trusted(m); strings.Contains(now, " ") {
 			t.Errorf("in the end the domain trusts %s", now)
@@ -251,14 +251,14 @@ func TestImportInterruptedByARestartIsRepeatedAtOnce(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		kept(m)
-		m.Wire.Hang(mounttest.CallImport)
+		m.Spy.Hang(mounttest.CallImport)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-		m.Passes(2 * time.Second)
-		mounttest.Shows(t, "during the import", m.Read("signers/fin/certificate"), map[string]any{"phase": "next"})
-		m.End()
-		m.Wire.Hang("")
+		m.Advance(2 * time.Second)
+		mounttest.AssertFields(t, "during the import", m.Read("signers/fin/certificate"), map[string]any{"phase": "next"})
+		m.Stop()
+		m.Spy.Hang("")
 		m.Restart()
-		m.Passes(5 * time.Minute)
-		mounttest.Shows(t, "after the restart", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
+		m.Advance(5 * time.Minute)
+		mounttest.AssertFields(t, "after the restart", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	})
 }

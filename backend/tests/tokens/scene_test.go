@@ -18,7 +18,7 @@ import (
 
 // scene is an instant of a mount, and of what its domain trusts, from which many trials begin.
 type scene struct {
-	stage   *mounttest.Stage
+	stage   *mounttest.SharedPod
 	at      time.Time
 	entries map[string]string
 	trusted []storedKey
@@ -32,17 +32,17 @@ type storedKey struct {
 }
 
 // newScene plays what comes before, once, on a mount with a directory of the domain and the application.
-func newScene(t *testing.T, s *mounttest.Stage, before func(*mounttest.Mount)) *scene {
+func newScene(t *testing.T, s *mounttest.SharedPod, before func(*mounttest.Mount)) *scene {
 	t.Helper()
 	made := &scene{stage: s}
 	made.distrust(t)
-	s.Play(t, s.Began, oraclesim.Switches{}, &logical.InmemStorage{}, func(m *mounttest.Mount) {
+	s.Run(t, s.Start, oraclesim.Switches{}, &logical.InmemStorage{}, func(m *mounttest.Mount) {
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "6h"})
-		m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
+		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 		m.Write()
 		before(m)
-		m.End()
+		m.Stop()
 		made.at, made.entries = time.Now().Add(time.Second), m.Stored()
 		for _, k := range keysOf(m.Storage) {
 			if trusts(s.Pod, k.Alias) {
@@ -86,7 +86,7 @@ func (s *scene) play(t *testing.T, act func(*mounttest.Mount)) {
 		mounttest.Must(t, s.stage.Pod.Domain.AssignCertificate(mounttest.Application, k.Alias, der))
 	}
 	s.stage.Pod.ResetLogs()
-	s.stage.Play(t, s.at, oraclesim.Switches{}, &mounttest.Disk{Storage: base}, act)
+	s.stage.Run(t, s.at, oraclesim.Switches{}, mounttest.NewProcessStorage(base, nil), act)
 }
 
 // keysOf are the keys of every signer in a storage.
@@ -126,7 +126,7 @@ func unrest(m *mounttest.Mount, directory bool) string {
 		return fmt.Sprintf("the signer is %v: %v", signer["state"], signer["message"])
 	}
 	if directory {
-		aliases, known := []string{}, m.Stage.Pod.Domain.Certificates()
+		aliases, known := []string{}, m.SharedPod.Pod.Domain.Certificates()
 		for _, c := range known {
 			aliases = append(aliases, c.Alias)
 		}
@@ -134,7 +134,7 @@ func unrest(m *mounttest.Mount, directory bool) string {
 			return fmt.Sprintf("the domain knows the certificates %s, and the signer %v", aliases, signer["certificates"])
 		}
 	}
-	if status := m.Read("status/gl"); !mounttest.Accepted(status) && status["reason"] != "password_logins_ended" {
+	if status := m.Read("status/gl"); !mounttest.LoginAccepted(status) && status["reason"] != "password_logins_ended" {
 		return fmt.Sprintf("gl is %v: %v", status["state"], status["message"])
 	}
 	if m.Read("integrations/gl")["signer"] == nil {

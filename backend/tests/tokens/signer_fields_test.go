@@ -53,11 +53,11 @@ var signerRefusals = map[string]struct {
 func TestSignerRefusals(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/fusion", m.Fusion(nil))
+	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
 	m.Sim.Pod().ResetLogs()
 	before := m.Stored()
 	for name, row := range signerRefusals {
-		for path, data := range map[string]map[string]any{"signers/new": m.Signer(nil), "signers/fin": {}} {
+		for path, data := range map[string]map[string]any{"signers/new": m.SignerFields(nil), "signers/fin": {}} {
 			data[row.field] = row.value
 			said := m.RefusedAs(row.code, logical.UpdateOperation, path, data)
 			if row.code != usererror.UnknownField && !strings.Contains(said, row.field) || strings.Contains(said, mounttest.Canary) {
@@ -66,7 +66,7 @@ func TestSignerRefusals(t *testing.T) {
 		}
 	}
 	for _, required := range []string{"url", "allowed_usernames", "allowed_server_hosts"} {
-		fields := m.Signer(nil)
+		fields := m.SignerFields(nil)
 		delete(fields, required)
 		m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "signers/new", fields, required)
 		m.RefusedAs(usererror.Invalid, logical.PatchOperation, "signers/fin", map[string]any{required: nil}, required)
@@ -86,9 +86,9 @@ func TestSignerFields(t *testing.T) {
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	usual := map[string]any{"audience": "https://identity.oraclecloud.com/", "token_ttl": 900, "certificate_ttl": 365 * 86400, "renew_before": 30 * 86400, "timeout": 30}
 	read := m.Read("signers/fin")
-	mounttest.Shows(t, "usual", read, usual)
+	mounttest.AssertFields(t, "usual", read, usual)
 	written := mounttest.AsJSON(t, read)
-	mounttest.Shows(t, "sent back", m.Ok(logical.UpdateOperation, "signers/fin", written).Data, map[string]any{"state": "ok"})
+	mounttest.AssertFields(t, "sent back", m.Ok(logical.UpdateOperation, "signers/fin", written).Data, map[string]any{"state": "ok"})
 	if again := m.Read("signers/fin"); !cmp.Equal(read, again) {
 		t.Errorf("sending back what was read changed it:\n%s", cmp.Diff(read, again))
 	}
@@ -96,10 +96,10 @@ func TestSignerFields(t *testing.T) {
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{
 		"token_ttl": "5m", "certificate_ttl": "90d", "renew_before": "10d", "timeout": 5, "scope": scope[:9] + " \n\t" + scope[9:] + "\n",
 	})
-	mounttest.Shows(t, "changed", m.Read("signers/fin"), map[string]any{"token_ttl": 300, "certificate_ttl": 90 * 86400, "renew_before": 10 * 86400, "timeout": 5, "scope": scope})
+	mounttest.AssertFields(t, "changed", m.Read("signers/fin"), map[string]any{"token_ttl": 300, "certificate_ttl": 90 * 86400, "renew_before": 10 * 86400, "timeout": 5, "scope": scope})
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"token_ttl": nil, "certificate_ttl": nil, "renew_before": nil, "timeout": nil, "audience": nil})
-	mounttest.Shows(t, "restored", m.Read("signers/fin"), usual)
-	m.Agrees("signers")
+	mounttest.AssertFields(t, "restored", m.Read("signers/fin"), usual)
+	m.AssertSameAfterRestart("signers")
 	if list := m.Listed("signers/"); list != "[fin]" {
 		t.Errorf("listed are %s", fmt.Sprint(list))
 	}

@@ -28,17 +28,17 @@ func says(m *mounttest.Mount, what, state string, places ...string) {
 // From nothing to the first token, in the order in which a person can do it: the certificate comes before the application.
 func TestASignerBeforeItsApplication(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
-	fields := m.Signer(nil)
+	fields := m.SignerFields(nil)
 	scope := fields["scope"]
 	delete(fields, "client_id")
 	delete(fields, "scope")
 	created := m.Ok(logical.UpdateOperation, "signers/fin", fields).Data
-	mounttest.Shows(t, "created", created, map[string]any{"state": "unproven", "client_id": nil})
+	mounttest.AssertFields(t, "created", created, map[string]any{"state": "unproven", "client_id": nil})
 	says(m, "without an application", "unproven", "signers/fin/certificate", "client_id and scope")
 	certificate := m.Read("signers/fin/certificate")
-	mounttest.Shows(t, "its certificate", certificate, map[string]any{"phase": "next"})
+	mounttest.AssertFields(t, "its certificate", certificate, map[string]any{"phase": "next"})
 	steps := ""
 	for _, step := range certificate["steps"].([]string) {
 		steps += step + "\n"
@@ -49,25 +49,25 @@ func TestASignerBeforeItsApplication(t *testing.T) {
 		}
 	}
 	m.RefusedAs(usererror.SignerUntrusted, logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"}, "signers/fin")
-	if n := m.Requests(func(r oraclesim.Request) bool { return r.Domain }); n != 0 {
+	if n := m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }); n != 0 {
 		t.Errorf("the domain was asked %d times", n)
 	}
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-	m.Trusts("fin")
+	m.TrustSigner("fin")
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
 	says(m, "complete", "ok", "The signer works")
-	mounttest.Shows(t, "its certificate", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": certificate["alias"]})
+	mounttest.AssertFields(t, "its certificate", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": certificate["alias"]})
 }
 
 // A signer that may name users by a pattern only has nobody to name before the first integration. That one brings the user.
 func TestTheFirstUserOfAPattern(t *testing.T) {
 	t.Parallel()
-	m := mounttest.NewGuardedMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "signers/fin", m.Signer(nil))
+	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
+	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(nil))
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-	m.Trusts("fin")
+	m.TrustSigner("fin")
 	checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
-	if said := strings.Join(checked.Warnings, " "); !strings.Contains(said, "needs a user") || m.Requests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
+	if said := strings.Join(checked.Warnings, " "); !strings.Contains(said, "needs a user") || m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }) != 0 {
 		t.Errorf("a check that names nobody says %q", said)
 	}
 	fields := m.Fields(map[string]any{"signer": "fin"})
@@ -109,11 +109,11 @@ func TestWhatADomainRefuses(t *testing.T) {
 			mounttest.Must(t, row.spoil(m, m.Read("signers/fin/certificate")["alias"].(string)))
 			says(m, "one that worked", "refused", row.places...)
 
-			first := mounttest.NewGuardedMount(t, oraclesim.Switches{})
+			first := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			first.Write()
 			mounttest.Must(t, first.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-			first.Ok(logical.UpdateOperation, "signers/fin", first.Signer(nil))
-			first.Trusts("fin")
+			first.Ok(logical.UpdateOperation, "signers/fin", first.SignerFields(nil))
+			first.TrustSigner("fin")
 			mounttest.Must(t, row.spoil(first, first.Read("signers/fin/certificate")["alias"].(string)))
 			says(first, "the first one", "unproven", row.places...)
 		})
@@ -148,7 +148,7 @@ func TestRotateASigner(t *testing.T) {
 	says(m, "not imported", "ok", "Import the next certificate, "+next["alias"].(string))
 	m.Restart()
 	m.Read("token/gl") // by the current one
-	m.Trusts("fin")
+	m.TrustSigner("fin")
 	says(m, "imported", "ok", "The signer works", "remove it in Oracle's console", first.(string))
 	m.Restart()
 	m.Read("token/gl")
@@ -168,8 +168,8 @@ func TestPermissionsOfASigner(t *testing.T) {
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: value})
 		m.RefusedAs(usererror.NotPermitted, logical.ReadOperation, "token/gl", nil, field)
 		status := m.Read("status/gl")["token"].(map[string]any)
-		mounttest.Shows(t, field, status, map[string]any{"reason": "not_signed", "severity": "critical"})
-		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: m.Signer(nil)[field]})
+		mounttest.AssertFields(t, field, status, map[string]any{"reason": "not_signed", "severity": "critical"})
+		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{field: m.SignerFields(nil)[field]})
 		m.Read("token/gl")
 	}
 	m.RefusedAs(usererror.NotPermitted, logical.UpdateOperation, "integrations/cfo", m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1", "signer": "fin"}))
@@ -188,7 +188,7 @@ func TestPermissionsOfASigner(t *testing.T) {
 func TestADirectoryOfASigner(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Ok(logical.UpdateOperation, "directories/idm", m.Domain(nil))
+	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"directory": "idm"})
 	m.RefusedAs(usererror.InUse, logical.DeleteOperation, "directories/idm", nil, "fin")
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"directory": nil})

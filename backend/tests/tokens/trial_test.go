@@ -17,22 +17,22 @@ func TestARefusedUserAffectsNeitherSignerNorRenewal(t *testing.T) {
 	for _, switches := range []oraclesim.Switches{{}, {DomainErrorForm: oraclesim.ErrorFormBare}} {
 		mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
 			kept(m)
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			fields := m.Fields(map[string]any{"signer": "fin", "username": mounttest.StandbyUser})
 			delete(fields, "password")
 			m.Ok(logical.UpdateOperation, "integrations/ap", fields) // first by name, and by its last token
 			mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.StandbyUser))
 			since := m.Read("signers/fin")["state_since"]
 			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			renewed := m.Read("signers/fin/certificate")
-			mounttest.Shows(t, "renewed", renewed, map[string]any{"phase": "current"})
+			mounttest.AssertFields(t, "renewed", renewed, map[string]any{"phase": "current"})
 			for range 3 {
-				m.Passes(9 * time.Hour)
+				m.Advance(9 * time.Hour)
 				m.Restart()
 				m.Refused(502, logical.ReadOperation, "token/ap", nil)
 			}
-			mounttest.Shows(t, "a day later", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
+			mounttest.AssertFields(t, "a day later", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
 			if got := trusted(m); got != renewed["alias"] {
 				t.Errorf("the domain trusts %s, want %s", got, renewed["alias"])
 			}
@@ -45,7 +45,7 @@ func TestARepairedSignerServesAtOnce(t *testing.T) {
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		signed(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-		m.Passes(16 * time.Minute)
+		m.Advance(16 * time.Minute)
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		says(m, "while a next key waits", "refused")
 		m.Refused(502, logical.ReadOperation, "token/gl", nil)
@@ -62,10 +62,10 @@ func TestUnplannedKeysAreLimited(t *testing.T) {
 		alias := func() string { return m.Read("signers/fin/certificate")["alias"].(string) }
 		replaced := func(spoil func()) bool {
 			before := alias()
-			m.Passes(16 * time.Minute)
+			m.Advance(16 * time.Minute)
 			spoil()
 			m.Refused(502, logical.ReadOperation, "token/gl", nil)
-			m.Passes(time.Minute)
+			m.Advance(time.Minute)
 			m.Sim.Pod().ClearFaults()
 			return alias() != before
 		}
@@ -76,7 +76,7 @@ func TestUnplannedKeysAreLimited(t *testing.T) {
 		if first, second := replaced(distrust), replaced(distrust); !first || second {
 			t.Errorf("replaced after the first loss of trust: %v, after the second: %v", first, second)
 		}
-		m.Passes(day)
+		m.Advance(day)
 		m.Read("token/gl")
 	})
 }
@@ -88,14 +88,14 @@ func TestASignerKeepsAtMostThreeCertificates(t *testing.T) {
 		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Method: "DELETE", Status: 409}))
 		for range 4 {
 			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-			m.Passes(2 * time.Hour)
+			m.Advance(2 * time.Hour)
 		}
 		if got := strings.Fields(trusted(m)); len(got) != 3 {
 			t.Errorf("the domain trusts %v", got)
 		}
 		says(m, "removals fail", "ok", "HTTP 409")
 		m.Sim.Pod().ClearFaults()
-		m.Passes(3 * time.Hour)
+		m.Advance(3 * time.Hour)
 		if problem := unrest(m, true); problem != "" {
 			t.Error(problem)
 		}
@@ -116,7 +116,7 @@ func TestAFailedImportNamesItsCause(t *testing.T) {
 			m.Sim.Pod().ClearFaults()
 			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Path: "/admin/v1/OAuth", Status: status}))
 			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
-			m.Passes(61 * time.Minute)
+			m.Advance(61 * time.Minute)
 			message := m.Read("signers/fin")["message"].(string)
 			if !strings.Contains(message, fmt.Sprint("HTTP ", status)) || strings.Contains(message, "manage certificates") != (status == 401 || status == 403) {
 				t.Errorf("after %d: %s", status, message)
@@ -128,6 +128,6 @@ func TestAFailedImportNamesItsCause(t *testing.T) {
 func TestARefusalNamesAWrongClock(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-	m.Later(time.Hour)
+	m.SkipTime(time.Hour)
 	says(m, "an hour behind", "refused", "behind the domain's")
 }

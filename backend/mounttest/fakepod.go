@@ -15,41 +15,41 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
-// Gone is the answer to a process that is dead: nothing of it leaves.
-func Gone() oracle.Answer {
+// NoConnection returns the answer to a request that was never sent, such as that of a dead process.
+func NoConnection() oracle.Answer {
 	return oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "the process is dead"}
 }
 
-// ClockedPod answers in fake time: a socket would stop the clock of testing/synctest.
-type ClockedPod struct {
+// FakePod is a rotation.Oracle that needs no network, because waiting on a socket would stop the clock of testing/synctest.
+type FakePod struct {
 	Mu     sync.Mutex
 	Logins []time.Time
 	Login  oracle.LoginResult
 	Hangs  bool
-	Module oracle.ModuleResult // of every module; accessible if empty
-	During func()              // runs once, while a login is under way
+	Module oracle.ModuleResult // the result for every module; empty means accessible
+	During func()              // runs once, during the next login
 }
 
 // Ping implements rotation.Oracle.
-func (p *ClockedPod) Ping(context.Context, oracle.Endpoint) oracle.Answer {
+func (p *FakePod) Ping(context.Context, oracle.Endpoint) oracle.Answer {
 	return oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}
 }
 
-// LookUp is not for this pod: it has no directory.
-func (p *ClockedPod) LookUp(context.Context, oracle.Directory, string) oracle.LookUp {
+// LookUp returns an empty result.
+func (p *FakePod) LookUp(context.Context, oracle.Directory, string) oracle.LookUp {
 	return oracle.LookUp{}
 }
 
 // ForgetToken implements rotation.Oracle.
-func (p *ClockedPod) ForgetToken(oracle.Directory) {}
+func (p *FakePod) ForgetToken(oracle.Directory) {}
 
 // LookUpByToken implements rotation.Oracle.
-func (p *ClockedPod) LookUpByToken(context.Context, oracle.Directory, string) (oracle.LookUp, bool) {
+func (p *FakePod) LookUpByToken(context.Context, oracle.Directory, string) (oracle.LookUp, bool) {
 	return oracle.LookUp{}, false
 }
 
 // Survey implements rotation.Oracle.
-func (p *ClockedPod) Survey(ctx context.Context, _ oracle.Endpoint, _ oracle.Login, plans []oracle.Plan) oracle.Findings {
+func (p *FakePod) Survey(ctx context.Context, _ oracle.Endpoint, _ oracle.Login, plans []oracle.Plan) oracle.Findings {
 	p.Mu.Lock()
 	p.Logins = append(p.Logins, time.Now())
 	login, hangs, during, module := p.Login, p.Hangs, p.During, p.Module
@@ -64,7 +64,7 @@ func (p *ClockedPod) Survey(ctx context.Context, _ oracle.Endpoint, _ oracle.Log
 	if hangs {
 		<-ctx.Done()
 	}
-	if ctx.Err() != nil { // called off, as a real request would be
+	if ctx.Err() != nil { // cancelled, as a real request would be
 		return oracle.Findings{Login: oracle.LoginUnanswered, Cause: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
 	}
 	f := oracle.Findings{Login: login}
@@ -76,22 +76,22 @@ func (p *ClockedPod) Survey(ctx context.Context, _ oracle.Endpoint, _ oracle.Log
 	return f
 }
 
-// Set lets every survey find this from now on.
-func (p *ClockedPod) Set(change func(*ClockedPod)) {
+// Set calls change while it holds the pod's lock.
+func (p *FakePod) Set(change func(*FakePod)) {
 	p.Mu.Lock()
 	defer p.Mu.Unlock()
 	change(p)
 }
 
-// Count says how many there were.
-func (p *ClockedPod) Count() int {
+// Count returns the number of logins so far.
+func (p *FakePod) Count() int {
 	p.Mu.Lock()
 	defer p.Mu.Unlock()
 	return len(p.Logins)
 }
 
-// Clocked is a mount whose sweep runs in fake time.
-func Clocked(t *testing.T, storage logical.Storage, pod rotation.Oracle) *Mount {
+// NewFakePodMount starts an engine that uses pod as its Oracle, with its sweep running. The caller must call Backend.Cleanup.
+func NewFakePodMount(t *testing.T, storage logical.Storage, pod rotation.Oracle) *Mount {
 	t.Helper()
 	m := &Mount{T: t, Storage: storage}
 	m.Config = logical.TestBackendConfig()
@@ -103,8 +103,8 @@ func Clocked(t *testing.T, storage logical.Storage, pod rotation.Oracle) *Mount 
 	return m
 }
 
-// ClockedFields are those of an integration on it.
-func ClockedFields(more map[string]any) map[string]any {
+// FakePodFields returns the fields of an integration on a FakePod, overridden by more.
+func FakePodFields(more map[string]any) map[string]any {
 	fields := map[string]any{"server_url": "https://pod.oraclecloud.com", "username": User, "password": Password}
 	for name, value := range more {
 		fields[name] = value
@@ -112,38 +112,38 @@ func ClockedFields(more map[string]any) map[string]any {
 	return fields
 }
 
-// ReadSince reads what changed since a revision.
+// ReadSince returns the report of what has changed since a revision.
 func (m *Mount) ReadSince(revision any) map[string]any {
 	m.T.Helper()
 	return m.Ok(logical.ReadOperation, "report", map[string]any{"since": revision}).Data
 }
 
 // SetPassword implements rotation.Oracle.
-func (p *ClockedPod) SetPassword(context.Context, oracle.Directory, string, string, secret.Value) oracle.Setting {
+func (p *FakePod) SetPassword(context.Context, oracle.Directory, string, string, secret.Value) oracle.Setting {
 	return oracle.Setting{Login: oracle.LoginUnproved, Result: oracle.SetNotDone}
 }
 
 // SetPasswordByToken implements rotation.Oracle.
-func (p *ClockedPod) SetPasswordByToken(context.Context, oracle.Directory, string, string, secret.Value) (oracle.Setting, bool) {
+func (p *FakePod) SetPasswordByToken(context.Context, oracle.Directory, string, string, secret.Value) (oracle.Setting, bool) {
 	return oracle.Setting{}, false
 }
 
-// UserToken is not for this pod: it has no identity domain.
-func (p *ClockedPod) UserToken(context.Context, oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
-	return oracle.UserToken{}, oracle.NotRefused, Gone()
+// UserToken fails, because a FakePod has no identity domain.
+func (p *FakePod) UserToken(context.Context, oracle.TokenRequest) (oracle.UserToken, oracle.Refusal, oracle.Answer) {
+	return oracle.UserToken{}, oracle.NotRefused, NoConnection()
 }
 
 // SurveyByToken implements rotation.Oracle.
-func (p *ClockedPod) SurveyByToken(context.Context, oracle.Endpoint, secret.Value, []oracle.Plan) oracle.Findings {
-	return oracle.Findings{Login: oracle.LoginUnproved, Cause: Gone()}
+func (p *FakePod) SurveyByToken(context.Context, oracle.Endpoint, secret.Value, []oracle.Plan) oracle.Findings {
+	return oracle.Findings{Login: oracle.LoginUnproved, Cause: NoConnection()}
 }
 
 // ImportCertificate implements rotation.Oracle.
-func (p *ClockedPod) ImportCertificate(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool) {
-	return Gone(), true
+func (p *FakePod) ImportCertificate(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool) {
+	return NoConnection(), true
 }
 
 // RemoveCertificate implements rotation.Oracle.
-func (p *ClockedPod) RemoveCertificate(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool) {
-	return Gone(), true
+func (p *FakePod) RemoveCertificate(context.Context, oracle.Directory, oracle.Certificate) (oracle.Answer, bool) {
+	return NoConnection(), true
 }

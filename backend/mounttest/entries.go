@@ -1,0 +1,77 @@
+package mounttest
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+)
+
+// StoreCandidate adds to an integration's entry a candidate password, which Oracle may still set late.
+func (m *Mount) StoreCandidate(name, late string) {
+	m.T.Helper()
+	entry, err := m.Storage.Get(m.T.Context(), "integration/"+name)
+	Must(m.T, err)
+	var stored map[string]any
+	Must(m.T, json.Unmarshal(entry.Value, &stored))
+	stored["candidates"] = []any{map[string]any{"password": late, "deadline": time.Now(), "own": true, "acknowledged": true}}
+	entry, err = logical.StorageEntryJSON("integration/"+name, stored)
+	Must(m.T, err)
+	Must(m.T, m.Storage.Put(m.T.Context(), entry))
+	m.Backend.InvalidateKey(m.T.Context(), "integration/"+name)
+}
+
+// DecodeLedger decodes a storage entry as a login ledger, and reports whether it is one.
+func DecodeLedger(entry *logical.StorageEntry) (account.ID, account.Ledger, bool) {
+	var stored struct {
+		Account account.ID     `json:"account"`
+		Ledger  account.Ledger `json:"ledger"`
+	}
+	if !strings.HasPrefix(entry.Key, "ledger/") || entry.DecodeJSON(&stored) != nil {
+		return "", account.Ledger{}, false
+	}
+	return stored.Account, stored.Ledger, true
+}
+
+// UserOf returns the username of an account, in upper case.
+func UserOf(user account.ID) string {
+	name, _, _ := strings.Cut(string(user), "@")
+	return strings.ToUpper(name)
+}
+
+// OnlyKey returns the storage key with the prefix, and fails the test unless there is exactly one.
+func (m *Mount) OnlyKey(prefix string) string {
+	m.T.Helper()
+	keys := slices.DeleteFunc(slices.Collect(maps.Keys(m.Stored())), func(key string) bool { return !strings.HasPrefix(key, prefix) })
+	if len(keys) != 1 {
+		m.T.Fatalf("storage has of %s the entries %q, want one", prefix, keys)
+	}
+	return keys[0]
+}
+
+// MarkAsNewerVersion gives an entry a storage version that this engine does not know, and returns its new content.
+func (m *Mount) MarkAsNewerVersion(key string) string {
+	m.T.Helper()
+	var entry map[string]any
+	Must(m.T, json.Unmarshal([]byte(m.Stored()[key]), &entry))
+	if version, known := entry["storage_version"].(float64); !known || version > 3 {
+		m.T.Fatalf("%s has the storage version %v: docs/upgrade.md and this test speak of 3 at most", key, entry["storage_version"])
+	}
+	entry["storage_version"] = 4
+	text, err := json.Marshal(entry)
+	Must(m.T, err)
+	Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: text}))
+	return string(text)
+}
+
+// Corrupt overwrites an entry with JSON that the engine cannot decode, and restarts the engine.
+func (m *Mount) Corrupt(key string) {
+	m.T.Helper()
+	Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(`{"record":7,"id":7}`)}))
+	m.Restart()
+}
