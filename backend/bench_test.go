@@ -12,14 +12,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// How long the hot paths take inside the engine, for benchstat:
+// Benchmarks of the engine's hot paths. Compare two runs with benchstat:
 //
 //	go test -run '^$' -bench . -count 10 ./backend | tee new.txt; benchstat old.txt new.txt
 
-// benchSize is the estate that the targets speak of.
+// benchSize is the number of integrations for which the performance targets are stated.
 const benchSize = 10_000
 
-// newBenchMount is a mount on the active node with integrations that nobody verified, whose own sweep is off.
+// newBenchMount returns a mount on the active node, with size unverified integrations and the automatic sweep disabled.
 func newBenchMount(b *testing.B, size int) (*mounttest.Mount, context.Context) {
 	b.Helper()
 	ctx := context.Background()
@@ -70,7 +70,7 @@ func BenchmarkStatusRead(b *testing.B) {
 	}
 }
 
-// BenchmarkIntegrationWrite writes into a mount of benchSize and into a small one: that should cost the same.
+// BenchmarkIntegrationWrite writes to a small mount and to one of benchSize. Both should take the same time.
 func BenchmarkIntegrationWrite(b *testing.B) {
 	for _, size := range []int{100, benchSize} {
 		b.Run(fmt.Sprintf("%d integrations", size), func(b *testing.B) {
@@ -85,7 +85,7 @@ func BenchmarkIntegrationWrite(b *testing.B) {
 	}
 }
 
-// BenchmarkReport asks a mount of benchSize as an agent does.
+// BenchmarkReport reads the report of a mount of benchSize, as the agent does.
 func BenchmarkReport(b *testing.B) {
 	m, ctx := newBenchMount(b, benchSize)
 	revision := m.Bench(ctx, b, logical.ReadOperation, "report", map[string]any{"limit": 1}).Data["revision"]
@@ -115,7 +115,7 @@ func BenchmarkSweepWithNothingDue(b *testing.B) {
 func BenchmarkLoad(b *testing.B) {
 	m, ctx := newBenchMount(b, benchSize)
 	for b.Loop() {
-		m.Backend.InvalidateKey(ctx, "") // no key of ours, so everything may be another
+		m.Backend.InvalidateKey(ctx, "") // an unknown key invalidates the whole cache
 		m.Bench(ctx, b, logical.ReadOperation, "report", map[string]any{"limit": 1})
 	}
 }

@@ -15,8 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What a directory says when a write is refused.
-func TestARefusedWriteSaysWhatTheDirectorySays(t *testing.T) {
+func TestRefusedWriteIncludesDirectoryDiagnosis(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		arrange func(*oraclesim.Pod) error
@@ -45,8 +44,8 @@ func TestARefusedWriteSaysWhatTheDirectorySays(t *testing.T) {
 	}
 }
 
-// An integration may be of the very user that a directory logs in as: one login ledger for both.
-func TestADirectorysUserThatIsAnIntegration(t *testing.T) {
+// An integration may have the same user that a directory logs in as. Both then use one login ledger.
+func TestIntegrationSharesLedgerWithDirectoryUser(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(map[string]any{"allowed_usernames": "VAULT_*"}))
@@ -60,7 +59,7 @@ func TestADirectorysUserThatIsAnIntegration(t *testing.T) {
 	mounttest.AssertFields(t, "after a restart", m.Read("status/gl"), map[string]any{"state": "locked"})
 }
 
-func TestBothSpendOneBudget(t *testing.T) {
+func TestIntegrationAndDirectoryShareLoginBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/fusion", m.FusionFields(nil))
@@ -81,8 +80,8 @@ func TestBothSpendOneBudget(t *testing.T) {
 	m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "directories/fusion", m.FusionFields(nil), "operator_login_budget")
 }
 
-// Where nothing protects the user any more, nothing is left of the account of a deleted directory.
-func TestNothingIsLeftOfADirectory(t *testing.T) {
+// Its login ledger is deleted too, because it holds no failed login.
+func TestDeletedDirectoryLeavesNoEntries(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
@@ -96,8 +95,8 @@ func TestNothingIsLeftOfADirectory(t *testing.T) {
 	}
 }
 
-// What a directory answered before it was written or replaced is not noted of the one that it is now.
-func TestAnAnswerOfTheDirectoryBeforeIsDropped(t *testing.T) {
+// The result of a lookup is dropped if the directory was changed, deleted or replaced in the meantime.
+func TestStaleDirectoryHealthIsNotStored(t *testing.T) {
 	t.Parallel()
 	for name, change := range map[string]func(*mounttest.Mount){
 		"another secret": func(m *mounttest.Mount) {

@@ -6,13 +6,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation"
 )
 
-// EngineOf is the engine behind a mount, for tests that come between two of its steps.
+// EngineOf returns a mount's engine, for tests that act between two of its steps.
 func EngineOf(of logical.Backend) *rotation.Engine {
 	b, _ := of.(*backend)
 	return b.engine
 }
 
-// PolicyFieldNames are those of every field of a policy.
+// PolicyFieldNames returns the names of all fields of a policy.
 func PolicyFieldNames() []string {
 	var names []string
 	for _, row := range policyRows() {

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Whatever is sent, the engine answers with a stored policy or a sentence that repeats no value.
+// For any input, the engine stores the policy or returns an error that repeats no value of the request.
 func FuzzPolicyWrite(f *testing.F) {
 	for _, seed := range []string{
 		`{"check_period":"1h"}`, `{"check_schedule":"TZ=0"}`, `{"check_schedule":"CRON_TZ=UTC"}`, `{"check_period":{"a":1}}`,
@@ -44,7 +44,7 @@ func FuzzPolicyWrite(f *testing.F) {
 		}
 		for name, value := range data {
 			for _, said := range []any{name, value} {
-				// Short texts stand in our own sentences by chance, and our field names by right.
+				// Short strings can appear in an error by chance, and field names are meant to appear.
 				if word, ok := said.(string); ok && len(word) > 12 && strings.Contains(answer.Error().Error(), word) && !isField(word) {
 					t.Errorf("it repeats what was sent: %q", answer.Error())
 				}
@@ -53,7 +53,7 @@ func FuzzPolicyWrite(f *testing.F) {
 	})
 }
 
-// isField says whether a text is part of our own field names.
+// isField reports whether word is part of the name of a policy field.
 func isField(word string) bool {
 	return slices.ContainsFunc(backend.PolicyFieldNames(), func(name string) bool { return strings.Contains(name, word) })
 }

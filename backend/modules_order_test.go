@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Terraform shows a difference in every plan where a list comes back in another order than it was written in.
-func TestModulesStayAsTheyWereWritten(t *testing.T) {
+// Terraform shows a difference in every plan if a list is read back in a different order than it was written in.
+func TestModulesKeepTheirOrder(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"modules": "AP,General Ledger,ap"})

@@ -13,14 +13,14 @@ import (
 
 const umlauts = "Grünes-Pferd-7"
 
-// Whoever writes a password beyond ASCII is told that its encoding is open, wherever one is written; and of no other.
-func TestAPasswordBeyondASCII(t *testing.T) {
+// Every path that takes a non-ASCII password warns that the encoding which Oracle expects is unknown. Other secrets cause no warning.
+func TestNonASCIIPasswordCausesWarning(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		operation logical.Operation
 		path      string
 		data      func(*mounttest.Mount) map[string]any
-		names     string // of the fields that are warned of; empty: none
+		names     string // the fields that the warning names; empty for no warning
 	}{
 		"an integration": {logical.PatchOperation, "integrations/gl", func(m *mounttest.Mount) map[string]any {
 			mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, umlauts))
@@ -61,8 +61,8 @@ func TestAPasswordBeyondASCII(t *testing.T) {
 	}
 }
 
-// A refused login with such a password says so, too: nobody shall look for a wrong password only.
-func TestARefusedPasswordBeyondASCII(t *testing.T) {
+// The encoding may be the cause, so the operator should not look only for a wrong password.
+func TestRefusedNonASCIIPasswordMentionsEncoding(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	for path, data := range map[string]map[string]any{
@@ -75,6 +75,6 @@ func TestARefusedPasswordBeyondASCII(t *testing.T) {
 		}
 	}
 	if text := m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": umlauts, "timeout": 0})); strings.Contains(text, "UTF-8") {
-		t.Errorf("a mistake that is none of the password's says %q", text)
+		t.Errorf("an error that is not about the password says %q", text)
 	}
 }

@@ -95,7 +95,7 @@ func TestWriteRefusedByEachCause(t *testing.T) {
 	}
 }
 
-func TestWarningsOnAWrite(t *testing.T) {
+func TestWriteWarnings(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, "AP", "no_data"))
@@ -112,7 +112,7 @@ func TestWarningsOnAWrite(t *testing.T) {
 	}
 }
 
-func TestAWriteThatChangesNothingOfTheLoginDoesNotLogIn(t *testing.T) {
+func TestWriteWithoutLoginChangeDoesNotLogIn(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -132,7 +132,7 @@ func TestAWriteThatChangesNothingOfTheLoginDoesNotLogIn(t *testing.T) {
 	}
 }
 
-func TestANewPassword(t *testing.T) {
+func TestPasswordUpdateIsVerifiedAndVersioned(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -152,7 +152,7 @@ func TestANewPassword(t *testing.T) {
 	m.RefusedAs(usererror.CASMismatch, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"cas": 0}))
 }
 
-func TestTheSecretIsSentAgainWhenItsWayChanges(t *testing.T) {
+func TestChangingDestinationRequiresPassword(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -163,7 +163,7 @@ func TestTheSecretIsSentAgainWhenItsWayChanges(t *testing.T) {
 	}
 }
 
-func TestStoredWithoutALogin(t *testing.T) {
+func TestUnverifiedWriteIsStoredUnchecked(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	answer := m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-9"})
@@ -178,7 +178,7 @@ func TestStoredWithoutALogin(t *testing.T) {
 	}
 }
 
-func TestAReadMayBeWrittenBack(t *testing.T) {
+func TestReadResponseCanBeWrittenBack(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{
@@ -205,7 +205,7 @@ func TestAReadMayBeWrittenBack(t *testing.T) {
 	}
 }
 
-func TestPatchNullRestoresTheDefault(t *testing.T) {
+func TestPatchNullRestoresDefault(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"timeout": 5, "retry_attempts": 1, "paused_until": "2999-01-01T00:00:00Z", "pause_reason": "month end"})
@@ -222,7 +222,7 @@ func TestPatchNullRestoresTheDefault(t *testing.T) {
 	}
 }
 
-func TestTheConnectorsNames(t *testing.T) {
+func TestConnectorFieldNames(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Ok(logical.UpdateOperation, "integrations/gl", map[string]any{
@@ -251,8 +251,8 @@ func TestOneIntegrationPerUserAndPod(t *testing.T) {
 	m.Ok(logical.UpdateOperation, "integrations/other", m.Fields())
 }
 
-// Whoever ends a write holds the user that is stored, and no other one.
-func TestAUserIsHeldByWhatIsStored(t *testing.T) {
+// However a write ends, the integration reserves the user that is stored, and no other.
+func TestOnlyStoredUserIsReserved(t *testing.T) {
 	t.Parallel()
 	const second = "API_AP"
 	unverified := map[string]any{"verify_connection": false}
@@ -271,7 +271,7 @@ func TestAUserIsHeldByWhatIsStored(t *testing.T) {
 		"a refused write of a new integration": {func(m *mounttest.Mount) {
 			m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/ap", m.Fields(to(second, "Wrong-Horse-9")))
 		}, []string{mounttest.User}, []string{second}},
-		"a refused write of a user whom another one holds": {func(m *mounttest.Mount) {
+		"a refused write of a user that another integration has": {func(m *mounttest.Mount) {
 			m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/ap", m.Fields(unverified))
 		}, []string{mounttest.User}, []string{second}},
 		"a deletion": {func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "integrations/gl", nil) }, nil, []string{mounttest.User, second}},
@@ -291,7 +291,7 @@ func TestAUserIsHeldByWhatIsStored(t *testing.T) {
 	}
 }
 
-func TestDeleteAndCreateDoNotResetTheGuard(t *testing.T) {
+func TestDeleteAndCreateDoNotResetLockoutGuard(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-9"})
@@ -304,8 +304,8 @@ func TestDeleteAndCreateDoNotResetTheGuard(t *testing.T) {
 	}
 }
 
-// A check that a pod does not answer leaves the state as it is known until failure_threshold of them: its answer says so.
-func TestACheckThatLearnsNothingSaysSo(t *testing.T) {
+// A check that the pod does not answer keeps the known state until there were failure_threshold of them, and warns about that.
+func TestInconclusiveCheckWarns(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"retry_attempts": 0})

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestAPolicyRotatesNothingByDefault(t *testing.T) {
+func TestPolicyRotatesNothingByDefault(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	byDefault := map[string]any{
@@ -26,7 +26,7 @@ func TestAPolicyRotatesNothingByDefault(t *testing.T) {
 	mounttest.AssertExactFields(t, m.Read("policies/p"), byDefault)
 }
 
-func TestAPolicySaysWhenToRotate(t *testing.T) {
+func TestPolicyRotationFieldUpdates(t *testing.T) {
 	t.Parallel()
 	day := int64(86400)
 	steps := []struct {
@@ -41,7 +41,7 @@ func TestAPolicySaysWhenToRotate(t *testing.T) {
 			map[string]any{"rotation_period": 30 * day, "rotate_before_expiry": 14 * day, "rotation_schedule": nil, "rotation_window": nil},
 		},
 		{
-			"Omitted fields keep their values", logical.UpdateOperation,
+			"omitted fields keep their values", logical.UpdateOperation,
 			map[string]any{"password_length": 40, "disable_automated_rotation": true},
 			map[string]any{"rotation_period": 30 * day, "rotate_before_expiry": 14 * day, "password_length": 40, "disable_automated_rotation": true},
 		},
@@ -51,7 +51,7 @@ func TestAPolicySaysWhenToRotate(t *testing.T) {
 			map[string]any{"rotation_schedule": "0 2 1 * *", "rotation_window": int64(7200), "rotation_period": nil, "password_length": 40},
 		},
 		{
-			"no period is not another schedule", logical.UpdateOperation,
+			"a zero period keeps the schedule", logical.UpdateOperation,
 			map[string]any{"rotation_period": 0},
 			map[string]any{"rotation_schedule": "0 2 1 * *", "rotation_window": int64(7200), "rotation_period": nil},
 		},
@@ -66,12 +66,12 @@ func TestAPolicySaysWhenToRotate(t *testing.T) {
 			map[string]any{"rotation_schedule": "0 3 1 * *", "rotation_window": int64(10800)},
 		},
 		{
-			"null is no window", logical.PatchOperation,
+			"null removes the window", logical.PatchOperation,
 			map[string]any{"rotation_window": nil},
 			map[string]any{"rotation_schedule": "0 3 1 * *", "rotation_window": nil},
 		},
 		{
-			"null is no period", logical.PatchOperation,
+			"a null period keeps the schedule", logical.PatchOperation,
 			map[string]any{"rotation_period": nil, "rotation_window": "1h"},
 			map[string]any{"rotation_schedule": "0 3 1 * *", "rotation_window": int64(3600), "rotation_period": nil},
 		},
@@ -81,17 +81,17 @@ func TestAPolicySaysWhenToRotate(t *testing.T) {
 			map[string]any{"rotation_period": int64(3600), "rotation_schedule": nil, "rotation_window": nil},
 		},
 		{
-			"no schedule is not another period", logical.UpdateOperation,
+			"an empty schedule keeps the period", logical.UpdateOperation,
 			map[string]any{"rotation_schedule": ""},
 			map[string]any{"rotation_period": int64(3600), "rotation_schedule": nil},
 		},
 		{
-			"a schedule with a period of none", logical.UpdateOperation,
+			"a schedule with a zero period", logical.UpdateOperation,
 			map[string]any{"rotation_schedule": "0 4 * * *", "rotation_period": 0, "rotation_window": "1h"},
 			map[string]any{"rotation_schedule": "0 4 * * *", "rotation_period": nil, "rotation_window": int64(3600)},
 		},
 		{
-			"null is no schedule, and no window", logical.PatchOperation,
+			"null removes the schedule and its window", logical.PatchOperation,
 			map[string]any{"rotation_schedule": nil},
 			map[string]any{"rotation_schedule": nil, "rotation_window": nil, "rotation_period": nil},
 		},
@@ -106,14 +106,14 @@ func TestAPolicySaysWhenToRotate(t *testing.T) {
 		m.Ok(step.operation, "policies/p", step.sent)
 		t.Run(step.name, func(t *testing.T) {
 			mounttest.AssertExactFields(t, m.Read("policies/p"), step.want)
-			m.Restart() // what is shown is what is stored
+			m.Restart() // storage must hold what memory showed
 			mounttest.AssertExactFields(t, m.Read("policies/p"), step.want)
 		})
 	}
 }
 
-// What was read may be sent back, also by a tool that sends everything.
-func TestAPolicyThatWasReadMayBeSentBack(t *testing.T) {
+// Some tools send back every field that they have read.
+func TestPolicyCanBeWrittenBack(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.VaultPolicy("oracle", func() (string, error) { return "Drawn-Canary-9", nil })
@@ -134,7 +134,7 @@ func TestAPolicyThatWasReadMayBeSentBack(t *testing.T) {
 	}
 }
 
-// Each refusal is one sentence, repeats no value, and changes nothing.
+// Each error names the field and repeats no value, and nothing is stored.
 func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
@@ -149,30 +149,30 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 		field string
 	}{
 		"a period too short":               {map[string]any{"rotation_period": 59}, usererror.Invalid, "rotation_period"},
-		"a period that is none":            {map[string]any{"rotation_period": "monthly"}, usererror.Invalid, "rotation_period"},
+		"a malformed period":               {map[string]any{"rotation_period": "monthly"}, usererror.Invalid, "rotation_period"},
 		"a period and a schedule":          {map[string]any{"rotation_period": 60, "rotation_schedule": "0 2 * * *"}, usererror.Invalid, "rotation_period"},
 		"a wrong schedule":                 {map[string]any{"rotation_schedule": "CRON_TZ=Canary-UTC 0 2 * * *"}, usererror.Invalid, "rotation_schedule"},
 		"a schedule that never comes":      {map[string]any{"rotation_schedule": "0 0 31 4 *"}, usererror.Invalid, "rotation_schedule"},
 		"a schedule of a wrong type":       {map[string]any{"rotation_schedule": 5}, usererror.Invalid, "rotation_schedule"},
 		"a window too short":               {map[string]any{"rotation_window": "59m"}, usererror.Invalid, "rotation_window"},
-		"a window of a period":             {map[string]any{"rotation_period": "1d", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
-		"a window of no schedule":          {map[string]any{"rotation_schedule": "", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
+		"a window with a period":           {map[string]any{"rotation_period": "1d", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
+		"a window without a schedule":      {map[string]any{"rotation_schedule": "", "rotation_window": "1h"}, usererror.Invalid, "rotation_window"},
 		"an expiry that is too near":       {map[string]any{"rotate_before_expiry": 59}, usererror.Invalid, "rotate_before_expiry"},
-		"the whole life before the expiry": {map[string]any{"rotate_before_expiry": "90d"}, usererror.Invalid, "rotate_before_expiry"},
-		"a life that is too short for it":  {map[string]any{"rotate_before_expiry": "14d", "password_max_age": "14d", "expiry_warning": 0}, usererror.Invalid, "rotate_before_expiry"},
-		"no expiry to be ahead of":         {map[string]any{"rotate_before_expiry": "14d", "password_max_age": 0}, usererror.Invalid, "rotate_before_expiry"},
-		"neither yes nor no":               {map[string]any{"disable_automated_rotation": "Canary-maybe"}, usererror.Invalid, "disable_automated_rotation"},
+		"rotation a full lifetime early":   {map[string]any{"rotate_before_expiry": "90d"}, usererror.Invalid, "rotate_before_expiry"},
+		"a lifetime too short for that":    {map[string]any{"rotate_before_expiry": "14d", "password_max_age": "14d", "expiry_warning": 0}, usererror.Invalid, "rotate_before_expiry"},
+		"early rotation without expiry":    {map[string]any{"rotate_before_expiry": "14d", "password_max_age": 0}, usererror.Invalid, "rotate_before_expiry"},
+		"not a boolean":                    {map[string]any{"disable_automated_rotation": "Canary-maybe"}, usererror.Invalid, "disable_automated_rotation"},
 		"a password too short":             {map[string]any{"password_length": 15}, usererror.Invalid, "password_length"},
 		"a password too long":              {map[string]any{"password_length": 65}, usererror.Invalid, "password_length"},
-		"a policy's name that climbs":      {map[string]any{"password_policy": "../Canary-climbs"}, usererror.Invalid, "password_policy"},
-		"a password policy that is not":    {map[string]any{"password_policy": "Canary-absent"}, usererror.BadPasswordPolicy, "password_policy"},
+		"path traversal in a policy name":  {map[string]any{"password_policy": "../Canary-climbs"}, usererror.Invalid, "password_policy"},
+		"a missing password policy":        {map[string]any{"password_policy": "Canary-absent"}, usererror.BadPasswordPolicy, "password_policy"},
 		"a password policy that is broken": {map[string]any{"password_policy": "broken"}, usererror.BadPasswordPolicy, "password_policy"},
 		"one good field and one wrong":     {map[string]any{"rotate_before_expiry": "14d", "password_policy": "broken"}, usererror.BadPasswordPolicy, "password_policy"},
 	}
 	for name, test := range tests {
 		for _, path := range []string{"policies/p", "policies/new"} {
 			if name == "a window too short" && path == "policies/new" {
-				continue // it is a window of no schedule there
+				continue // a new policy has no schedule, so that is another error
 			}
 			text := m.RefusedAs(test.code, logical.UpdateOperation, path, test.sent, test.field)
 			if strings.Contains(text, "Canary") {
@@ -186,19 +186,19 @@ func TestRefusedRotationFieldsChangeNothing(t *testing.T) {
 	}
 }
 
-// A password is drawn only to see that it can be: on each write that sends the name, and nowhere else.
-func TestAPasswordPolicyIsTriedWhenItIsSent(t *testing.T) {
+// The engine generates a trial password on each write that sends password_policy, and at no other time.
+func TestPasswordPolicyIsTriedOnlyWhenSent(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	drawn := 0
+	generated := 0
 	m.VaultPolicy("oracle", func() (string, error) {
-		drawn++
+		generated++
 		return "Drawn-Canary-9", nil
 	})
 	for n, step := range []struct {
 		operation logical.Operation
 		sent      map[string]any
-		drawn     int
+		generated int
 		shown     any
 	}{
 		{logical.UpdateOperation, map[string]any{"password_policy": "oracle"}, 1, "oracle"},
@@ -209,12 +209,12 @@ func TestAPasswordPolicyIsTriedWhenItIsSent(t *testing.T) {
 		{logical.UpdateOperation, map[string]any{"password_policy": ""}, 3, nil},
 	} {
 		m.Ok(step.operation, "policies/p", step.sent)
-		if got := m.Read("policies/p")["password_policy"]; drawn != step.drawn || got != step.shown {
-			t.Errorf("step %d: drawn %d times, want %d; the policy is %v, want %v", n, drawn, step.drawn, got, step.shown)
+		if got := m.Read("policies/p")["password_policy"]; generated != step.generated || got != step.shown {
+			t.Errorf("step %d: drawn %d times, want %d; the policy is %v, want %v", n, generated, step.generated, got, step.shown)
 		}
 	}
 	m.RefusedAs(usererror.Invalid, logical.UpdateOperation, "policies/p", map[string]any{"password_policy": "oracle", "password_length": 1})
-	if drawn != 3 {
+	if generated != 3 {
 		t.Error("a password was drawn for a write that is refused anyway")
 	}
 	for key, value := range m.Stored() {
@@ -224,19 +224,19 @@ func TestAPasswordPolicyIsTriedWhenItIsSent(t *testing.T) {
 	}
 }
 
-// slowSystem is a Vault that a request gives up on while it draws a password.
+// slowSystem is a system view that cancels the request while it generates a password.
 type slowSystem struct {
 	*logical.StaticSystemView
-	giveUp func()
+	cancel func()
 }
 
 func (s slowSystem) GeneratePasswordFromPolicy(context.Context, string) (string, error) {
-	s.giveUp()
+	s.cancel()
 	return "", errors.New("given up")
 }
 
-// A Vault that was not waited for is not a policy that does not exist.
-func TestAPasswordPolicyThatCouldNotBeTriedInTime(t *testing.T) {
+// A cancelled request must not be reported as a missing password policy.
+func TestCancelledPasswordPolicyTrialReturnsCancellation(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	config := logical.TestBackendConfig()

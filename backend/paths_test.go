@@ -28,7 +28,7 @@ func TestConfig(t *testing.T) {
 	m.RefusedAs(usererror.HostNotAllowed, logical.UpdateOperation, "integrations/gl", m.Fields(), "allowed_hosts")
 }
 
-func TestAHostThatIsNoLongerAllowed(t *testing.T) {
+func TestRemovedHostGetsNoRequests(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -74,7 +74,7 @@ func TestPolicies(t *testing.T) {
 	}
 }
 
-func TestListStatusShowsATable(t *testing.T) {
+func TestListStatusHasKeyInfo(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -87,7 +87,7 @@ func TestListStatusShowsATable(t *testing.T) {
 	}
 }
 
-func TestLeastPrivilegeNamesTheExcess(t *testing.T) {
+func TestLeastPrivilegeReportsExcessModules(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPrivilege(mounttest.User, "CM", "denied"))
@@ -104,7 +104,7 @@ func TestLeastPrivilegeNamesTheExcess(t *testing.T) {
 	}
 }
 
-func TestForceIgnoresTheHoldAndNotTheBudget(t *testing.T) {
+func TestForceIgnoresHoldButNotBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -121,7 +121,7 @@ func TestForceIgnoresTheHoldAndNotTheBudget(t *testing.T) {
 		last = m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
 	}
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 3 {
-		t.Errorf("with force in a loop %d logins were spent, want the engine's one and people's two", n)
+		t.Errorf("with force in a loop %d logins were spent, want the engine's one and the operators' two", n)
 	}
 	if warnings := strings.Join(last.Warnings, " "); !strings.Contains(warnings, "operator_login_budget") {
 		t.Errorf("the last answer warns %q", warnings)
@@ -172,7 +172,7 @@ func TestReportPagesAndChanges(t *testing.T) {
 	if after := m.ReadSince(first["revision"]); after["full"] != true || mounttest.ReportNames(after) != "i0 i1 i2 i3" {
 		t.Errorf("after a restart: full %v, %s", after["full"], mounttest.ReportNames(after))
 	}
-	for range 20 { // more changes than the first process had made: its numbers must still not be taken for ours
+	for range 20 { // more changes than the first process made: its revision must still count as foreign
 		m.Ok(logical.UpdateOperation, "check/i2", nil)
 	}
 	if after := m.ReadSince(first["revision"]); after["full"] != true {
@@ -182,7 +182,7 @@ func TestReportPagesAndChanges(t *testing.T) {
 	m.RefusedAs(usererror.Invalid, logical.ReadOperation, "report", map[string]any{"limit": 1001})
 }
 
-func TestEveryPathHasHelpWithAnExampleAndSchemas(t *testing.T) {
+func TestPathsHaveHelpAndSchemas(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for _, path := range []string{

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestReconcileNamesItsActions(t *testing.T) {
+func TestReconcileRejectsInvalidAction(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -30,7 +30,7 @@ func TestReconcileNamesItsActions(t *testing.T) {
 	}
 }
 
-func TestAReleaseSpendsOneLoginOfAPerson(t *testing.T) {
+func TestReleaseSpendsOneOperatorLogin(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -49,14 +49,14 @@ func TestAReleaseSpendsOneLoginOfAPerson(t *testing.T) {
 	events := m.Events()
 	last := events[len(events)-1]
 	mounttest.AssertFields(t, "its event", last, map[string]any{"kind": "release", "from_state": "rejected", "to_state": "ok", "reason": "logged_in", "actor": "token-ada", "seq": m.Read("status/gl")["event_seq"], "credential_version": 1})
-	// One that changes nothing is an event all the same: a login was spent by somebody.
+	// A release that changes nothing is still an event, because somebody spent a login.
 	m.As(logical.Request{EntityID: "e-1"}, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"})
 	events = m.Events()
 	mounttest.AssertFields(t, "the second", events[len(events)-1], map[string]any{"kind": "release", "from_state": "ok", "to_state": "ok", "actor": "e-1", "seq": m.Read("status/gl")["event_seq"]})
 }
 
-// A release says that the account was unlocked, so that Oracle's API may lag. A password that is sent does not say so.
-func TestOnlyAReleaseIsTriedAgainAfterTheLag(t *testing.T) {
+// A release states that the account was unlocked, and Oracle's API may lag behind that. Adopting a password states no such thing.
+func TestOnlyReleaseIsRetriedAfterUnlockDelay(t *testing.T) {
 	t.Parallel()
 	for action, reason := range map[string]string{"release": "unlocked_waiting", "adopt": "login_refused"} {
 		m := mounttest.NewMount(t)
@@ -73,7 +73,7 @@ func TestOnlyAReleaseIsTriedAgainAfterTheLag(t *testing.T) {
 	}
 }
 
-func TestPeopleStayWithinTheirBudget(t *testing.T) {
+func TestOperatorLoginsStayWithinBudget(t *testing.T) {
 	t.Parallel()
 	for name, ask := range map[string]func(*mounttest.Mount) *logical.Response{
 		"release": func(m *mounttest.Mount) *logical.Response {
@@ -97,7 +97,7 @@ func TestPeopleStayWithinTheirBudget(t *testing.T) {
 				t.Errorf("beyond the budget it warns %q", text)
 			}
 			if n := m.Sim.Pod().FailedInARow(mounttest.User); n != 3 {
-				t.Errorf("%d failed logins in a row, want the engine's and two of people", n)
+				t.Errorf("%d failed logins in a row, want the engine's and two of operators", n)
 			}
 			before := fmt.Sprint(m.Events())
 			ask(m)
@@ -113,7 +113,7 @@ func TestPeopleStayWithinTheirBudget(t *testing.T) {
 	}
 }
 
-func TestADirectoryThatDeniesARelease(t *testing.T) {
+func TestReleaseSendsNoLoginIfDirectoryShowsLock(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
@@ -126,8 +126,8 @@ func TestADirectoryThatDeniesARelease(t *testing.T) {
 	m.AssertLogins(0)
 }
 
-// Each account of a pair is told of its own last password that logged in, and of no other's.
-func TestEachAccountOfAPairIsToldOfItsOwnPasswords(t *testing.T) {
+// Only the account of a pair whose password was overwritten is offered its last working password.
+func TestUsePreviousIsSuggestedOnlyForChangedAccount(t *testing.T) {
 	t.Parallel()
 	for field, written := range map[string]string{"password": mounttest.User, "standby_password": mounttest.StandbyUser} {
 		m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
@@ -153,8 +153,8 @@ func TestEachAccountOfAPairIsToldOfItsOwnPasswords(t *testing.T) {
 	}
 }
 
-// A process that slept while another one wrote shows what its own check then finds.
-func TestACheckCatchesUpWithAnotherProcess(t *testing.T) {
+// A process that was paused while another one wrote shows the result of its own next check.
+func TestCheckSeesWritesOfAnotherProcess(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()

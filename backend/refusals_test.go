@@ -5,15 +5,14 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/google/go-cmp/cmp"
 	"github.com/hashicorp/vault/sdk/logical"
 
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Each row is a write that must change nothing, spend no login, and say what to do without repeating a value.
+// refusals lists invalid writes. Each must change nothing, spend no login, and explain the mistake without repeating a value.
 var refusals = map[string]struct {
 	path  string
 	data  map[string]any
@@ -38,25 +37,25 @@ var refusals = map[string]struct {
 	"an unknown field":              {"integrations/gl", map[string]any{mounttest.Canary: "x"}, usererror.UnknownField, ""},
 	"a mistyped field":              {"integrations/gl", map[string]any{"pasword": mounttest.Canary}, usererror.UnknownField, "password?"},
 	"a dash for an underscore":      {"integrations/gl", map[string]any{"server-url": mounttest.Canary}, usererror.UnknownField, "server_url?"},
-	"a timeout of nothing":          {"integrations/gl", map[string]any{"timeout": 0}, usererror.Invalid, "timeout"},
+	"a zero timeout":                {"integrations/gl", map[string]any{"timeout": 0}, usererror.Invalid, "timeout"},
 	"a timeout too long":            {"integrations/gl", map[string]any{"timeout": "61s"}, usererror.Invalid, "timeout"},
 	"a timeout that overflows":      {"integrations/gl", map[string]any{"timeout": "430000d"}, usererror.Invalid, "timeout"},
 	"a timeout in words":            {"integrations/gl", map[string]any{"timeout": mounttest.Canary}, usererror.Invalid, "timeout"},
 	"too many retries":              {"integrations/gl", map[string]any{"retry_attempts": 11}, usererror.Invalid, "retry_attempts"},
-	"half a retry":                  {"integrations/gl", map[string]any{"retry_attempts": 1.5}, usererror.Invalid, "retry_attempts"},
+	"a fraction of a retry":         {"integrations/gl", map[string]any{"retry_attempts": 1.5}, usererror.Invalid, "retry_attempts"},
 	"an unknown module":             {"integrations/gl", map[string]any{"modules": mounttest.Canary}, usererror.Invalid, "modules"},
 	"no module":                     {"integrations/gl", map[string]any{"modules": ""}, usererror.Invalid, "modules"},
-	"a probe elsewhere":             {"integrations/gl", map[string]any{"probes": map[string]any{"GL": "https://" + mounttest.Canary}}, usererror.Invalid, "probes"},
-	"a probe above":                 {"integrations/gl", map[string]any{"probes": map[string]any{"GL": "11/%2e%2e/x"}}, usererror.Invalid, "probes"},
-	"a probe of no module":          {"integrations/gl", map[string]any{"probes": map[string]any{mounttest.Canary: "11/x"}}, usererror.Invalid, "probes"},
+	"a probe with a host":           {"integrations/gl", map[string]any{"probes": map[string]any{"GL": "https://" + mounttest.Canary}}, usererror.Invalid, "probes"},
+	"a probe with path traversal":   {"integrations/gl", map[string]any{"probes": map[string]any{"GL": "11/%2e%2e/x"}}, usererror.Invalid, "probes"},
+	"a probe of an unknown module":  {"integrations/gl", map[string]any{"probes": map[string]any{mounttest.Canary: "11/x"}}, usererror.Invalid, "probes"},
 	"probes as a list of numbers":   {"integrations/gl", map[string]any{"probes": []any{1}}, usererror.Invalid, "probes"},
 	"an unknown policy":             {"integrations/gl", map[string]any{"policy": mounttest.Canary}, usererror.MissingReference, "policy"},
-	"a certificate that is none":    {"integrations/gl", map[string]any{"ca_cert": mounttest.Canary}, usererror.Invalid, "ca_cert"},
+	"a malformed certificate":       {"integrations/gl", map[string]any{"ca_cert": mounttest.Canary}, usererror.Invalid, "ca_cert"},
 	"a password set in the future":  {"integrations/gl", map[string]any{"password_set_time": "2999-01-01T00:00:00Z"}, usererror.Invalid, "password_set_time"},
 	"a time in words":               {"integrations/gl", map[string]any{"password_set_time": mounttest.Canary}, usererror.Invalid, "password_set_time"},
 	"a pause without a reason":      {"integrations/gl", map[string]any{"paused_until": "2999-01-01T00:00:00Z"}, usererror.Invalid, "pause_reason"},
 	"a reason without a pause":      {"integrations/gl", map[string]any{"pause_reason": mounttest.Canary}, usererror.Invalid, "pause_reason"},
-	"a version of one's own":        {"integrations/gl", map[string]any{"credential_version": 7}, usererror.Invalid, "credential_version"},
+	"a credential version":          {"integrations/gl", map[string]any{"credential_version": 7}, usererror.Invalid, "credential_version"},
 	"a cas that does not match":     {"integrations/gl", map[string]any{"cas": 3}, usererror.CASMismatch, "cas"},
 	"verify_connection in words":    {"integrations/gl", map[string]any{"verify_connection": mounttest.Canary}, usererror.Invalid, "verify_connection"},
 	"a name with a slash":           {"integrations/a/b", nil, usererror.Invalid, "name"},
@@ -70,10 +69,10 @@ var refusals = map[string]struct {
 	"a cron of six fields":          {"policies/p", map[string]any{"check_schedule": "0 0 6 * * *"}, usererror.Invalid, "check_schedule"},
 	"a cron that never comes":       {"policies/p", map[string]any{"check_schedule": "0 0 30 2 *"}, usererror.Invalid, "check_schedule"},
 	"a login budget of three":       {"policies/p", map[string]any{"login_failure_budget": 3}, usererror.Invalid, "login_failure_budget"},
-	"people's budget of three":      {"policies/p", map[string]any{"operator_login_budget": 3}, usererror.Invalid, "operator_login_budget"},
+	"an operator budget of three":   {"policies/p", map[string]any{"operator_login_budget": 3}, usererror.Invalid, "operator_login_budget"},
 	"a window too short":            {"policies/p", map[string]any{"operator_login_window": 1}, usererror.Invalid, "operator_login_window"},
 	"a hold too short":              {"policies/p", map[string]any{"hold_period": 1}, usererror.Invalid, "hold_period"},
-	"a threshold of none":           {"policies/p", map[string]any{"failure_threshold": 0}, usererror.Invalid, "failure_threshold"},
+	"a zero threshold":              {"policies/p", map[string]any{"failure_threshold": 0}, usererror.Invalid, "failure_threshold"},
 	"a warning longer than the age": {"policies/p", map[string]any{"expiry_warning": "90d"}, usererror.Invalid, "expiry_warning"},
 	"a negative age":                {"policies/p", map[string]any{"password_max_age": -1}, usererror.Invalid, "password_max_age"},
 	"a field of integrations":       {"policies/p", map[string]any{"password": mounttest.Canary}, usererror.UnknownField, ""},

@@ -12,16 +12,17 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// What the manager says comes through a plugin's connection as a code and a text, and within one process as a text.
-func TestTheManagersAnswerIsReadByCodeAndText(t *testing.T) {
+// The rotation manager's error has a gRPC code and a text if it comes over the plugin's connection, and only a text within one
+// process.
+func TestManagerErrorIsClassifiedByCodeAndText(t *testing.T) {
 	t.Parallel()
 	community := automatedrotationutil.ErrRotationManagerUnsupported.Error()
 	reached := map[managerAnswer]bool{}
 	for name, tt := range map[string]struct {
 		err     error
 		want    managerAnswer
-		written string // of the warning on a write of a schedule; empty: none
-		dropped string // of the warning where a job is dropped
+		written string // part of the warning when a schedule is written; empty for no warning
+		dropped string // part of the warning when a job is dropped
 	}{
 		"it works": {nil, managerOK, "", ""},
 		"a Vault that does not know the call": {
@@ -70,7 +71,7 @@ func TestTheManagersAnswerIsReadByCodeAndText(t *testing.T) {
 	}
 }
 
-func TestTheEditionIsInTheVersion(t *testing.T) {
+func TestIsEnterprise(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		version, metadata string

@@ -11,8 +11,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Vault Enterprise wraps once more what a plugin says holds secrets: that must be every entry that does.
-func TestEveryEntryWithASecretIsSealWrapped(t *testing.T) {
+// Vault Enterprise adds a layer of encryption to the entries that a plugin declares as secret. Every entry with a secret must be
+// declared.
+func TestEntriesWithSecretsAreSealWrapped(t *testing.T) {
 	t.Parallel()
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf16"
 )
 
-// asUTF16 is a text as an editor saves it in UTF-16, after Vault has read the file as UTF-8.
+// asUTF16 returns what Vault reads, as UTF-8, from a file in which text was saved as UTF-16.
 func asUTF16(text string, order binary.AppendByteOrder, mark bool) string {
 	var saved []byte
 	if mark {
@@ -19,13 +19,13 @@ func asUTF16(text string, order binary.AppendByteOrder, mark bool) string {
 	return string([]rune(string(saved))) // each byte that is not UTF-8 becomes U+FFFD, as in JSON
 }
 
-// An ordinary file gives the same password however it was saved, and everything else a sentence that names its cause.
-func TestASecretFromAFile(t *testing.T) {
+// An ordinary file yields the same password in any encoding. Anything else yields an error that names the cause.
+func TestSecretFromFileIsNormalizedOrRefused(t *testing.T) {
 	t.Parallel()
 	const right = "Right-12345"
 	for name, test := range map[string]struct {
 		sent string
-		says []string // nothing: it is the right one
+		says []string // parts of the error; nil if the result must be right, empty if it must be unchanged
 	}{
 		"clean":                                {right, nil},
 		"with an ordinary space in it":         {"Right 12345", []string{}},

@@ -15,9 +15,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What happens while a login is under way.
+// Tests of changes that happen while a login is in progress.
 
-func TestTwoWritesAtOnceDoNotOverwriteEachOther(t *testing.T) {
+func TestConcurrentWritesDoNotOverwriteEachOther(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -34,7 +34,7 @@ func TestTwoWritesAtOnceDoNotOverwriteEachOther(t *testing.T) {
 	})
 }
 
-func TestAResultOfThePasswordBeforeIsDropped(t *testing.T) {
+func TestStaleCheckResultIsNotStored(t *testing.T) {
 	t.Parallel()
 	changes := map[string]func(*mounttest.Mount){
 		"another password": func(m *mounttest.Mount) {
@@ -57,7 +57,7 @@ func TestAResultOfThePasswordBeforeIsDropped(t *testing.T) {
 			change(m)
 			before := m.Stored()
 			mounttest.Must(t, store.SaveRecord(t.Context(), seen, seen.Ledger, account.Change{Decide: func(account.Snapshot) account.Record {
-				t.Error("the result of a check was laid over another password")
+				t.Error("the result of a check was stored for another password")
 				return account.Record{}
 			}}))
 			if after := m.Stored(); !cmp.Equal(before, after) {
@@ -67,7 +67,7 @@ func TestAResultOfThePasswordBeforeIsDropped(t *testing.T) {
 	}
 }
 
-func TestANewPasswordIsTriedOnceThoughTheEngineWaits(t *testing.T) {
+func TestNewPasswordIsTriedOnceWhileEngineIsHeld(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -103,7 +103,7 @@ func TestInitializeTwiceRunsOneSweep(t *testing.T) {
 	})
 }
 
-func TestOneIntegrationPerUserAndPodAfterARestart(t *testing.T) {
+func TestOneIntegrationPerUserAndPodAfterRestart(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -111,7 +111,7 @@ func TestOneIntegrationPerUserAndPodAfterARestart(t *testing.T) {
 	m.RefusedAs(usererror.UserTaken, logical.UpdateOperation, "integrations/other", m.Fields())
 }
 
-func TestTheExistenceCheckSeesNoValues(t *testing.T) {
+func TestExistenceCheckIgnoresFieldValues(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for _, value := range []any{map[string]any{"a": mounttest.Canary}, []any{mounttest.Canary}, 7} {

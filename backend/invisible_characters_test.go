@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// A secret with a character that nobody sees costs no login, wherever it is written, and the answer says what it is.
-func TestAnUnseenCharacterInASecretCostsNoLogin(t *testing.T) {
+// Every path that takes a secret refuses it, and names the character.
+func TestInvisibleCharacterInSecretIsRefusedWithoutLogin(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_B", Password: mounttest.Password}))
@@ -47,8 +47,8 @@ func TestAnUnseenCharacterInASecretCostsNoLogin(t *testing.T) {
 	}
 }
 
-// A user whose name holds what nobody sees does not exist, and each login as him is a refused one.
-func TestAnUnseenCharacterInAUserName(t *testing.T) {
+// No user has such a name, so every login with it would be a failed one.
+func TestInvisibleCharacterInUsernameIsRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for path, fields := range map[string]map[string]any{
@@ -64,8 +64,8 @@ func TestAnUnseenCharacterInAUserName(t *testing.T) {
 	}
 }
 
-// What an editor puts before a text is no part of it, in any field that is read from a file.
-func TestAByteOrderMarkIsNoPartOfAFile(t *testing.T) {
+// Some editors start a file with a byte-order mark. It is removed from any field that may be read from a file.
+func TestByteOrderMarkIsStripped(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	const mark = "\uFEFF"
@@ -78,8 +78,8 @@ func TestAByteOrderMarkIsNoPartOfAFile(t *testing.T) {
 	}
 }
 
-// Vault takes JSON after a byte-order mark for a form; the answer says so, and not that a field is unknown.
-func TestABodyThatWasReadAsAForm(t *testing.T) {
+// Vault parses JSON that follows a byte-order mark as a form. The error must say that, instead of reporting an unknown field.
+func TestJSONParsedAsFormIsExplained(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for name, body := range map[string]string{

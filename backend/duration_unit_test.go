@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Fusion's own screens ask for days. A number without a unit that looks like days is taken as seconds, and said to be.
-func TestANumberThatLooksLikeDays(t *testing.T) {
+// Fusion's own screens ask for days. A number without a unit that looks like days is read as seconds, with a warning.
+func TestDurationThatLooksLikeDaysWarns(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for _, test := range []struct {
 		sent map[string]any
-		says []string // nothing: no warning
+		says []string // parts of the warning; nil for no warning
 	}{
 		{map[string]any{"rotation_period": "90", "expiry_warning": 14}, []string{"rotation_period", "90 seconds", "90d", "expiry_warning", "14 seconds", "14d"}},
 		{map[string]any{"rotation_period": json.Number("365")}, []string{"365 seconds"}},
