@@ -19,8 +19,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// authority is the certificate of another authority, as a file holds it.
-func authority(t *testing.T) string {
+// otherCA returns the PEM certificate of a new, unrelated certificate authority.
+func otherCA(t *testing.T) string {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	mounttest.Must(t, err)
@@ -30,20 +30,20 @@ func authority(t *testing.T) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: made}))
 }
 
-// However the files of a chain were saved and put together, each certificate of it is trusted.
-func TestEveryCertificateOfAChainIsRead(t *testing.T) {
+// Each certificate of a chain is trusted, however its files were saved and concatenated.
+func TestAllCertificatesOfChainAreTrusted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	pod, other := string(m.Sim.CACertPEM()), authority(t)
+	pod, other := string(m.Sim.CACertPEM()), otherCA(t)
 	for name, chain := range map[string]string{
-		"whole":                         other + pod,
-		"after a byte-order mark":       "\uFEFF" + pod + other,
-		"a mark before the second":      other + "\uFEFF" + pod,
-		"without a last line break":     strings.TrimSpace(pod) + other + other,
-		"the second after such a one":   strings.TrimSpace(other) + pod,
-		"with Windows' line breaks":     strings.ReplaceAll(other+pod, "\n", "\r\n"),
-		"with spaces for line breaks":   strings.ReplaceAll(other+pod, "\n", " "),
-		"indented, as copied from YAML": "    " + strings.ReplaceAll(other+pod, "\n", "\n    "),
+		"whole":                                other + pod,
+		"after a byte-order mark":              "\uFEFF" + pod + other,
+		"a mark before the second":             other + "\uFEFF" + pod,
+		"without a last line break":            strings.TrimSpace(pod) + other + other,
+		"the pod's after a missing line break": strings.TrimSpace(other) + pod,
+		"with Windows' line breaks":            strings.ReplaceAll(other+pod, "\n", "\r\n"),
+		"with spaces for line breaks":          strings.ReplaceAll(other+pod, "\n", " "),
+		"indented, as copied from YAML":        "    " + strings.ReplaceAll(other+pod, "\n", "\n    "),
 	} {
 		for path, fields := range map[string]map[string]any{"integrations/gl": m.Fields(), "directories/d": m.FusionFields(nil)} {
 			if warnings := m.Ok(logical.UpdateOperation, path, mounttest.Merge(fields, map[string]any{"ca_cert": chain})).Warnings; strings.Contains(fmt.Sprint(warnings), "ca_cert") {

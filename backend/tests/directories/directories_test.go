@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
+func TestDirectoryReadOmitsSecret(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
@@ -58,7 +58,7 @@ func TestADirectoryIsReadWithoutItsSecret(t *testing.T) {
 	}
 }
 
-func TestADirectoryReadMayBeWrittenBack(t *testing.T) {
+func TestDirectoryCanBeWrittenBack(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
@@ -78,7 +78,7 @@ func TestADirectoryReadMayBeWrittenBack(t *testing.T) {
 	}
 }
 
-func TestADirectoryWriteKeepsWhatIsLeftOut(t *testing.T) {
+func TestDirectoryWriteKeepsOmittedFields(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
@@ -100,7 +100,7 @@ func TestADirectoryWriteKeepsWhatIsLeftOut(t *testing.T) {
 	}
 }
 
-func TestDirectoryNames(t *testing.T) {
+func TestUnknownDirectoryNames(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.RefusedAs(usererror.NotFound, logical.ReadOperation, "directories/no", nil, `"no"`)
@@ -117,7 +117,7 @@ func TestDirectoryNames(t *testing.T) {
 	}
 }
 
-func TestADirectoryInUseIsNotDeleted(t *testing.T) {
+func TestDirectoryInUseIsNotDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
@@ -137,7 +137,7 @@ func TestADirectoryInUseIsNotDeleted(t *testing.T) {
 	}
 }
 
-func TestADirectoryThatCannotBeReadCanBeDeleted(t *testing.T) {
+func TestCorruptDirectoryCanBeDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/good", m.DomainFields(nil))
@@ -146,7 +146,7 @@ func TestADirectoryThatCannotBeReadCanBeDeleted(t *testing.T) {
 	m.Corrupt("directory/bad")
 	m.Corrupt("health/good")
 	if got := m.Read("directories/good"); got["state"] != "unchecked" {
-		t.Errorf("with a spoilt note of its health the other one reads %v", got)
+		t.Errorf("with a corrupt health entry the other one reads %v", got)
 	}
 	m.Refused(404, logical.ReadOperation, "directories/bad", nil)
 	if text := m.Refused(500, logical.UpdateOperation, "directories/bad", m.FusionFields(nil)); !strings.Contains(text, "delete the name") {

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestWhomADirectoryServes(t *testing.T) {
+func TestDirectoryServesOnlyAllowedUsersAndHosts(t *testing.T) {
 	t.Parallel()
 	elsewhere := func(m *mounttest.Mount) map[string]any {
 		return map[string]any{"server_url": strings.Replace(m.Sim.URL(), "localhost", "127.0.0.1", 1)}
@@ -26,7 +26,7 @@ func TestWhomADirectoryServes(t *testing.T) {
 		directory map[string]any
 		send      func(*mounttest.Mount) map[string]any
 		code      usererror.Code // empty if the write succeeds
-		says      string         // tells the causes of one code apart
+		says      string         // part of the error, to distinguish causes with the same code
 	}{
 		"a user by a glob":           {nil, sends(nil), "", ""},
 		"a user by another case":     {map[string]any{"allowed_usernames": "api_gl"}, sends(nil), "", ""},
@@ -45,7 +45,7 @@ func TestWhomADirectoryServes(t *testing.T) {
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			for kind, fields := range m.DirectoryKinds() {
 				if strings.Contains(tt.says, "own user") && kind == "identity_domain" {
-					continue // its client is no user
+					continue // a domain logs in as a client, not as a user
 				}
 				m.Ok(logical.UpdateOperation, "directories/d-"+kind, mounttest.Merge(fields, tt.directory))
 				before := m.Stored()
@@ -74,7 +74,7 @@ func TestWhomADirectoryServes(t *testing.T) {
 	}
 }
 
-func TestADirectoryIsTakenOffAnIntegration(t *testing.T) {
+func TestRemovingDirectoryFromIntegrationClearsItsView(t *testing.T) {
 	t.Parallel()
 	for name, empty := range map[string]any{"null": nil, "empty": ""} {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +98,7 @@ func TestADirectoryIsTakenOffAnIntegration(t *testing.T) {
 	}
 }
 
-func TestOthersFailuresAreTheDirectorysWord(t *testing.T) {
+func TestForeignFailuresAreClearedWhenDirectoryChanges(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
@@ -113,7 +113,7 @@ func TestOthersFailuresAreTheDirectorysWord(t *testing.T) {
 	}
 }
 
-func TestAPermissionThatWasWithdrawn(t *testing.T) {
+func TestWithdrawnPermissionStopsLookUps(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"fusion", "identity_domain"} {
 		t.Run(kind, func(t *testing.T) {
@@ -146,7 +146,7 @@ func TestAPermissionThatWasWithdrawn(t *testing.T) {
 	}
 }
 
-func TestWhatAnotherDirectorySaidIsNoWord(t *testing.T) {
+func TestSwitchingDirectoryDiscardsPreviousView(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/domain", m.DomainFields(nil))
@@ -168,8 +168,8 @@ func TestWhatAnotherDirectorySaidIsNoWord(t *testing.T) {
 	}
 }
 
-// A directory of the same name that is another one, as after storage was restored, is not taken for it.
-func TestTheWordOfADirectorysNamesakeIsNone(t *testing.T) {
+// A directory with the same name and another ID, as after a restore of storage, counts as a different directory.
+func TestDirectoryWithNewIDDiscardsPreviousView(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
@@ -179,12 +179,12 @@ func TestTheWordOfADirectorysNamesakeIsNone(t *testing.T) {
 	renamed := regexp.MustCompile(`"id":"[^"]*"`).ReplaceAllString(m.Stored()["directory/d"], `"id":"another"`)
 	mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: "directory/d", Value: []byte(renamed)}))
 	m.Restart()
-	mounttest.AssertFields(t, "its namesake", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil})
-	mounttest.AssertFields(t, "its namesake's health", m.Read("directories/d"), map[string]any{"state": "unchecked", "last_success_time": nil})
+	mounttest.AssertFields(t, "with the new ID", m.Read("status/gl"), map[string]any{"state": "unchecked", "directory_view": nil})
+	mounttest.AssertFields(t, "its health with the new ID", m.Read("directories/d"), map[string]any{"state": "unchecked", "last_success_time": nil})
 	mounttest.AssertFields(t, "asked", m.Check(), map[string]any{"state": "locked"})
 }
 
-func TestAChangedDirectoryServesItsUsersAnew(t *testing.T) {
+func TestDirectoryChangeReportsAffectedIntegrations(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))

@@ -14,14 +14,14 @@ import (
 
 // What a wrong secret of a directory costs the good one: nothing.
 
-func TestARefusedSecretDoesNotStopTheStoredOne(t *testing.T) {
+func TestRefusedSecretDoesNotBlockStoredSecret(t *testing.T) {
 	t.Parallel()
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		for _, written := range []string{"idm", "other"} { // to the directory itself, or to another one of the same user
 			t.Run(kind+", "+written, func(t *testing.T) {
 				t.Parallel()
 				m := mounttest.NewRotatingMount(t, mounttest.RotationMode(kind), oraclesim.Switches{})
-				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{secret: slip}))
+				m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "directories/"+written, mounttest.Merge(m.DirectoryKinds()[kind], map[string]any{secret: typo}))
 				mounttest.AssertFields(t, "the good one", m.Read("directories/idm"), map[string]any{"state": "ok", "held_since": nil})
 				m.Sim.Pod().Domain.RevokeTokens()
 				m.SkipTime(2 * time.Hour)
@@ -32,7 +32,7 @@ func TestARefusedSecretDoesNotStopTheStoredOne(t *testing.T) {
 	}
 }
 
-func TestADirectorysReplacedPassword(t *testing.T) {
+func TestReplacedDirectoryPasswordIsRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil)
@@ -49,8 +49,8 @@ func TestADirectorysReplacedPassword(t *testing.T) {
 	mounttest.AssertFields(t, "adopted", m.Read("directories/idm"), map[string]any{"state": "ok"})
 }
 
-// Every hold of a directory names a way out that works, also for who does not know the secret.
-func TestAHeldDirectoryIsReleased(t *testing.T) {
+// The message of a held directory names a remedy that works without knowing the secret.
+func TestHeldDirectoryCanBeReleased(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"fusion", "identity_domain"} {
 		t.Run(kind, func(t *testing.T) {

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestNobodyLogsInBeforeTheLock(t *testing.T) {
+func TestNoLoginWhenOneMoreFailureWouldLock(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	m.FailLogins(mounttest.User, 4)
@@ -39,7 +39,7 @@ func TestNobodyLogsInBeforeTheLock(t *testing.T) {
 	}
 }
 
-func TestAPasswordOfTheDirectorysAge(t *testing.T) {
+func TestPasswordAgeComesFromDirectory(t *testing.T) {
 	t.Parallel()
 	for age, want := range map[int]map[string]any{
 		75: {"state": "ok", "severity": "ok"},

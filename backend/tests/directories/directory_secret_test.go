@@ -15,7 +15,7 @@ import (
 
 const secretRefused = "Oracle refused this secret before"
 
-func TestARefusedSecretIsKnownAgain(t *testing.T) {
+func TestRefusedSecretIsNotSentAgain(t *testing.T) {
 	t.Parallel()
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
 		t.Run(kind, func(t *testing.T) {
@@ -49,7 +49,7 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 				t.Errorf("a secret that was refused was sent %d times", n)
 			}
 			mounttest.AssertFields(t, "held", m.Read(path), map[string]any{"state": "held"})
-			// Right after all: whoever insists on what is stored spends a login of people's budget.
+			// The secret turns out to be right. Sending the stored secret again spends a login of the operator budget.
 			if kind == "fusion" {
 				mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Wrong-Horse-9"))
 			} else {
@@ -62,7 +62,7 @@ func TestARefusedSecretIsKnownAgain(t *testing.T) {
 	}
 }
 
-func TestADirectorysUserThatWasUnlocked(t *testing.T) {
+func TestDirectoryRecoversAfterItsUserIsUnlocked(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	pod := m.Sim.Pod()
@@ -77,8 +77,8 @@ func TestADirectorysUserThatWasUnlocked(t *testing.T) {
 	}
 }
 
-// Another secret that was stored unverified is tried by the next check, on the budget of who wrote it.
-func TestAnotherSecretUnverified(t *testing.T) {
+// The login is charged to the budget of the operator who wrote the secret.
+func TestUnverifiedSecretIsTriedByNextCheck(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.AdminUser, "Second-Horse-9"))
@@ -92,8 +92,8 @@ func TestAnotherSecretUnverified(t *testing.T) {
 	mounttest.AssertFields(t, "tried", m.Read("directories/fusion"), map[string]any{"state": "ok"})
 }
 
-// Another node may have made another key of fingerprints.
-func TestTheKeyOfFingerprintsIsReadAnew(t *testing.T) {
+// Another node may have created a different fingerprint key.
+func TestFingerprintKeyIsReloadedAfterInvalidation(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
@@ -105,7 +105,7 @@ func TestTheKeyOfFingerprintsIsReadAnew(t *testing.T) {
 	}
 }
 
-func TestTheNewPathsHaveHelpWithAnExampleAndSchemas(t *testing.T) {
+func TestDirectoryAndHistoryPathsHaveHelpAndSchemas(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for path, sensitive := range map[string][]string{"directories/": nil, "directories/x": {"password", "client_secret"}, "reconcile/x": nil, "history/x": nil} {
@@ -138,8 +138,8 @@ func TestTheNewPathsHaveHelpWithAnExampleAndSchemas(t *testing.T) {
 	}
 }
 
-// A verification asks for a user that the directory permits: anybody may look up himself on some pods.
-func TestWhomAVerificationAsksFor(t *testing.T) {
+// Verification looks up a user that the directory allows, because on some pods any user may look up their own account.
+func TestVerificationLooksUpAllowedUser(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for patterns, want := range map[string]string{

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestTheStatesOfADirectory(t *testing.T) {
+func TestDirectoryStates(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		kind    string
@@ -95,7 +95,7 @@ func TestTheStatesOfADirectory(t *testing.T) {
 	}
 }
 
-func TestADirectorysBudgetIsItsOwn(t *testing.T) {
+func TestDirectoryHasItsOwnLoginBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))

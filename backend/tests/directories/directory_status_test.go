@@ -12,14 +12,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Each row is a truth on the pod, and what a check must make of it.
-var directoryTruths = map[string]struct {
+// statusCases lists states of an account on the pod, and the status that a check must report for each.
+var statusCases = map[string]struct {
 	directory string
 	arrange   func(*mounttest.Mount, *oraclesim.Pod)
 	want      map[string]any
 	view      map[string]any
 	says      []string // details of the message that the reason does not show
-	logins    int      // what the check may cost
+	logins    int      // the logins that the check spends
 }{
 	"all is well, domain": {"domain", nil, map[string]any{
 		"state": "ok", "severity": "ok", "reason": "logged_in", "attempts_left": 5, "foreign_failed_logins": 0, "password_set_source": "directory",
@@ -180,9 +180,9 @@ var directoryTruths = map[string]struct {
 	},
 }
 
-func TestStatusFromWhatADirectorySays(t *testing.T) {
+func TestStatusReflectsDirectory(t *testing.T) {
 	t.Parallel()
-	for name, tt := range directoryTruths {
+	for name, tt := range statusCases {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, tt.directory)

@@ -11,15 +11,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// What is written while storage fails at its n-th write, which is made or not, changes nothing when it says
-// so, or is there as a whole; and memory shows what storage holds.
-func TestWritesWhoseStorageLies(t *testing.T) {
+// The n-th storage write of a request fails, before or after it takes effect. A request that succeeds must have made its change, and
+// one that fails before the write must not. Memory must always match storage.
+func TestStorageFailureAtEachWrite(t *testing.T) {
 	t.Parallel()
 	second := "Second-Horse-9"
 	tests := map[string]struct {
 		arrange func(*mounttest.Mount)
-		what    func(*mounttest.Mount) (*logical.Response, error)
-		made    func(*mounttest.Mount) bool
+		request func(*mounttest.Mount) (*logical.Response, error)
+		done    func(*mounttest.Mount) bool
 	}{
 		"a directory is created": {
 			func(*mounttest.Mount) {},
@@ -91,8 +91,8 @@ func TestWritesWhoseStorageLies(t *testing.T) {
 					tt.arrange(m)
 					failure := &mounttest.FailNth{N: n, Applied: applied}
 					m.WrapStorage(failure.Hook)
-					m.Ok(logical.ListOperation, "integrations/", nil) // loaded
-					answer, err := tt.what(m)
+					m.Ok(logical.ListOperation, "integrations/", nil) // loads the cache
+					answer, err := tt.request(m)
 					if !failure.Reached() {
 						continue
 					}
@@ -101,10 +101,10 @@ func TestWritesWhoseStorageLies(t *testing.T) {
 					point := fmt.Sprintf("write %d, made %v", n, applied)
 					refused := err != nil || answer.IsError()
 					m.AssertSameAfterRestart(point)
-					if !refused && !tt.made(m) {
+					if !refused && !tt.done(m) {
 						t.Errorf("%s: it said that it was done: %v", point, answer)
 					}
-					if refused && !applied && name != "a directory is deleted" && name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.made(m) {
+					if refused && !applied && name != "a directory is deleted" && name != "an integration is deleted" && !strings.HasPrefix(name, "a check") && tt.done(m) {
 						t.Errorf("%s: it said that it failed (%v), and was made", point, err)
 					}
 					for path, secret := range map[string]string{"integrations/gl": mounttest.Password, "directories/domain": mounttest.ClientKey} {
@@ -124,7 +124,7 @@ func TestWritesWhoseStorageLies(t *testing.T) {
 	}
 }
 
-func TestADirectoryDeleteThatFailsCanBeRepeated(t *testing.T) {
+func TestFailedDirectoryDeleteCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	for n := 1; n <= 2; n++ {
 		m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
@@ -142,11 +142,10 @@ func TestADirectoryDeleteThatFailsCanBeRepeated(t *testing.T) {
 	}
 }
 
-func TestADirectoryWhoseHealthCannotBeStored(t *testing.T) {
+func TestDirectoryWorksWhenHealthCannotBeStored(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
-	disk := m.WrapStorage(nil)
-	disk.SetHook(mounttest.FailPuts("health/"))
+	disk := m.WrapStorage(mounttest.FailPuts("health/"))
 	answer := m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
 	if text := strings.Join(answer.Warnings, " "); answer.Data["state"] != "unchecked" || !strings.Contains(text, "but not the result of its check") {
 		t.Errorf("it answered %v %q", answer.Data, text)

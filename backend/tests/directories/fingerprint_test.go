@@ -15,7 +15,7 @@ import (
 
 const knownRefused = "Oracle refused this password before"
 
-func TestARefusedPasswordIsKnownAgain(t *testing.T) {
+func TestRefusedPasswordIsNotSentAgain(t *testing.T) {
 	t.Parallel()
 	wrong := map[string]any{"password": "Wrong-Horse-9"}
 	tests := map[string]func(*mounttest.Mount) string{
@@ -35,7 +35,7 @@ func TestARefusedPasswordIsKnownAgain(t *testing.T) {
 		"with a directory": func(m *mounttest.Mount) string {
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", m.Fields(wrong, map[string]any{"directory": "domain"}))
 		},
-		"the other's names": func(m *mounttest.Mount) string {
+		"the connector's field name": func(m *mounttest.Mount) string {
 			fields := m.Fields()
 			delete(fields, "password")
 			return m.RefusedAs(usererror.LoginHeld, logical.UpdateOperation, "integrations/gl", mounttest.Merge(fields, map[string]any{"oracle-financials-password": "Wrong-Horse-9"}))
@@ -65,7 +65,7 @@ func TestARefusedPasswordIsKnownAgain(t *testing.T) {
 	}
 }
 
-func TestAPatchToARefusedPassword(t *testing.T) {
+func TestRepeatedPatchWithRefusedPasswordSpendsOneLogin(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -77,7 +77,7 @@ func TestAPatchToARefusedPassword(t *testing.T) {
 		t.Errorf("%d logins were spent", n)
 	}
 	mounttest.AssertFields(t, "the stored one", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 1})
-	// The one that a check found refused is known, too.
+	// A password that was refused in a check is remembered too.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true})
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
@@ -86,7 +86,7 @@ func TestAPatchToARefusedPassword(t *testing.T) {
 	}
 }
 
-func TestWhenARefusedPasswordMayBeTriedAgain(t *testing.T) {
+func TestRefusedPasswordCanBeRetriedLater(t *testing.T) {
 	t.Parallel()
 	tests := map[string]func(*mounttest.Mount){
 		"the window is over": func(m *mounttest.Mount) { m.SkipTime(61 * time.Minute) },
@@ -113,7 +113,7 @@ func TestWhenARefusedPasswordMayBeTriedAgain(t *testing.T) {
 	}
 }
 
-func TestAWindowLongerThanAnHourIsWaitedFor(t *testing.T) {
+func TestRefusedPasswordIsHeldForWholeLoginWindow(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_window": "3h"})
@@ -125,7 +125,7 @@ func TestAWindowLongerThanAnHourIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
+func TestRefusedPasswordStoredUnverifiedIsNotTried(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
@@ -143,7 +143,7 @@ func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
 	if n := len(m.Sim.Pod().Logins(mounttest.User)); n != 0 {
 		t.Errorf("%d logins tried it by themselves", n)
 	}
-	// Another one is tried, on the budget of who wrote it.
+	// A different password is tried, on the budget of the operator who wrote it.
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	answer = m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 	if text := strings.Join(answer.Warnings, " "); strings.Contains(text, knownRefused) {
@@ -152,7 +152,7 @@ func TestARefusedPasswordThatIsStoredAllTheSame(t *testing.T) {
 	mounttest.AssertFields(t, "another", m.Check(), map[string]any{"state": "ok"})
 }
 
-func TestFingerprintsShowNothing(t *testing.T) {
+func TestFingerprintsRevealNothing(t *testing.T) {
 	t.Parallel()
 	prints := func() (*mounttest.Mount, []string) {
 		m := mounttest.NewMount(t, mounttest.SomeUsers(2)...)
@@ -189,7 +189,7 @@ func TestFingerprintsShowNothing(t *testing.T) {
 	}
 }
 
-func TestWithoutItsKeyNoLoginIsSpent(t *testing.T) {
+func TestNoLoginWithoutFingerprintKey(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	m.Sim.Pod().ResetLogs()

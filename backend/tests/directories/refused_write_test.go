@@ -13,43 +13,43 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// What a password that is wrong costs the one that is stored: nothing.
+// A write with a wrong password must not affect the stored one.
 
-const slip = "Rihgt-Horse-9"
+const typo = "Rihgt-Horse-9"
 
-// slips are the ways in which people get a wrong password to Oracle.
-var slips = map[string]struct {
-	way   mounttest.RotationMode
+// typoWrites lists the ways in which an operator can send a wrong password to Oracle.
+var typoWrites = map[string]struct {
+	mode  mounttest.RotationMode
 	write func(*mounttest.Mount)
 }{
 	"a patch": {mounttest.ThroughFusion, func(m *mounttest.Mount) {
-		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 	}},
 	"the whole integration": {mounttest.ThroughDomain, func(m *mounttest.Mount) {
-		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": slip}))
+		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": typo}))
 	}},
 	"one that is adopted": {mounttest.ThroughFusion, func(m *mounttest.Mount) {
-		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": slip})
+		m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "adopt", "password": typo})
 	}},
 	"of a user that sets its own": {mounttest.SelfManaged, func(m *mounttest.Mount) {
-		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 	}},
 	"of the standby": {mounttest.AsPair, func(m *mounttest.Mount) {
-		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"standby_password": slip})
+		m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"standby_password": typo})
 	}},
 }
 
-func TestARefusedWriteDoesNotStopTheStoredPassword(t *testing.T) {
+func TestRefusedWriteDoesNotBlockStoredPassword(t *testing.T) {
 	t.Parallel()
-	for name, tt := range slips {
+	for name, tt := range typoWrites {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, tt.way, oraclesim.Switches{})
+			m := mounttest.NewRotatingMount(t, tt.mode, oraclesim.Switches{})
 			m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "1d"})
 			tt.write(m)
-			mounttest.AssertFields(t, "after the slip", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
+			mounttest.AssertFields(t, "after the typo", m.Read("status/gl"), map[string]any{"state": "ok", "severity": "ok", "held": false})
 			m.SkipTime(25 * time.Hour)
-			for range 2 { // a check sets Oracle's count back, and makes the rotation due
+			for range 2 { // the first check resets Oracle's count, and makes the rotation due
 				m.Sweep()
 			}
 			mounttest.AssertFields(t, "a day later", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0, "last_rotation_error": nil})
@@ -57,15 +57,15 @@ func TestARefusedWriteDoesNotStopTheStoredPassword(t *testing.T) {
 	}
 }
 
-// As many slips as people may make at a time, and the next check comes at once.
-func TestTheSecondSlipBringsTheCheckForward(t *testing.T) {
+// Once operators have used up their budget of failed logins, the next check is due at once.
+func TestSecondRefusedWriteBringsCheckForward(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
 	before := m.Read("status/gl")["next_check_time"]
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "1"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo + "1"})
 	mounttest.AssertFields(t, "after one", m.Read("status/gl"), map[string]any{"next_check_time": before, "refused_logins": 1})
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip + "2"})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo + "2"})
 	if after := m.Read("status/gl")["next_check_time"].(string); after >= before.(string) {
 		t.Errorf("the next check stays at %s", after)
 	}
@@ -76,20 +76,20 @@ func TestTheSecondSlipBringsTheCheckForward(t *testing.T) {
 	}
 }
 
-// A refused write that is stored without a login stays held: it is the stored one now.
-func TestASlipThatIsStoredIsNotTried(t *testing.T) {
+// A refused password that is then stored without a login is still not tried.
+func TestTypoStoredUnverifiedStaysHeld(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": slip, "verify_connection": false})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": typo, "verify_connection": false})
 	m.Sim.Pod().ResetLogs()
 	mounttest.AssertFields(t, "stored", m.Check(), map[string]any{"held": true, "refused_logins": 1})
 	m.AssertLogins(0)
 }
 
-// Whoever writes wrong passwords, however long: no login leaves that may lock the account.
-func TestNobodyLocksAnAccountInAnyNumberOfWindows(t *testing.T) {
+// However long operators keep writing wrong passwords, no login is sent that could lock the account.
+func TestWrongPasswordsNeverLockAccount(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -97,7 +97,7 @@ func TestNobodyLocksAnAccountInAnyNumberOfWindows(t *testing.T) {
 	m.Sim.Pod().ResetLogs()
 	var text string
 	for n := range 8 {
-		text = m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": fmt.Sprint(slip, n)})
+		text = m.Refused(400, logical.PatchOperation, "integrations/gl", map[string]any{"password": fmt.Sprint(typo, n)})
 		m.SkipTime(50 * time.Minute)
 	}
 	if state, _ := m.Sim.Pod().State(mounttest.User); state.Locked || state.FailedInARow > 4 {
@@ -113,15 +113,15 @@ func TestNobodyLocksAnAccountInAnyNumberOfWindows(t *testing.T) {
 			t.Errorf("no way out in %q", said)
 		}
 	}
-	// The way that is named.
-	m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
+	// The remedy that the message names works.
+	m.RefusedAs(usererror.LoginHeld, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
 	m.PodRequest("GET", "/fscmRestApi/resources/11.13.18.05/ledgersLOV", mounttest.User, mounttest.Password, "")
 	answer := m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	mounttest.AssertFields(t, "released", answer.Data, map[string]any{"state": "ok", "severity": "ok", "held": false, "refused_logins": 0})
 }
 
-// That the count is 0 again may be said as often as one likes: it buys no more logins than a window.
-func TestSayingThatTheCountIsResetBuysNoLogins(t *testing.T) {
+// However often count_reset is sent, it allows no more logins than one window does.
+func TestCountResetGrantsNoExtraLogins(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -134,13 +134,13 @@ func TestSayingThatTheCountIsResetBuysNoLogins(t *testing.T) {
 	m.AssertLogins(2)
 }
 
-// A person's rotation of a user that sets its own password begins with a login, which sets Oracle's count back.
-func TestASlipDoesNotStopAPersonsRotation(t *testing.T) {
+// A manual rotation of a user that sets its own password begins with a login, which resets Oracle's count of failures.
+func TestRefusedWriteDoesNotBlockManualRotation(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": slip})
-	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": slip})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "integrations/gl", map[string]any{"password": typo})
+	m.RefusedAs(usererror.LoginRefused, logical.PatchOperation, "directories/idm", map[string]any{"password": typo})
 	mounttest.AssertFields(t, "the integration's", m.Ok(logical.UpdateOperation, "rotate/gl", nil).Data, map[string]any{"state": "ok", "credential_version": 2, "refused_logins": 0})
 	if rotated := m.Ok(logical.UpdateOperation, "directories/idm/rotate", nil).Data; rotated["last_rotation_time"] == nil {
 		t.Errorf("the directory's own is not rotated: %v", rotated["message"])

@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Whoever takes a name that another team has is told whose it is, before its password is forgotten.
-func TestAnotherUserIsNotWrittenOverByChance(t *testing.T) {
+// An operator who reuses the name of another team's integration learns whose it is, before its password is lost.
+func TestReplacingUserNeedsConfirmation(t *testing.T) {
 	t.Parallel()
 	const second = "API_AP"
 	another := map[string]any{"username": second}
@@ -52,8 +52,8 @@ func TestAnotherUserIsNotWrittenOverByChance(t *testing.T) {
 	}
 }
 
-// The same of a standby and of a directory, whose passwords only the engine may know.
-func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
+// The same holds for a standby and for a directory's user, whose passwords may be known only to the engine.
+func TestReplacingStandbyOrDirectoryUserNeedsConfirmation(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for _, name := range []string{"API_B", "API_C"} {
@@ -80,8 +80,8 @@ func TestAnotherStandbyOrAdministratorIsNotWrittenOverByChance(t *testing.T) {
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"standby_username": nil, "standby_password": nil})
 }
 
-// After a rotation of a pair, the first write's fields name its standby: whoever sends them again is told why.
-func TestAPairThatChangedPlacesIsNotWrittenBack(t *testing.T) {
+// After a pair is rotated, the username of the first write is the standby. Sending those fields again is refused with that reason.
+func TestOriginalFieldsOfRotatedPairAreRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: "API_B", Password: mounttest.Password}))

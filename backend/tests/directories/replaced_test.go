@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// A playbook writes the integration again and again with the password with which it was made.
-func TestAReplacedPasswordIsKnownForGood(t *testing.T) {
+// A playbook keeps writing the integration with its original password.
+func TestReplacedPasswordIsAlwaysRefused(t *testing.T) {
 	t.Parallel()
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
@@ -26,7 +26,7 @@ func TestAReplacedPasswordIsKnownForGood(t *testing.T) {
 			}
 			rotates()
 			if w == mounttest.AsPair {
-				rotates() // both accounts have another one
+				rotates() // so that both accounts have a new password
 			}
 			for run := range 6 {
 				m.RefusedAsReplaced("integrations/gl", map[string]any{"password": m.InitialPassword("gl")}, "password", "action=adopt", "cas=")
@@ -43,7 +43,7 @@ func TestAReplacedPasswordIsKnownForGood(t *testing.T) {
 	}
 }
 
-func TestTheStandbysReplacedPassword(t *testing.T) {
+func TestReplacedStandbyPasswordIsRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
@@ -51,21 +51,21 @@ func TestTheStandbysReplacedPassword(t *testing.T) {
 	m.RefusedAsReplaced("integrations/gl", map[string]any{"standby_password": mounttest.StandbyPassword}, "standby_password", "reconcile/gl account=standby action=adopt")
 }
 
-// With the integration the engine forgets the passwords, and not which ones are over.
-func TestAReplacedPasswordAfterDeleteAndCreate(t *testing.T) {
+// Deleting an integration deletes its passwords, but the engine remembers which ones were replaced.
+func TestReplacedPasswordIsRefusedAfterDelete(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 	m.Ok(logical.DeleteOperation, "integrations/gl", nil)
 	m.RefusedAsReplaced("integrations/gl", m.Fields(), "cas=0")
 	m.RefusedAsReplaced("integrations/other", m.Fields(map[string]any{"verify_connection": false}), "cas=0")
-	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // by hand, the old one again
+	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, mounttest.Password)) // somebody restores the old password
 	m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"cas": 0}))
 	mounttest.AssertFields(t, "created", m.Read("status/gl"), map[string]any{"state": "ok"})
 }
 
-// A person who really has set the old password again in Oracle gets it stored, by each way that is named.
-func TestAnOldPasswordThatIsRightAgain(t *testing.T) {
+// If an operator has really set the old password again in Oracle, each remedy that the error names stores it.
+func TestRestoredOldPasswordCanBeStored(t *testing.T) {
 	t.Parallel()
 	for name, write := range map[string]func(*mounttest.Mount){
 		"adopt": func(m *mounttest.Mount) {
@@ -88,7 +88,7 @@ func TestAnOldPasswordThatIsRightAgain(t *testing.T) {
 			write(m)
 			mounttest.AssertFields(t, "stored", m.Read("creds/gl"), map[string]any{"password": mounttest.Password, "credential_version": 3})
 			mounttest.AssertFields(t, "stored", m.Read("status/gl"), map[string]any{"state": "ok", "refused_logins": 0})
-			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}) // it is no old one any more
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "GL,AP"}) // the password does not count as replaced any more
 			m.Ok(logical.UpdateOperation, "rotate/gl", nil)
 			m.RefusedAsReplaced("integrations/gl", map[string]any{"password": mounttest.Password})
 			m.RefusedAsReplaced("integrations/gl", map[string]any{"password": rotated})
@@ -96,8 +96,8 @@ func TestAnOldPasswordThatIsRightAgain(t *testing.T) {
 	}
 }
 
-// Where people set the passwords, they know which one is right: a program that changes between two goes on doing so.
-func TestPasswordsThatPeopleChangeAreNotBarred(t *testing.T) {
+// Whoever sets passwords outside the engine knows which is right, so a program may alternate between two.
+func TestManuallyReplacedPasswordCanBeReused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -108,8 +108,8 @@ func TestPasswordsThatPeopleChangeAreNotBarred(t *testing.T) {
 	mounttest.AssertFields(t, "at the end", m.Read("status/gl"), map[string]any{"state": "ok", "credential_version": 4})
 }
 
-// An earlier version of the engine rotated, and kept no list.
-func TestWhatAnEarlierVersionReplacedIsKnown(t *testing.T) {
+// Earlier releases rotated without keeping a list of replaced passwords.
+func TestPasswordReplacedByEarlierReleaseIsRefused(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "rotate/gl", nil)

@@ -11,14 +11,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// A script goes on after a 200: a rotation of which it is certain that it changed nothing is an error, with the sentence
-// that says why.
-func TestARotationThatChangedNothingIsAnError(t *testing.T) {
+// A script continues after status 200, so a rotation that certainly changed nothing returns an error with the reason.
+func TestFailedRotationIsError(t *testing.T) {
 	t.Parallel()
-	for what, story := range map[string]struct {
-		way     mounttest.RotationMode
+	for what, tt := range map[string]struct {
+		mode    mounttest.RotationMode
 		arrange func(*mounttest.Mount) error
-		stored  string // last_rotation_error begins so
+		stored  string // the prefix of last_rotation_error
 		role    string // the Oracle role that the error must name, if any
 	}{
 		"the directory may not set it": {
@@ -38,7 +37,7 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 			},
 			"policy_refused", "",
 		},
-		"the user's own password is dead": {
+		"the user's own password is wrong": {
 			mounttest.SelfManaged, func(m *mounttest.Mount) error { return m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-2") },
 			"current_refused", "",
 		},
@@ -51,12 +50,12 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, story.way, oraclesim.Switches{})
+			m := mounttest.NewRotatingMount(t, tt.mode, oraclesim.Switches{})
 			before := m.Read("creds/gl")["password"]
-			mounttest.Must(t, story.arrange(m))
-			m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil, story.role)
+			mounttest.Must(t, tt.arrange(m))
+			m.RefusedAs(usererror.RotationFailed, logical.UpdateOperation, "rotate/gl", nil, tt.role)
 			status := m.Read("status/gl")
-			if stored, _ := status["last_rotation_error"].(string); !strings.HasPrefix(stored, story.stored) || status["rotation_phase"] != "idle" {
+			if stored, _ := status["last_rotation_error"].(string); !strings.HasPrefix(stored, tt.stored) || status["rotation_phase"] != "idle" {
 				t.Errorf("stored are %v and %v", stored, status["rotation_phase"])
 			}
 			if m.Read("creds/gl")["password"] != before {
@@ -66,7 +65,7 @@ func TestARotationThatChangedNothingIsAnError(t *testing.T) {
 	}
 }
 
-func TestADirectorysRotationThatChangedNothingIsAnError(t *testing.T) {
+func TestFailedDirectoryRotationIsError(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{ForbiddenCharacters: "abcdefghijklmnopqrstuvwxyz"}))
@@ -76,8 +75,8 @@ func TestADirectorysRotationThatChangedNothingIsAnError(t *testing.T) {
 	}
 }
 
-// What is still open is no error: it goes on, and its phase says where it stands.
-func TestARotationThatIsOpenAnswersWithItsPhase(t *testing.T) {
+// An unfinished rotation is not an error: it continues, and its phase shows how far it is.
+func TestUnfinishedRotationReturnsItsPhase(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply, Method: "PATCH", Path: "/hcmRestApi/scim", Count: 1}))

@@ -11,25 +11,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// switched is a pod about which one thing is otherwise, and what the engine must make of it.
-type switched struct {
+// switchCase tests the engine against a pod on which one switch of the simulator is on.
+type switchCase struct {
 	on        oraclesim.Switches
-	late      bool // from after the integration was verified on
+	late      bool // turn the switch on only after the integration is verified
 	directory string
-	story     func(*mounttest.Mount, *oraclesim.Pod)
+	run       func(*mounttest.Mount, *oraclesim.Pod)
 }
 
-func switchStories() map[string]switched {
-	all := map[string]switched{}
-	for _, part := range []map[string]switched{lockSwitches, passwordSwitches, restSwitches, frontSwitches, domainSwitches, tokenSwitches} {
+func switchCases() map[string]switchCase {
+	all := map[string]switchCase{}
+	for _, part := range []map[string]switchCase{lockSwitches, passwordSwitches, restSwitches, gatewaySwitches, domainSwitches, tokenSwitches} {
 		maps.Copy(all, part)
 	}
 	return all
 }
 
-func TestEverySwitchOfThePod(t *testing.T) {
+func TestPodSwitches(t *testing.T) {
 	t.Parallel()
-	for field, s := range switchStories() {
+	for field, s := range switchCases() {
 		t.Run(field, func(t *testing.T) {
 			t.Parallel()
 			early := s.on
@@ -45,15 +45,15 @@ func TestEverySwitchOfThePod(t *testing.T) {
 			}
 			mounttest.Must(t, m.Sim.Pod().SetSwitches(s.on))
 			m.Sim.Pod().ResetLogs()
-			s.story(m, m.Sim.Pod())
+			s.run(m, m.Sim.Pod())
 		})
 	}
 }
 
-// Whoever adds a switch says here what the engine makes of it.
-func TestNoSwitchIsForgotten(t *testing.T) {
+// A new switch of the simulator needs a case that shows how the engine behaves with it.
+func TestEverySwitchHasCase(t *testing.T) {
 	t.Parallel()
-	all := switchStories()
+	all := switchCases()
 	kind := reflect.TypeFor[oraclesim.Switches]()
 	for i := range kind.NumField() {
 		field := kind.Field(i).Name

@@ -10,23 +10,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// signed gives gl the signer fin beside its password.
-func signed(m *mounttest.Mount, more map[string]any) {
+// addSigner gives gl the signer fin in addition to its password.
+func addSigner(m *mounttest.Mount, more map[string]any) {
 	m.T.Helper()
 	m.AddSigner(more)
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 	m.Sim.Pod().ResetLogs()
 }
 
-// tokenOnly takes the password away.
+// tokenOnly gives gl the signer fin and removes its password.
 func tokenOnly(m *mounttest.Mount) {
 	m.T.Helper()
-	signed(m, nil)
+	addSigner(m, nil)
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 }
 
-// refusedSigner checks fin, whose message has to name each place.
-func refusedSigner(m *mounttest.Mount, places ...string) {
+// assertSignerRefused checks the signer fin, which must fail with a message that contains each of places.
+func assertSignerRefused(m *mounttest.Mount, places ...string) {
 	m.T.Helper()
 	signer := m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data
 	if signer["state"] == "ok" {
@@ -39,18 +39,18 @@ func refusedSigner(m *mounttest.Mount, places ...string) {
 	}
 }
 
-// What is not known about access by tokens.
-var tokenSwitches = map[string]switched{
-	"PasswordLoginsEnded": {on: oraclesim.Switches{PasswordLoginsEnded: true}, late: true, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		signed(m, nil)
+// tokenSwitches covers what is unknown about access by token.
+var tokenSwitches = map[string]switchCase{
+	"PasswordLoginsEnded": {on: oraclesim.Switches{PasswordLoginsEnded: true}, late: true, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+		addSigner(m, nil)
 		m.CheckAndAssert("the password is refused", map[string]any{"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false})
 		m.AssertLogins(1)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		m.CheckAndAssert("without it", map[string]any{"state": "ok", "access": "token"})
 	}},
-	"BearerRefusalsCount": {on: oraclesim.Switches{BearerRefusalsCount: true, DomainNotLoginStore: true}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
+	"BearerRefusalsCount": {on: oraclesim.Switches{BearerRefusalsCount: true, DomainNotLoginStore: true}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
-		mounttest.Must(m.T, p.Disable(mounttest.User)) // in Fusion alone: the domain goes on giving tokens
+		mounttest.Must(m.T, p.Disable(mounttest.User)) // only in Fusion: the domain still issues tokens
 		for range 10 {
 			m.CheckAndAssert("refused tokens", map[string]any{"state": "rejected", "reason": "token_refused"})
 		}
@@ -61,17 +61,17 @@ var tokenSwitches = map[string]switched{
 		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 		m.CheckAndAssert("enabled", map[string]any{"state": "ok"})
 	}},
-	"LockedUserTokenRefused": {on: oraclesim.Switches{LockedUserTokenRefused: true, NoAPILockLag: true}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
+	"LockedUserTokenRefused": {on: oraclesim.Switches{LockedUserTokenRefused: true, NoAPILockLag: true}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		m.Read("token/gl")
 		mounttest.Must(m.T, p.Lock(mounttest.User))
-		// The pod refuses the token in hand, and the domain gives no other one.
+		// The pod refuses the cached token, and the domain issues no new one.
 		m.CheckAndAssert("locked", map[string]any{"state": "rejected", "reason": "token_denied"})
 		mounttest.Must(m.T, p.Unlock(mounttest.User))
-		m.Restart() // or the domain is not asked again at once
+		m.Restart() // otherwise the engine waits before it asks the domain again
 		m.CheckAndAssert("the lock has ended", map[string]any{"state": "ok"})
 	}},
-	"ClientCredentialsForFusion": {on: oraclesim.Switches{ClientCredentialsForFusion: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
+	"ClientCredentialsForFusion": {on: oraclesim.Switches{ClientCredentialsForFusion: true}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		m.CheckAndAssert("by the user's own token", map[string]any{"state": "ok"})
 		for _, token := range p.Domain.UserTokens() {
@@ -80,22 +80,22 @@ var tokenSwitches = map[string]switched{
 			}
 		}
 	}},
-	"DomainAudience": {on: oraclesim.Switches{DomainAudience: oraclesim.AudienceDomain}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		signed(m, map[string]any{"audience": m.Sim.DomainURL()})
+	"DomainAudience": {on: oraclesim.Switches{DomainAudience: oraclesim.AudienceDomain}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		addSigner(m, map[string]any{"audience": m.Sim.DomainURL()})
 		m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"audience": nil})
-		refusedSigner(m, "audience")
+		assertSignerRefused(m, "audience")
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{DomainAudience: oraclesim.AudienceGeneric}))
 		mounttest.AssertFields(m.T, "the usual one", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 	}},
-	"DomainLockedUserGetsToken": {on: oraclesim.Switches{DomainLockedUserGetsToken: true}, late: true, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
+	"DomainLockedUserGetsToken": {on: oraclesim.Switches{DomainLockedUserGetsToken: true}, late: true, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
 		tokenOnly(m)
 		mounttest.Must(m.T, p.Lock(mounttest.User))
 		m.CheckAndAssert("a lock is one of passwords", map[string]any{"state": "ok", "reason": "logged_in"})
 		m.Restart()
 		m.CheckAndAssert("by a fresh token, too", map[string]any{"state": "ok", "reason": "logged_in"})
 	}},
-	"DomainTokenLife": {on: oraclesim.Switches{DomainTokenLife: 2 * time.Hour}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		signed(m, nil)
+	"DomainTokenLife": {on: oraclesim.Switches{DomainTokenLife: 2 * time.Hour}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		addSigner(m, nil)
 		token := m.Read("token/gl")
 		if ttl := token["ttl"].(int64); ttl < 4700 || ttl > 4800 {
 			m.T.Errorf("a token of two hours is to be read again after %d s", ttl)
@@ -103,20 +103,20 @@ var tokenSwitches = map[string]switched{
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{DomainTokenLife: 30 * time.Second}))
 		m.Restart()
 		m.Sim.Pod().ResetLogs()
-		for range 5 { // none lives as long as a reader asks for
+		for range 5 { // every token has a shorter life than readers ask for
 			m.Read("token/gl")
 		}
 		if n := m.CountRequests(func(r oraclesim.Request) bool { return r.Domain }); n != 1 {
 			m.T.Errorf("five readers of short tokens made %d requests", n)
 		}
 	}},
-	"DomainErrorForm": {on: oraclesim.Switches{DomainErrorForm: oraclesim.ErrorFormBare}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		signed(m, nil)
+	"DomainErrorForm": {on: oraclesim.Switches{DomainErrorForm: oraclesim.ErrorFormBare}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		addSigner(m, nil)
 		mounttest.Must(m.T, p.Domain.SetApplicationActive(mounttest.Application, false))
-		refusedSigner(m, "gives no reason", "both places", "active", "client_id", "scope")
+		assertSignerRefused(m, "gives no reason", "both places", "active", "client_id", "scope")
 	}},
-	"DomainTokensPerMinute": {on: oraclesim.Switches{DomainTokensPerMinute: 3, RetryAfter: "60"}, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		signed(m, nil)
+	"DomainTokensPerMinute": {on: oraclesim.Switches{DomainTokensPerMinute: 3, RetryAfter: "60"}, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+		addSigner(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
 		checked := m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
 		if checked.Data["state"] != "ok" || len(checked.Warnings) != 1 {
@@ -124,8 +124,8 @@ var tokenSwitches = map[string]switched{
 		}
 		m.Read("token/gl")
 	}},
-	"PartnerCertificateLimit": {on: oraclesim.Switches{PartnerCertificateLimit: 1}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		signed(m, nil)
+	"PartnerCertificateLimit": {on: oraclesim.Switches{PartnerCertificateLimit: 1}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		addSigner(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		next := m.Read("signers/fin/certificate")
 		if p.Domain.ImportCertificate(next["alias"].(string), []byte(next["certificate"].(string))) == nil {
@@ -134,8 +134,8 @@ var tokenSwitches = map[string]switched{
 		m.Restart()
 		m.Read("token/gl")
 	}},
-	"ConsoleReplacesCertificate": {on: oraclesim.Switches{ConsoleReplacesCertificate: true}, story: func(m *mounttest.Mount, _ *oraclesim.Pod) {
-		signed(m, nil)
+	"ConsoleReplacesCertificate": {on: oraclesim.Switches{ConsoleReplacesCertificate: true}, run: func(m *mounttest.Mount, _ *oraclesim.Pod) {
+		addSigner(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/check", nil)
 		m.TrustSigner("fin")
@@ -143,12 +143,12 @@ var tokenSwitches = map[string]switched{
 		m.Read("token/gl")
 		mounttest.AssertFields(m.T, "after one read", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	}},
-	"PartnerCertificateEnough": {on: oraclesim.Switches{PartnerCertificateEnough: true}, story: func(m *mounttest.Mount, p *oraclesim.Pod) {
-		signed(m, nil)
+	"PartnerCertificateEnough": {on: oraclesim.Switches{PartnerCertificateEnough: true}, run: func(m *mounttest.Mount, p *oraclesim.Pod) {
+		addSigner(m, nil)
 		alias := m.Read("signers/fin/certificate")["alias"].(string)
 		mounttest.Must(m.T, p.Domain.UnassignCertificate(mounttest.Application, alias))
 		mounttest.AssertFields(m.T, "at one place", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 		mounttest.Must(m.T, p.SetSwitches(oraclesim.Switches{}))
-		refusedSigner(m, "the application", "both in the application")
+		assertSignerRefused(m, "the application", "both in the application")
 	}},
 }

@@ -12,11 +12,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// What an unlock and an activation cost, and when.
+// Tests of how many logins the recovery from a lock or a deactivation costs, and when they are sent.
 
-func TestAnUnlockIsNoticedAndWaitedFor(t *testing.T) {
+func TestLoginAfterUnlockWaitsForDelay(t *testing.T) {
 	t.Parallel()
-	for what, story := range map[string]struct {
+	for what, tt := range map[string]struct {
 		directory string
 		do, undo  func(*oraclesim.Pod) error
 	}{
@@ -25,10 +25,10 @@ func TestAnUnlockIsNoticedAndWaitedFor(t *testing.T) {
 	} {
 		t.Run(what, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, story.directory)
-			mounttest.Must(t, story.do(m.Sim.Pod()))
+			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, tt.directory)
+			mounttest.Must(t, tt.do(m.Sim.Pod()))
 			m.Check()
-			mounttest.Must(t, story.undo(m.Sim.Pod()))
+			mounttest.Must(t, tt.undo(m.Sim.Pod()))
 			status := m.Check()
 			mounttest.AssertFields(t, what, status, map[string]any{"state": "rejected", "reason": "unlocked_waiting", "held": true})
 			if text := status["message"].(string); !strings.Contains(text, "action=release") {
@@ -51,7 +51,7 @@ func TestAnUnlockIsNoticedAndWaitedFor(t *testing.T) {
 	}
 }
 
-func TestTheDelayIsThePolicys(t *testing.T) {
+func TestUnlockDelayComesFromPolicy(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true}, "domain")
 	if got := m.Read("policies/default")["unlock_delay"]; got != int64(3600) {
@@ -77,8 +77,8 @@ func TestTheDelayIsThePolicys(t *testing.T) {
 	}
 }
 
-// A release asks at once, and a refusal while the API lags is no reason for another login.
-func TestAReleaseWithinTheLag(t *testing.T) {
+// A release logs in at once. If that is refused because Oracle's API lags, checks do not try again.
+func TestReleaseDuringLockLagSpendsOneLogin(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))
@@ -97,7 +97,7 @@ func TestAReleaseWithinTheLag(t *testing.T) {
 	mounttest.AssertFields(t, "released again", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok", "refused_logins": 0})
 }
 
-func TestAReactivatedAccountGetsItsSecondTryOnly(t *testing.T) {
+func TestReactivationGrantsNoExtraLogins(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	pod := m.Sim.Pod()

@@ -18,45 +18,45 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// toldPod is a pod in fake time with a domain that says what a test says.
-type toldPod struct {
+// domainPod is a FakePod with an identity domain whose answers the test sets.
+type domainPod struct {
 	mounttest.FakePod
 
-	told    sync.Mutex
-	view    oracle.UserStatus
-	silent  bool
-	looks   int
-	whenAsk func() // runs once, while the domain is asked
+	lookUpMu     sync.Mutex
+	view         oracle.UserStatus
+	unreachable  bool
+	lookUps      int
+	duringLookUp func() // runs once, during the next lookup
 }
 
-func (p *toldPod) LookUp(context.Context, oracle.Directory, string) oracle.LookUp {
-	p.told.Lock()
-	p.looks++
-	view, silent, during := p.view, p.silent, p.whenAsk
-	p.whenAsk = nil
-	p.told.Unlock()
+func (p *domainPod) LookUp(context.Context, oracle.Directory, string) oracle.LookUp {
+	p.lookUpMu.Lock()
+	p.lookUps++
+	view, unreachable, during := p.view, p.unreachable, p.duringLookUp
+	p.duringLookUp = nil
+	p.lookUpMu.Unlock()
 	if during != nil {
 		during()
 	}
-	if silent {
+	if unreachable {
 		return oracle.LookUp{Login: oracle.LoginUnproved, Answer: oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent}}
 	}
 	return oracle.LookUp{Login: oracle.LoginAccepted, Status: view, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}}
 }
 
-func (p *toldPod) tell(change func(*toldPod)) {
-	p.told.Lock()
-	defer p.told.Unlock()
+func (p *domainPod) setDomain(change func(*domainPod)) {
+	p.lookUpMu.Lock()
+	defer p.lookUpMu.Unlock()
 	change(p)
 }
 
-func (p *toldPod) asked() int {
-	p.told.Lock()
-	defer p.told.Unlock()
-	return p.looks
+func (p *domainPod) lookUpCount() int {
+	p.lookUpMu.Lock()
+	defer p.lookUpMu.Unlock()
+	return p.lookUps
 }
 
-func calm() oracle.UserStatus {
+func healthyUser() oracle.UserStatus {
 	none, limit := 0, 5
 	return oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No,
@@ -64,12 +64,12 @@ func calm() oracle.UserStatus {
 	}
 }
 
-// told runs a test in fake time with an integration over a directory, both verified.
-func told(t *testing.T, body func(*testing.T, *mounttest.Mount, *toldPod)) {
+// withDomainPod runs body in fake time, on a mount with the verified directory d and the verified integration gl, which uses it.
+func withDomainPod(t *testing.T, body func(*testing.T, *mounttest.Mount, *domainPod)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		pod := &toldPod{FakePod: mounttest.FakePod{Login: oracle.LoginAccepted}, view: calm()}
+		pod := &domainPod{FakePod: mounttest.FakePod{Login: oracle.LoginAccepted}, view: healthyUser()}
 		m := &mounttest.Mount{T: t, Storage: mounttest.NewStorage(nil, nil)}
 		m.Config = logical.TestBackendConfig()
 		m.Config.StorageView, m.Config.Logger = m.Storage, log.NewNullLogger()
@@ -88,26 +88,26 @@ func told(t *testing.T, body func(*testing.T, *mounttest.Mount, *toldPod)) {
 	})
 }
 
-func TestTwoWritesOfADirectoryAtOnce(t *testing.T) {
-	told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
-		pod.tell(func(p *toldPod) {
-			p.whenAsk = func() { m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": 7}) }
+func TestConcurrentDirectoryWritesConflict(t *testing.T) {
+	withDomainPod(t, func(t *testing.T, m *mounttest.Mount, pod *domainPod) {
+		pod.setDomain(func(p *domainPod) {
+			p.duringLookUp = func() { m.Ok(logical.PatchOperation, "directories/d", map[string]any{"timeout": 7}) }
 		})
 		m.RefusedAs(usererror.Conflict, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 		mounttest.AssertFields(t, "kept", m.Read("directories/d"), map[string]any{"timeout": 7, "state": "ok"})
 	})
 }
 
-func TestASettingThatChangedWhileADirectoryWasVerified(t *testing.T) {
-	told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
-		pod.tell(func(p *toldPod) {
-			p.whenAsk = func() { m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "elsewhere.example"}) }
+func TestHostRemovedDuringDirectoryVerification(t *testing.T) {
+	withDomainPod(t, func(t *testing.T, m *mounttest.Mount, pod *domainPod) {
+		pod.setDomain(func(p *domainPod) {
+			p.duringLookUp = func() { m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "elsewhere.example"}) }
 		})
 		m.RefusedAs(usererror.HostNotAllowed, logical.PatchOperation, "directories/d", map[string]any{"client_secret": "Second-Horse-9"})
 	})
 }
 
-func TestADirectoryThatWentWhileAnIntegrationWasVerified(t *testing.T) {
+func TestDirectoryChangedDuringIntegrationVerification(t *testing.T) {
 	for code, change := range map[usererror.Code]func(*mounttest.Mount){
 		usererror.MissingReference: func(m *mounttest.Mount) { m.Ok(logical.DeleteOperation, "directories/e", nil) },
 		usererror.NotPermitted: func(m *mounttest.Mount) {
@@ -115,7 +115,7 @@ func TestADirectoryThatWentWhileAnIntegrationWasVerified(t *testing.T) {
 		},
 	} {
 		t.Run(string(code), func(t *testing.T) {
-			told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
+			withDomainPod(t, func(t *testing.T, m *mounttest.Mount, pod *domainPod) {
 				m.Ok(logical.UpdateOperation, "directories/e", map[string]any{
 					"type": "identity_domain", "url": "https://idcs.identity.oraclecloud.com", "client_id": "other", "client_secret": mounttest.ClientKey,
 					"allowed_usernames": "API_*", "allowed_server_hosts": "pod.oraclecloud.com",
@@ -129,20 +129,20 @@ func TestADirectoryThatWentWhileAnIntegrationWasVerified(t *testing.T) {
 	}
 }
 
-// By itself the engine sees a lock, its end, and logs in once when unlock_delay is over.
-func TestTheSweepFollowsALockToItsEnd(t *testing.T) {
-	told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
-		locked := calm()
+// The sweep sees the lock and the unlock, and logs in once after unlock_delay.
+func TestSweepRecoversAfterUnlock(t *testing.T) {
+	withDomainPod(t, func(t *testing.T, m *mounttest.Mount, pod *domainPod) {
+		locked := healthyUser()
 		locked.Locked = oracle.Yes
-		pod.tell(func(p *toldPod) { p.view = locked })
+		pod.setDomain(func(p *domainPod) { p.view = locked })
 		time.Sleep(2 * time.Hour)
 		mounttest.AssertFields(t, "locked", m.Read("status/gl"), map[string]any{"state": "locked", "held": true})
-		asked := pod.asked()
+		lookUpCount := pod.lookUpCount()
 		time.Sleep(10 * time.Hour)
-		if pod.Count() != 0 || pod.asked() < asked+10 {
-			t.Errorf("while it was locked: %d logins, %d look-ups", pod.Count(), pod.asked()-asked)
+		if pod.Count() != 0 || pod.lookUpCount() < lookUpCount+10 {
+			t.Errorf("while it was locked: %d logins, %d look-ups", pod.Count(), pod.lookUpCount()-lookUpCount)
 		}
-		pod.tell(func(p *toldPod) { p.view = calm() })
+		pod.setDomain(func(p *domainPod) { p.view = healthyUser() })
 		time.Sleep(62 * time.Minute)
 		status := m.Read("status/gl")
 		mounttest.AssertFields(t, "unlocked", status, map[string]any{"state": "rejected", "reason": "unlocked_waiting"})
@@ -166,24 +166,24 @@ func TestTheSweepFollowsALockToItsEnd(t *testing.T) {
 	})
 }
 
-func TestADomainThatIsSilentChangesNothing(t *testing.T) {
-	told(t, func(t *testing.T, m *mounttest.Mount, pod *toldPod) {
-		pod.tell(func(p *toldPod) { p.silent = true })
+func TestUnreachableDomainDoesNotStopChecks(t *testing.T) {
+	withDomainPod(t, func(t *testing.T, m *mounttest.Mount, pod *domainPod) {
+		pod.setDomain(func(p *domainPod) { p.unreachable = true })
 		time.Sleep(48 * time.Hour)
 		mounttest.AssertFields(t, "its user", m.Read("status/gl"), map[string]any{"state": "ok"})
 		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "unreachable"})
 		if n := pod.Count(); n < 45 {
 			t.Errorf("in two days the user logged in %d times", n)
 		}
-		pod.tell(func(p *toldPod) { p.silent = false })
+		pod.setDomain(func(p *domainPod) { p.unreachable = false })
 		time.Sleep(2 * time.Hour)
 		mounttest.AssertFields(t, "the directory", m.Read("directories/d"), map[string]any{"state": "ok"})
 	})
 }
 
-// Between the last look at a directory and the write of an integration that names it, nobody deletes it.
-func TestADirectoryIsNotDeletedUnderAWrite(t *testing.T) {
-	told(t, func(t *testing.T, m *mounttest.Mount, _ *toldPod) {
+// A directory cannot be deleted between the last check that it exists and the write of an integration that names it.
+func TestDirectoryIsNotDeletedDuringWriteThatUsesIt(t *testing.T) {
+	withDomainPod(t, func(t *testing.T, m *mounttest.Mount, _ *domainPod) {
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": nil})
 		disk := m.Storage.(*mounttest.Storage)
 		tried := false

@@ -16,7 +16,7 @@ func lookUps(r oraclesim.Request) bool {
 	return strings.HasSuffix(r.Path, "/Users") || strings.HasSuffix(r.Path, "/token")
 }
 
-func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
+func TestDirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 	t.Parallel()
 	pod := func(do func(*oraclesim.Pod) error) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) { mounttest.Must(m.T, do(m.Sim.Pod())) }
@@ -79,7 +79,7 @@ func TestADirectoryIsVerifiedBeforeItIsStored(t *testing.T) {
 	}
 }
 
-func TestADirectoryStoredWithoutALogin(t *testing.T) {
+func TestUnverifiedDirectoryIsStoredUnchecked(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, fields := range m.DirectoryKinds() {
@@ -96,7 +96,7 @@ func TestADirectoryStoredWithoutALogin(t *testing.T) {
 		if got := m.Read("directories/" + kind); got["state"] != "ok" {
 			t.Errorf("%s: after a check it reads %v", kind, got)
 		}
-		// The same secret again, and nobody wants it verified: nothing is known worse than before.
+		// Writing the same secret again without verification keeps the known state.
 		m.Sim.Pod().ResetLogs()
 		m.Ok(logical.UpdateOperation, "directories/"+kind, mounttest.Merge(fields, map[string]any{"verify_connection": false}))
 		if got := m.Read("directories/" + kind); got["state"] != "ok" || len(m.Sim.Pod().Requests()) != 0 {
@@ -105,7 +105,7 @@ func TestADirectoryStoredWithoutALogin(t *testing.T) {
 	}
 }
 
-func TestADirectoryOfEveryUserWarns(t *testing.T) {
+func TestDirectoryThatAllowsAllUsersWarns(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for pattern, warns := range map[string]bool{"*": true, "API_*,**": true, "API_*": false, "*A*": false} {
@@ -116,7 +116,7 @@ func TestADirectoryOfEveryUserWarns(t *testing.T) {
 	}
 }
 
-func TestADirectoryIsHeldLikeAnyUser(t *testing.T) {
+func TestDirectoryLoginsStayWithinOperatorBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
@@ -141,7 +141,7 @@ func TestADirectoryIsHeldLikeAnyUser(t *testing.T) {
 	}
 }
 
-func TestTheRightSecretLiftsTheHold(t *testing.T) {
+func TestCorrectSecretLiftsHold(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	for kind, secret := range map[string]string{"fusion": "password", "identity_domain": "client_secret"} {
@@ -157,7 +157,7 @@ func TestTheRightSecretLiftsTheHold(t *testing.T) {
 		if held["state"] != "held" || held["held_since"] == nil || !strings.Contains(held["message"].(string), path) {
 			t.Errorf("%s: held it reads %v", kind, held)
 		}
-		// It is the one that is stored.
+		// Sending the stored secret again spends a login, which succeeds.
 		if answer := m.Ok(logical.PatchOperation, path, map[string]any{secret: m.DirectoryKinds()[kind][secret]}); answer.Data["state"] != "ok" {
 			t.Errorf("%s: the write answered %v", kind, answer.Data)
 		}

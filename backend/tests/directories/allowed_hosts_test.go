@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// A list of hosts is replaced by a write, not extended: whoever forgets one is told whom that cuts off.
-func TestHostsThatAreCutOffAreNamed(t *testing.T) {
+// A write replaces allowed_hosts instead of extending it, so a warning names the entries whose host was left out.
+func TestRemovingHostWarnsOfAffectedEntries(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/d", m.FusionFields(nil))
