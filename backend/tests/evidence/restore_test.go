@@ -22,7 +22,7 @@ func restoreAfter(m *mounttest.Mount, user string, delay time.Duration) {
 	m.Restart()
 }
 
-func TestCopyDoesNotRotateNewerPassword(t *testing.T) {
+func TestRestoredCopyDoesNotRotateNewerPassword(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"identity_domain", "fusion"} {
 		for _, user := range []string{mounttest.User, mounttest.StandbyUser} {

@@ -77,7 +77,7 @@ func TestPolicyThatBecomesUnreadableIsReported(t *testing.T) {
 	})
 }
 
-func TestResetIsNotTakenForEndOfPasswords(t *testing.T) {
+func TestResetIsNotMistakenForEndOfPasswordLogins(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
@@ -114,7 +114,7 @@ func TestTokenRefusedToReaderChangesStatus(t *testing.T) {
 	})
 }
 
-func TestUnwritableStorageIsAWarning(t *testing.T) {
+func TestUnwritableStorageIsWarning(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		storage := m.WrapStorage(nil)
@@ -130,7 +130,7 @@ func TestUnwritableStorageIsAWarning(t *testing.T) {
 	})
 }
 
-func TestUnknownOutcomeOfRotationIsAWarning(t *testing.T) {
+func TestUnknownOutcomeOfRotationIsWarning(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		withDirectory(m, "identity_domain")

@@ -22,7 +22,7 @@ func lastEvent(m *mounttest.Mount) fields {
 	return events[len(events)-1]
 }
 
-func TestEventsHaveTheCallersEntity(t *testing.T) {
+func TestEventsHaveCallerEntity(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	m.AddSigner(nil)

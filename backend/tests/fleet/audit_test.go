@@ -37,8 +37,8 @@ func auditEvents(m *mounttest.Mount, query fields) (events []fields) {
 	return events
 }
 
-// audited calls do and returns the events that it caused, each as a line.
-func audited(m *mounttest.Mount, do func()) string {
+// eventsCausedBy calls do, and returns a summary of the audit events that it caused, separated by semicolons.
+func eventsCausedBy(m *mounttest.Mount, do func()) string {
 	m.T.Helper()
 	before := len(auditEvents(m, nil))
 	do()
@@ -86,14 +86,14 @@ func TestAuditNamesChangedFieldsOfEachKind(t *testing.T) {
 		{remove, "directories/d", nil, "delete directory deleted"},
 		{remove, "policies/p", nil, "delete policy deleted"},
 	} {
-		if got := audited(m, func() { m.Ok(step.operation, step.path, step.fields) }); got != step.want {
+		if got := eventsCausedBy(m, func() { m.Ok(step.operation, step.path, step.fields) }); got != step.want {
 			t.Errorf("%s %s: events %q, want %q", step.operation, step.path, got, step.want)
 		}
 	}
 	events := auditEvents(m, nil)
 	mounttest.AssertFields(t, "the deleted policy", events[len(events)-1]["before"].(fields), fields{"rotation_period": 30 * 86400})
 	m.TrustSigner("fin")
-	if got := audited(m, func() { m.Ok(write, "signers/fin/check", nil) }); got != "key_renewal signer activated" {
+	if got := eventsCausedBy(m, func() { m.Ok(write, "signers/fin/check", nil) }); got != "key_renewal signer activated" {
 		t.Errorf("events of the renewal: %q", got)
 	}
 	for key, text := range m.Stored() {
@@ -118,15 +118,15 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	}
 }
 
-// Storage fails for good at each write of a rotation. The next process then reads the record, changes the entry or deletes it.
-func TestCrashLosesNoRotation(t *testing.T) {
+// Storage fails permanently at each write of a rotation in turn. The next process then reads, changes or deletes the integration.
+func TestCrashLosesNoRotationEvent(t *testing.T) {
 	t.Parallel()
 	for _, next := range []logical.Operation{read, patch, remove} {
 		m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
 		directory := m.Read("integrations/gl")["directory"]
 		for n, reached := 1, true; reached; n++ {
 			var before, after fields
-			events := audited(m, func() {
+			events := eventsCausedBy(m, func() {
 				before = m.Read("creds/gl")
 				crash := &mounttest.FailNth{N: n, Forever: true}
 				failing := m.WrapStorage(crash.Hook)
@@ -181,7 +181,7 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
 	checks := func() { m.Check(); m.Restart(); m.Check() }
 	mounttest.Must(t, m.Sim.Pod().AddRole(mounttest.User, oraclesim.Role{Code: "SEC", Name: "IT Security Manager"}))
-	if got := audited(m, checks); got != "roles integration [IT Security Manager]" {
+	if got := eventsCausedBy(m, checks); got != "roles integration [IT Security Manager]" {
 		t.Errorf("events: %q", got)
 	}
 	history := m.ConsistentEvents("a new role")
@@ -193,7 +193,7 @@ func TestChangedRolesAreReportedOnce(t *testing.T) {
 	mounttest.AssertFields(t, "status", m.Read("status/gl")["roles_change"].(fields), fields{"removed": "[IT Security Manager]", "added": nil})
 }
 
-func TestClockJumpDoesNotEraseTheRecord(t *testing.T) {
+func TestClockJumpDoesNotEraseAuditRecord(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})
@@ -211,7 +211,7 @@ func TestClockJumpDoesNotEraseTheRecord(t *testing.T) {
 	})
 }
 
-func TestEventHasTheAgeOfTheReplacedPassword(t *testing.T) {
+func TestEventHasAgeOfReplacedPassword(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "config", fields{"disable_automated_sweep": true})

@@ -43,7 +43,7 @@ func wantGap(m *mounttest.Mount, from, to time.Time, reason account.GapReason) {
 	}
 }
 
-func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
+func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 	t.Parallel()
 	rotate := func(path string) func(*mounttest.Mount) {
 		return func(m *mounttest.Mount) { _, _ = m.Do(write, path, nil) } // a rotation may fail after the restore
@@ -84,7 +84,7 @@ func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
 	} {
 		for _, restored := range []bool{true, false} {
 			t.Run(name, func(t *testing.T) {
-				inAuditedTime(t, func(m *mounttest.Mount) {
+				withAuditedMount(t, func(m *mounttest.Mount) {
 					c.setUp(m)
 					m.Advance(2 * day)
 					m.Check()
@@ -112,7 +112,7 @@ func TestRestoreLeavesAGapAndARestartDoesNot(t *testing.T) {
 func TestChangeInOracleWhileRunningIsNoGap(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []string{"fusion", "identity_domain"} {
-		inAuditedTime(t, func(m *mounttest.Mount) {
+		withAuditedMount(t, func(m *mounttest.Mount) {
 			useDirectory(m, m.DirectoryKinds()[kind])
 			m.Advance(day)
 			m.Restart()
@@ -131,7 +131,7 @@ func TestChangeInOracleWhileRunningIsNoGap(t *testing.T) {
 
 func TestGapIsStoredWhenStorageRecovers(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.Advance(day)
 		setByHand(m, mounttest.User, "By-Hand-1234")
 		storage := m.WrapStorage(nil)

@@ -85,13 +85,14 @@ var open time.Time
 
 func ago(d time.Duration) string { return mounttest.FormatTime(time.Now().Add(-d)) }
 
-// inAuditedTime runs a story in fake time. The password of gl is new, may be 90 days old, and does not expire at the pod.
-func inAuditedTime(t *testing.T, story func(m *mounttest.Mount)) {
+// withAuditedMount runs body in fake time, with the sweep disabled. The password of gl is new, its policy allows an age of 90 days,
+// and it does not expire at the pod.
+func withAuditedMount(t *testing.T, body func(m *mounttest.Mount)) {
 	t.Helper()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "config", fields{"disable_automated_sweep": true, "password_end_date": ""})
 		m.Ok(patch, "integrations/gl", fields{"password_set_time": ago(time.Second)})
-		story(m)
+		body(m)
 	})
 }
 
@@ -110,7 +111,7 @@ func addStandby(m *mounttest.Mount) {
 	})
 }
 
-func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
+func TestRewritingPasswordDoesNotResetItsAge(t *testing.T) {
 	t.Parallel()
 	dated := func() fields { return fields{"password_set_time": ago(0)} }
 	otherAddress := func(m *mounttest.Mount) fields {
@@ -165,7 +166,7 @@ func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inAuditedTime(t, func(m *mounttest.Mount) {
+			withAuditedMount(t, func(m *mounttest.Mount) {
 				m.Advance(60 * day)
 				renew(m)
 				m.Advance(40 * day)
@@ -178,9 +179,9 @@ func TestPasswordIsAsOldAsVaultHasHeldIt(t *testing.T) {
 	}
 }
 
-func TestNewPasswordIsNew(t *testing.T) {
+func TestNewPasswordResetsAge(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.Advance(60 * day)
 		m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
 		m.Advance(40 * day)
@@ -202,7 +203,7 @@ func TestCorrectedDate(t *testing.T) {
 		"young date at once": {days: 30, after: time.Minute, want: " within_policy 10"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inAuditedTime(t, func(m *mounttest.Mount) {
+			withAuditedMount(t, func(m *mounttest.Mount) {
 				stored, right := setByHand(m, mounttest.User, "By-Hand-1234"), time.Now()
 				stored["password_set_time"] = mounttest.FormatTime(right.AddDate(-c.years, 0, -c.days))
 				m.Ok(patch, "integrations/gl", stored)
@@ -219,9 +220,9 @@ func TestCorrectedDate(t *testing.T) {
 	}
 }
 
-func TestDomainsDateOutlivesThePassword(t *testing.T) {
+func TestDomainDateIsKeptForReplacedPassword(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.Ok(remove, "integrations/gl", nil)
 		stored := setByHand(m, mounttest.User, "By-Hand-1234")
 		m.Advance(50 * day)
@@ -236,10 +237,10 @@ func TestDomainsDateOutlivesThePassword(t *testing.T) {
 	})
 }
 
-func TestPasswordThatNeverLoggedInProvesNothing(t *testing.T) {
+func TestUnverifiedPasswordIsReported(t *testing.T) {
 	t.Parallel()
 	for stays, want := range map[time.Duration]string{time.Minute: " within_policy 0", 5 * day: " password_unverified 5"} {
-		inAuditedTime(t, func(m *mounttest.Mount) {
+		withAuditedMount(t, func(m *mounttest.Mount) {
 			m.Ok(patch, "integrations/gl", fields{"password": "Wrong-1234", "password_set_time": ago(0), "verify_connection": false})
 			m.Advance(stays)
 			m.Ok(patch, "integrations/gl", setByHand(m, mounttest.User, "By-Hand-1234"))
@@ -248,9 +249,9 @@ func TestPasswordThatNeverLoggedInProvesNothing(t *testing.T) {
 	}
 }
 
-func TestWrongPasswordsDoNotHideAnOldOne(t *testing.T) {
+func TestWrongPasswordsDoNotHideOldPassword(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.Advance(90*day - time.Hour)
 		for i := range 4 {
 			m.Ok(patch, "integrations/gl", fields{"password": fmt.Sprint("Wrong-", i), "password_set_time": ago(0), "verify_connection": false})
@@ -263,7 +264,7 @@ func TestWrongPasswordsDoNotHideAnOldOne(t *testing.T) {
 
 func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		m.Ok(write, "directories/d", m.DomainFields(nil))
 		m.Ok(patch, "integrations/gl", fields{"signer": "fin", "directory": "d"})
@@ -282,7 +283,7 @@ func TestRetiredPasswordCountsUntilItIsInvalidated(t *testing.T) {
 
 func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		m.AddSigner(nil)
 		m.Ok(patch, "integrations/gl", fields{"signer": "fin"})
 		m.Ok(write, "retire/gl", fields{"force": true})
@@ -294,9 +295,9 @@ func TestRetiredPasswordCountsUntilItsUserIsReleased(t *testing.T) {
 	})
 }
 
-func TestFormerPasswordsEndWithTheRetention(t *testing.T) {
+func TestFormerPasswordsAreDeletedAfterRetention(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		remembered := func() (n int) {
 			for key, text := range m.Stored() {
 				if strings.Contains(text, mounttest.Password) {
@@ -319,7 +320,7 @@ func TestFormerPasswordsEndWithTheRetention(t *testing.T) {
 	})
 }
 
-func TestInventoryHasARowForEachUser(t *testing.T) {
+func TestInventoryHasOneRowPerUser(t *testing.T) {
 	t.Parallel()
 	const first, second = mounttest.User, mounttest.StandbyUser
 	for name, c := range map[string]struct {
@@ -360,7 +361,7 @@ func TestInventoryHasARowForEachUser(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inAuditedTime(t, func(m *mounttest.Mount) {
+			withAuditedMount(t, func(m *mounttest.Mount) {
 				if c.setUp != nil {
 					c.setUp(m)
 				}
@@ -400,9 +401,9 @@ func TestMovedUserKeepsItsRowAndItsAge(t *testing.T) {
 	}
 }
 
-func TestRowOfAPairCountsTheRotationsOfBothUsers(t *testing.T) {
+func TestPairRowCountsRotationsOfBothUsers(t *testing.T) {
 	t.Parallel()
-	inAuditedTime(t, func(m *mounttest.Mount) {
+	withAuditedMount(t, func(m *mounttest.Mount) {
 		addStandby(m)
 		for range 3 {
 			m.Ok(write, "rotate/gl", nil)

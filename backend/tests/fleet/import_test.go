@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestImportedPasswordWaitsForTheOperator(t *testing.T) {
+func TestImportedPasswordIsNotRotatedUntilEnabled(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(write, "directories/d", m.FusionFields(nil))
@@ -38,7 +38,7 @@ func TestPolicyWriteAnnouncesRotations(t *testing.T) {
 	}
 }
 
-func TestImportNeverRepeatsARefusedPassword(t *testing.T) {
+func TestImportNeverRepeatsRefusedPassword(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	row := fields{"cas": 0, "auto_rotate": false}
@@ -48,7 +48,7 @@ func TestImportNeverRepeatsARefusedPassword(t *testing.T) {
 	m.Write(row)
 }
 
-func TestValuesAsSpreadsheetsHaveThem(t *testing.T) {
+func TestSpreadsheetFormatsAreAccepted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for text, want := range map[string]string{
@@ -62,7 +62,7 @@ func TestValuesAsSpreadsheetsHaveThem(t *testing.T) {
 	}
 }
 
-func TestIfRefusedTriesNoPasswordThatIsKnownToBeOld(t *testing.T) {
+func TestIfRefusedSkipsKnownOldPasswords(t *testing.T) {
 	t.Parallel()
 	const second, third, newest, wrong = "Second-Horse-2", "Third-Horse-3", "Newest-Horse-4", "Wrong-Horse-5"
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
@@ -93,7 +93,7 @@ func TestIfRefusedTriesNoPasswordThatIsKnownToBeOld(t *testing.T) {
 	mounttest.AssertFields(t, "repaired", m.Read("status/gl"), fields{"state": "ok", "password_refused": nil})
 }
 
-func TestRetryOfARefusedPasswordNeverLocks(t *testing.T) {
+func TestRetryOfRefusedPasswordNeverLocks(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	row := m.Fields(fields{"cas": 0, "auto_rotate": false, "password": "Wrong-1234", "retry_refused": true})
@@ -108,7 +108,7 @@ func TestRetryOfARefusedPasswordNeverLocks(t *testing.T) {
 	}
 }
 
-func TestDryRunOfAReleaseKnowsTheBudget(t *testing.T) {
+func TestReleaseDryRunObeysBudget(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, plantedPassword))

@@ -17,8 +17,8 @@ const (
 	plantedPassword = "Planted-Horse-9"
 )
 
-// withSignedPair runs story in fake time on the pair gl, which has a signer and an identity domain.
-func withSignedPair(t *testing.T, story func(*mounttest.Mount)) {
+// withSignedPair runs body in fake time on the pair gl, which has a signer and an identity domain.
+func withSignedPair(t *testing.T, body func(*mounttest.Mount)) {
 	t.Helper()
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
@@ -28,7 +28,7 @@ func withSignedPair(t *testing.T, story func(*mounttest.Mount)) {
 			"signer": "fin", "directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
 		})
 		m.Advance(time.Minute)
-		story(m)
+		body(m)
 	})
 }
 
@@ -71,7 +71,7 @@ func both(result string) map[string]string {
 	return map[string]string{mounttest.User: result, mounttest.StandbyUser: result}
 }
 
-func TestIgnoredInvalidationIsUnverifiedAndLocksNobody(t *testing.T) {
+func TestIgnoredInvalidationIsUnverifiedAndLocksNoAccount(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))
 		m.RefusedAs(usererror.RotationFailed, write, "retire/gl", fields{"invalidate": true})
@@ -120,7 +120,7 @@ func TestInvalidationIsRepeatedOnRequestAndRecorded(t *testing.T) {
 	})
 }
 
-func TestLaterPasswordChangeEndsTheClaimOfInvalidation(t *testing.T) {
+func TestLaterPasswordChangeClearsInvalidatedFlag(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Ok(write, "retire/gl", fields{"invalidate": true})
 		m.Advance(3 * day)
@@ -134,7 +134,7 @@ func TestLaterPasswordChangeEndsTheClaimOfInvalidation(t *testing.T) {
 	})
 }
 
-func TestDomainIsAskedBeforeAnInvalidationIsTrusted(t *testing.T) {
+func TestDomainIsAskedBeforeInvalidationIsTrusted(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Ok(write, "retire/gl", fields{"invalidate": true})
 		m.Advance(time.Minute)
@@ -146,7 +146,7 @@ func TestDomainIsAskedBeforeAnInvalidationIsTrusted(t *testing.T) {
 	})
 }
 
-func TestOneChangedPasswordDoesNotSwitchOffTheProof(t *testing.T) {
+func TestOneRefusedPasswordDoesNotDisableInvalidationProof(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		const other = "API_OTHER"
 		mounttest.Must(t, m.Sim.Pod().AddUser(oraclesim.User{Name: other, Password: mounttest.Password}))
@@ -192,7 +192,7 @@ func TestFormerStandbySurvivesLaterWrites(t *testing.T) {
 	})
 }
 
-func TestUnprovedInvalidationOfAnEarlierReleaseIsRepeated(t *testing.T) {
+func TestUnprovedInvalidationOfEarlierReleaseIsRepeated(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		m.Ok(write, "retire/gl", nil)
 		entry := m.Entry("integration/gl")
@@ -272,8 +272,8 @@ func TestRetireWarnsUntilReadsWereWatchedFor35Days(t *testing.T) {
 	})
 }
 
-// TestInvalidationSurvivesACrashAtEveryStorageOperation asserts that no reset lacks an event, that no claim is false, and that a rerun works.
-func TestInvalidationSurvivesACrashAtEveryStorageOperation(t *testing.T) {
+// After a crash, every password reset has an audit event, password_invalidated is never wrongly true, and a rerun works.
+func TestInvalidationSurvivesCrashAtEachWrite(t *testing.T) {
 	t.Parallel()
 	for n, reached := 1, true; reached; n++ {
 		reached = false

@@ -41,8 +41,8 @@ func wantMove(m *mounttest.Mount, sent fields, result string) {
 
 func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 	t.Parallel()
-	for _, way := range mounttest.RotationModes() {
-		m := mounttest.NewRotatingMount(t, way, oraclesim.Switches{})
+	for _, mode := range mounttest.RotationModes() {
+		m := mounttest.NewRotatingMount(t, mode, oraclesim.Switches{})
 		m.Rotate()
 		m.SkipTime(50 * account.Day)
 		m.RefusedAs(usererror.NotFound, write, "move/pod", nil)
@@ -53,10 +53,10 @@ func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 		stored := m.Stored()
 		m.Sim.Pod().ResetLogs()
 		if wantMove(m, fields{"dry_run": true}, "would_move"); !maps.Equal(stored, m.Stored()) || len(m.Sim.Pod().Requests()) > 0 {
-			t.Errorf("%s: the dry run wrote or logged in", way)
+			t.Errorf("%s: the dry run wrote or logged in", mode)
 		}
 		wantMove(m, fields{"id": m.Read("moves/pod")["id"]}, "moved")
-		mounttest.AssertFields(t, string(way), m.Read("integrations/gl"), mounttest.Merge(before, fields{"server_url": to}))
+		mounttest.AssertFields(t, string(mode), m.Read("integrations/gl"), mounttest.Merge(before, fields{"server_url": to}))
 		mounttest.AssertFields(t, "again", m.Ok(write, "move/pod", nil).Data, fields{"results": "[]"})
 		m.Rotate()
 		m.SkipTime(8 * account.Day)
@@ -64,7 +64,7 @@ func TestMoveKeepsPasswordsAndTheirAge(t *testing.T) {
 	}
 }
 
-func TestMoveToAnotherAuthority(t *testing.T) {
+func TestMoveToAnotherCA(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -104,7 +104,7 @@ func TestRefusedPasswordMovesAndIsRepairedThere(t *testing.T) {
 	m.Rotate()
 }
 
-func TestRefusedPasswordDoesNotMoveToAWrongAuthority(t *testing.T) {
+func TestRefusedPasswordDoesNotMoveToWrongCA(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -114,7 +114,7 @@ func TestRefusedPasswordDoesNotMoveToAWrongAuthority(t *testing.T) {
 	wantMove(m, nil, "failed")
 }
 
-func TestRewrittenMoveMustBeNamed(t *testing.T) {
+func TestRewrittenMoveRequiresItsID(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -157,30 +157,30 @@ func moveEvents(m *mounttest.Mount) (events []string) {
 
 func TestRefusedMoveIsRecordedAndCanBeRepeated(t *testing.T) {
 	t.Parallel()
-	for _, way := range []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.SelfManaged} {
-		m := mounttest.NewRotatingMount(t, way, oraclesim.Switches{})
+	for _, mode := range []mounttest.RotationMode{mounttest.ThroughFusion, mounttest.ThroughDomain, mounttest.SelfManaged} {
+		m := mounttest.NewRotatingMount(t, mode, oraclesim.Switches{})
 		to := permitMove(m)
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Ok(write, "move/pod", nil)
-		if way != mounttest.SelfManaged { // the directory shows the problem, so these spend no login
+		if mode != mounttest.SelfManaged { // the directory shows the problem, so these spend no login
 			wantMove(m, nil, "failed")
 			wantMove(m, nil, "failed")
 		}
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
 		wantMove(m, fields{"dry_run": true}, "would_move")
 		wantMove(m, nil, "moved")
-		mounttest.AssertFields(t, string(way), m.Read("creds/gl"), fields{"server_url": to})
+		mounttest.AssertFields(t, string(mode), m.Read("creds/gl"), fields{"server_url": to})
 		m.Ok(logical.DeleteOperation, "moves/pod", nil)
 		events, target := moveEvents(m), mounttest.User+" "+to
 		for _, want := range []string{"create " + to, "move failed " + target, "move moved " + target, "delete deleted " + to} {
 			if !slices.Contains(events, want) {
-				t.Errorf("%s: the record lacks %q: %q", way, want, events)
+				t.Errorf("%s: the record lacks %q: %q", mode, want, events)
 			}
 		}
 	}
 }
 
-func TestMovesInQuickSuccessionKeepToTheBudget(t *testing.T) {
+func TestConcurrentMovesStayWithinLoginBudget(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -198,7 +198,7 @@ func TestMovesInQuickSuccessionKeepToTheBudget(t *testing.T) {
 	wantMove(m, fields{"dry_run": true}, "failed")
 }
 
-func TestMoveDryRunSeesAUserThatIsTaken(t *testing.T) {
+func TestMoveDryRunDetectsTakenUser(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -221,7 +221,7 @@ func TestMoveSendsNothingThatItCannotRecord(t *testing.T) {
 	}
 }
 
-func TestRefusedDirectoryMovesAfterARepair(t *testing.T) {
+func TestRefusedDirectoryMovesAfterRepair(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.ThroughFusion, oraclesim.Switches{})
 	permitMove(m)
@@ -232,7 +232,7 @@ func TestRefusedDirectoryMovesAfterARepair(t *testing.T) {
 	m.Rotate()
 }
 
-func TestMoveAfterFourRefusalsNeedsACountReset(t *testing.T) {
+func TestMoveAfterFourRefusalsNeedsCountReset(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -250,7 +250,7 @@ func TestMoveAfterFourRefusalsNeedsACountReset(t *testing.T) {
 	wantMove(m, nil, "moved")
 }
 
-func TestMoveTakesAlongTheFailedLoginsOfAFormerStandby(t *testing.T) {
+func TestMoveKeepsFailedLoginsOfFormerStandby(t *testing.T) {
 	withSignedPair(t, func(m *mounttest.Mount) {
 		endPair(m)
 		mounttest.Must(t, m.Sim.Pod().SetSwitches(oraclesim.Switches{DomainNotLoginStore: true}))

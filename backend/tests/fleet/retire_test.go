@@ -22,7 +22,7 @@ func newSignedPair(t *testing.T) *mounttest.Mount {
 	return m
 }
 
-func TestDisablingWorksForAnEntryThatBreaksARule(t *testing.T) {
+func TestInvalidEntryCanStillBeDisabled(t *testing.T) {
 	t.Parallel()
 	m := newSignedPair(t)
 	m.Ok(patch, "integrations/gl", fields{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "update"})
@@ -40,7 +40,7 @@ func TestDisablingWorksForAnEntryThatBreaksARule(t *testing.T) {
 	mounttest.AssertFields(t, "status", m.Read("status/gl"), fields{"severity": "critical", "reason": "disabled_in_vault"})
 }
 
-func TestRetireAPair(t *testing.T) {
+func TestRetirePair(t *testing.T) {
 	t.Parallel()
 	m := newSignedPair(t)
 	retire := func(sent fields, result string, invalidated bool) {
@@ -79,7 +79,7 @@ func TestRetireAPair(t *testing.T) {
 	m.CheckAndAssert("retired", fields{"state": "ok", "access": "token", "password_invalidated": true})
 }
 
-func TestReaderIsNamedByItsRoleAndSurvivesARestart(t *testing.T) {
+func TestReaderIsNamedByRoleAfterRestart(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.AddSigner(nil)

@@ -16,9 +16,9 @@ import (
 
 const wrongPassword = "Wrong-Horse-1"
 
-// agrees sends a request as a dry run and then for real. Both must be refused with the code, or succeed if the code is empty. The dry
-// run must neither store anything nor reach Oracle.
-func agrees(m *mounttest.Mount, code usererror.Code, operation logical.Operation, path string, request fields) {
+// assertDryRunAgrees sends a request as a dry run and then for real. Both must be refused with the code, or succeed if the code is
+// empty. The dry run must neither store anything nor reach Oracle.
+func assertDryRunAgrees(m *mounttest.Mount, code usererror.Code, operation logical.Operation, path string, request fields) {
 	m.T.Helper()
 	send := func(request fields) {
 		m.T.Helper()
@@ -39,7 +39,7 @@ func agrees(m *mounttest.Mount, code usererror.Code, operation logical.Operation
 	send(request)
 }
 
-func TestDryRunOfAPatchAgreesWithThePatch(t *testing.T) {
+func TestDryRunAgreesWithPatch(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	m.Ok(write, "directories/narrow", m.FusionFields(fields{"allowed_usernames": "API_X"}))
@@ -60,31 +60,31 @@ func TestDryRunOfAPatchAgreesWithThePatch(t *testing.T) {
 		{"", fields{"modules": "GL,AP"}},
 		{"", fields{"password": nil}},
 	} {
-		agrees(m, c.code, patch, "integrations/single", c.request)
+		assertDryRunAgrees(m, c.code, patch, "integrations/single", c.request)
 	}
-	agrees(m, usererror.NotFound, patch, "integrations/missing", fields{"owner": "Treasury"})
-	agrees(m, usererror.UserTaken, write, "integrations/second", m.Fields(fields{"username": "API_B"}))
-	agrees(m, usererror.HostNotAllowed, write, "integrations/second", m.Fields(fields{"server_url": "https://pod.invalid"}))
-	agrees(m, "", write, "integrations/second", tokenOnly(m, "API_X", nil))
+	assertDryRunAgrees(m, usererror.NotFound, patch, "integrations/missing", fields{"owner": "Treasury"})
+	assertDryRunAgrees(m, usererror.UserTaken, write, "integrations/second", m.Fields(fields{"username": "API_B"}))
+	assertDryRunAgrees(m, usererror.HostNotAllowed, write, "integrations/second", m.Fields(fields{"server_url": "https://pod.invalid"}))
+	assertDryRunAgrees(m, "", write, "integrations/second", tokenOnly(m, "API_X", nil))
 }
 
-func TestDryRunStoresNothingInAnEmptyMount(t *testing.T) {
+func TestDryRunStoresNothingInEmptyMount(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
-	agrees(m, "", write, "integrations/gl", m.Fields())
+	assertDryRunAgrees(m, "", write, "integrations/gl", m.Fields())
 }
 
-func TestDryRunAsksTheLockoutGuard(t *testing.T) {
+func TestDryRunObeysLockoutGuard(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	row := fields{"cas": 0, "auto_rotate": false}
 	m.RefusedAs(usererror.LoginRefused, write, "integrations/gl", m.Fields(row, fields{"password": wrongPassword}))
-	agrees(m, usererror.LoginHeld, write, "integrations/gl", m.Fields(row, fields{"password": wrongPassword}))
+	assertDryRunAgrees(m, usererror.LoginHeld, write, "integrations/gl", m.Fields(row, fields{"password": wrongPassword}))
 	m.RefusedAs(usererror.LoginRefused, write, "integrations/gl", m.Fields(row, fields{"password": wrongPassword + "2"}))
-	agrees(m, usererror.LoginHeld, write, "integrations/gl", m.Fields(row))
+	assertDryRunAgrees(m, usererror.LoginHeld, write, "integrations/gl", m.Fields(row))
 }
 
-func TestDryRunDoesNotRevealTheStoredPassword(t *testing.T) {
+func TestDryRunDoesNotRevealStoredPassword(t *testing.T) {
 	t.Parallel()
 	for field, stored := range map[string]string{"password": mounttest.Password, "standby_password": mounttest.StandbyPassword} {
 		m := mounttest.NewRotatingMount(t, mounttest.AsPair, oraclesim.Switches{})
@@ -114,14 +114,14 @@ func TestDryRunDoesNotRevealTheStoredPassword(t *testing.T) {
 	}
 }
 
-func TestDryRunOfARotationAgreesWithTheRotation(t *testing.T) {
+func TestDryRunAgreesWithRotation(t *testing.T) {
 	t.Parallel()
 	refuse := func(m *mounttest.Mount) {
 		m.SetPasswordAsAdmin(mounttest.User, "Changed-Horse-4")
 		m.Ok(write, "check/gl", nil)
 	}
 	for name, c := range map[string]struct {
-		way     mounttest.RotationMode
+		mode    mounttest.RotationMode
 		code    usererror.Code
 		arrange func(*mounttest.Mount)
 	}{
@@ -152,9 +152,9 @@ func TestDryRunOfARotationAgreesWithTheRotation(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m := mounttest.NewRotatingMount(t, c.way, oraclesim.Switches{})
+			m := mounttest.NewRotatingMount(t, c.mode, oraclesim.Switches{})
 			c.arrange(m)
-			agrees(m, c.code, write, "rotate/gl", nil)
+			assertDryRunAgrees(m, c.code, write, "rotate/gl", nil)
 		})
 	}
 }

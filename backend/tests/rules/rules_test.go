@@ -98,7 +98,7 @@ func TestEachRuleHoldsForEachKind(t *testing.T) {
 	m := newMount(t)
 	stored := m.Stored()
 	for name, rule := range map[string]func(*mounttest.Mount, kind){
-		"secrets are sent again": secretsAreSentAgain, "endpoint": endpointIsChecked, "cut off": cutOffIsReported,
+		"secrets are sent again": secretsAreSentAgain, "endpoint": endpointIsChecked, "removed host": removedHostIsReported,
 		"permitted": usersArePermitted, "still in use": referencesAreKept, "damaged": damagedCanBeDeleted,
 	} {
 		for _, k := range kinds() {
@@ -139,12 +139,12 @@ func endpointIsChecked(m *mounttest.Mount, k kind) {
 	warns(m.T, m.Ok(patch, k.path, mounttest.Merge(fields{"ca_cert": broken}, k.secrets)), "ca_cert")
 }
 
-func cutOffIsReported(m *mounttest.Mount, k kind) {
+func removedHostIsReported(m *mounttest.Mount, k kind) {
 	warns(m.T, m.Ok(write, "config", fields{"allowed_hosts": "127.0.0.1"}), k.name())
 }
 
 func usersArePermitted(m *mounttest.Mount, k kind) {
-	if k.users == nil { // it has the lists
+	if k.users == nil { // a directory or a signer, which holds the allowlists
 		for _, sent := range []fields{{"allowed_usernames": "API_\u200b"}, {"allowed_integrations": "a/b"}, {"allowed_server_hosts": "*:8443"}} {
 			m.RefusedAs(usererror.Invalid, patch, k.path, sent)
 		}
@@ -219,7 +219,7 @@ func TestDamagedSettingsCanBeDeleted(t *testing.T) {
 	m.Read("status/gl")
 }
 
-func TestGeneratedPasswordIsNotLostAtANewAddress(t *testing.T) {
+func TestGeneratedPasswordIsNotLostAtNewAddress(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewRotatingMount(t, mounttest.SelfManaged, oraclesim.Switches{})
 	m.Ok(write, "rotate/gl", nil)
@@ -229,7 +229,7 @@ func TestGeneratedPasswordIsNotLostAtANewAddress(t *testing.T) {
 	m.Ok(patch, "integrations/gl", sent)
 }
 
-func TestRemainingIncludesWhatTheLimitLeftOut(t *testing.T) {
+func TestSweepRemainingIncludesWorkBeyondLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		m := mounttest.NewFakePodMount(t, &logical.InmemStorage{}, &mounttest.FakePod{})

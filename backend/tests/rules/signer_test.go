@@ -15,7 +15,7 @@ func listAlias(m *mounttest.Mount) {
 	m.Ok(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(alias(m.Sim.URL()), "https://")})
 }
 
-func TestSignerServesAUserInOneIntegration(t *testing.T) {
+func TestSignerServesEachUserInOneIntegration(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	listAlias(m)
@@ -70,7 +70,7 @@ func TestEntriesOfEarlierReleasesAreServed(t *testing.T) {
 	}
 }
 
-func TestNewAddressReplacesTheKeys(t *testing.T) {
+func TestNewSignerAddressReplacesKeys(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	old := fmt.Sprint(m.Read("signers/fin/certificate")["alias"])
@@ -91,7 +91,7 @@ func TestMovedDirectoryGetsNoCertificates(t *testing.T) {
 	m.Ok(write, "signers/other", m.SignerFields(fields{"directory": "iam"}))
 	warns(t, m.Ok(patch, "directories/iam", fields{"url": alias(m.Sim.DomainURL()), "client_secret": mounttest.ClientKey}), "signer/other")
 	m.Sim.Pod().ResetLogs()
-	m.Ok(remove, "signers/other", nil) // removals and imports take the same way
+	m.Ok(remove, "signers/other", nil) // removing and importing certificates use the same code
 	if n := len(m.Sim.Pod().Requests()); n > 0 {
 		t.Errorf("%d requests were sent", n)
 	}
@@ -113,14 +113,14 @@ func TestAllowlistsApplyAtOnceAndKeepOtherTokens(t *testing.T) {
 	}
 }
 
-func TestSignerIsVerifiedForTheStandby(t *testing.T) {
+func TestSignerIsVerifiedForStandby(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	m.Ok(patch, "integrations/single", fields{"signer": nil, "standby_username": "API_UNKNOWN", "standby_password": mounttest.Password, "verify_connection": false})
 	m.RefusedAs(usererror.TokenDenied, patch, "integrations/single", fields{"signer": "fin"}, "API_UNKNOWN")
 }
 
-func TestPasswordIsNotRemovedOnAnOldProof(t *testing.T) {
+func TestPasswordIsNotRemovedOnStaleTokenProof(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	m.Ok(write, "signers/new", m.SignerFields(nil))
@@ -134,7 +134,7 @@ func TestPasswordIsNotRemovedOnAnOldProof(t *testing.T) {
 	m.Read("creds/single")
 }
 
-func TestScopeKeepsTheSpaceBeforeItsExpiry(t *testing.T) {
+func TestScopeKeepsSpaceBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
 	answer := m.Ok(patch, "signers/fin", fields{"scope": " urn:a\n urn:b \t urn:opc:resource:expiry=300\n"})

@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-func TestWriteNamesTheReplacedAddress(t *testing.T) {
+func TestWriteNamesReplacedAddress(t *testing.T) {
 	t.Parallel()
 	for _, operation := range []logical.Operation{write, patch} {
 		m := mounttest.NewDomainMount(t, oraclesim.Switches{})
@@ -57,7 +57,7 @@ func TestLengthsCountCharacters(t *testing.T) {
 	}
 }
 
-func TestDeleteDuringAWriteLeavesNoMissingReference(t *testing.T) {
+func TestDeleteDuringWriteLeavesNoMissingReference(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ path, key, field, name, target string }{
 		{"signers/fin", "signer/fin", "directory", "idm", "directories/idm"},

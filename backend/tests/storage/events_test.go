@@ -18,13 +18,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestVaultsEventBusHearsOfChanges(t *testing.T) {
+func TestChangesAreSentToEventBus(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true}, "")
 	b := m.RestartWithBus()
 	pod := m.Sim.Pod()
 	patch := func(fields map[string]any) { m.Ok(logical.PatchOperation, "integrations/gl", fields) }
-	// Each step is followed by the events that it sends: type, path, state and reason.
+	// Each step lists the events that it sends: type, path, state and reason.
 	steps := []struct {
 		what string
 		do   func()
@@ -72,13 +72,13 @@ func TestVaultsEventBusHearsOfChanges(t *testing.T) {
 	}
 }
 
-func TestWhatWasNotStoredIsNotAnnounced(t *testing.T) {
+func TestUnstoredChangeSendsNoEvent(t *testing.T) {
 	t.Parallel()
 	for prefix, want := range map[string]string{"integration/": "", "history/": "", "record/": "", "ledger/": ""} {
 		t.Run(prefix, func(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
-			m.AddEvents(account.MaxRecent - 1) // the next needs a write of the history too
+			m.AddEvents(account.MaxRecent - 1) // the next event also needs a write of the history
 			disk := mounttest.NewStorage(m.Storage, nil)
 			m.Storage = disk
 			b := m.RestartWithBus()
@@ -112,7 +112,7 @@ func TestWhatWasNotStoredIsNotAnnounced(t *testing.T) {
 	}
 }
 
-func TestABusThatFailsDelaysNobody(t *testing.T) {
+func TestFailingEventBusDoesNotAffectWrite(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	b := m.RestartWithBus()
@@ -125,7 +125,7 @@ func TestABusThatFailsDelaysNobody(t *testing.T) {
 	}
 }
 
-func TestTheSweepAnnouncesWhatTimeChanged(t *testing.T) {
+func TestSweepSendsEventWhenPasswordStartsExpiring(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		b, pod := &mounttest.Bus{}, &mounttest.FakePod{Login: oracle.LoginAccepted}

@@ -10,8 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Vault asks whether a name exists before it writes, and answers 400 with the reason, or 500 without one, where that fails.
-func TestAWriteToAMountThatCannotBeReadSaysWhy(t *testing.T) {
+// Vault runs an existence check before a write. If that fails, Vault answers 400 with the reason, or 500 without one. So the write
+// itself must report the failure.
+func TestWriteToUnreadableMountReportsCause(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.WrapStorage(mounttest.On(mounttest.Get, "config", mounttest.Fail))
@@ -25,12 +26,12 @@ func TestAWriteToAMountThatCannotBeReadSaysWhy(t *testing.T) {
 		}
 	}
 	if _, _, err := m.Backend.HandleExistenceCheck(t.Context(), &logical.Request{Operation: logical.CreateOperation, Path: "nothing/here"}); !errors.Is(err, logical.ErrUnsupportedPath) {
-		t.Errorf("of a path that is none it says %v", err)
+		t.Errorf("for an unknown path it says %v", err)
 	}
 }
 
-// Who may only change what exists creates nothing, also where the storage works again between Vault's question and the write.
-func TestAnUpdateCreatesNothing(t *testing.T) {
+// A caller who may only update must not create an entry, even if storage recovers between the existence check and the write.
+func TestUpdateCreatesNothing(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.UpdateOperation, Path: "policies/p", Data: map[string]any{"rotation_period": "30d"}, Storage: m.Storage})

@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Where events are stored: the newest with the record, those before them in the history.
+// The newest events are stored in the record, and the older ones in the history.
 
 // takeEventOps counts the writes of records and the reads and writes of histories, and clears the log.
 func (l *opLog) takeEventOps() map[string]int {
@@ -32,7 +32,7 @@ func (l *opLog) takeEventOps() map[string]int {
 	return counts
 }
 
-func TestAChangeIsOneWriteOfTheRecord(t *testing.T) {
+func TestChangeWritesRecordOnce(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	log := &opLog{}
@@ -70,7 +70,7 @@ func TestAChangeIsOneWriteOfTheRecord(t *testing.T) {
 	m.ConsistentEvents("after all of it")
 }
 
-func TestTimesChangeIsOneWriteOfTheRecord(t *testing.T) {
+func TestStateChangeByTimeWritesRecordOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
@@ -85,13 +85,13 @@ func TestTimesChangeIsOneWriteOfTheRecord(t *testing.T) {
 			t.Errorf("expiring: %v", got)
 		}
 		if events := m.ConsistentEvents("expiring"); len(events) != 2 {
-			t.Errorf("told are %v", events)
+			t.Errorf("the events are %v", events)
 		}
 	})
 }
 
-// What the record holds is bounded, whatever happens, and no restart or check in between takes an event away.
-func TestTheNewestEventsTravelWithTheRecord(t *testing.T) {
+// The record's size is bounded, and neither a restart nor a check loses an event.
+func TestRecordHoldsBoundedRecentEvents(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -116,23 +116,22 @@ func TestTheNewestEventsTravelWithTheRecord(t *testing.T) {
 	}
 }
 
-func TestACheckWithoutNewsMakesRoom(t *testing.T) {
+func TestUneventfulCheckFlushesFullRecord(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
 	m.AddEvents(account.MaxRecent - 1)
-	m.Check() // so that a rotation after it need not
+	m.Check() // flushes the record, so that a later rotation does not have to
 	if _, kept := m.Entry("record/gl")["events"]; kept {
 		t.Errorf("the record is still full: %v", m.Entry("record/gl"))
 	}
 	m.Restart()
 	if events := m.ConsistentEvents("moved"); len(events) != account.MaxRecent {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 }
 
-// A read that asks for the history while the record's events move there tells each once.
-func TestAReadWhileEventsMove(t *testing.T) {
+func TestReadDuringFlushReturnsEachEventOnce(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -150,16 +149,16 @@ func TestAReadWhileEventsMove(t *testing.T) {
 	events := m.Events()
 	for i, event := range events {
 		if event["seq"] != int64(i+1) {
-			t.Errorf("told are %v", events)
+			t.Errorf("the events are %v", events)
 		}
 	}
 	if len(events) < account.MaxRecent || !moved {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 	m.ConsistentEvents("after it")
 }
 
-// What another process stored while this one slept is gone on from.
+// A process that was paused continues from the events that another one stored in the meantime.
 func TestEventsOfAnotherProcessAreKept(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
@@ -172,11 +171,11 @@ func TestEventsOfAnotherProcessAreKept(t *testing.T) {
 	m.Check()
 	m.AddEvents(1)
 	if events := m.ConsistentEvents("awake"); len(events) != account.MaxRecent+5 {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 }
 
-func TestARotationKeepsTheEventsBeforeIt(t *testing.T) {
+func TestRotationKeepsEarlierEvents(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "domain")
 	for n := 2; n <= account.MaxRecent+3; n++ {

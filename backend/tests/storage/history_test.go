@@ -14,7 +14,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestHistoryTellsWhatChanged(t *testing.T) {
+func TestHistoryRecordsEachChange(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
 	pod := m.Sim.Pod()
@@ -61,7 +61,7 @@ func TestHistoryTellsWhatChanged(t *testing.T) {
 	}
 }
 
-func TestHistoryIsBoundedAndEndsWithItsIntegration(t *testing.T) {
+func TestHistoryIsBoundedAndDeletedWithIntegration(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -74,12 +74,12 @@ func TestHistoryIsBoundedAndEndsWithItsIntegration(t *testing.T) {
 	m.Refused(404, logical.ReadOperation, "history/gl", nil)
 	m.Write()
 	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
-		t.Errorf("created anew it tells %v", events)
+		t.Errorf("created anew the events are %v", events)
 	}
 	m.Refused(404, logical.ReadOperation, "history/no", nil)
 }
 
-func TestTheHistoryOfANamesakeIsNotIts(t *testing.T) {
+func TestHistoryOfDeletedIntegrationIsIgnored(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -91,26 +91,26 @@ func TestTheHistoryOfANamesakeIsNotIts(t *testing.T) {
 		mounttest.Must(t, m.Storage.Put(t.Context(), &logical.StorageEntry{Key: key, Value: []byte(left[key])}))
 		m.Restart()
 	}
-	leave("history/gl") // as if the delete had not come to it
+	leave("history/gl") // as if the delete had stopped before this entry
 	if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["to_state"] != "unchecked" {
 		t.Errorf("beside the history of a deleted one is told: %v", events)
 	}
-	leave("record/gl") // nor to this, and the create had died before its own
+	leave("record/gl") // and before this one, and the create had crashed before it wrote its own record
 	if events := m.Events(); len(events) != 0 {
 		t.Errorf("the history of a deleted one is told: %v", events)
 	}
 	m.Corrupt("history/gl")
 	if events := m.Events(); len(events) != 0 {
-		t.Errorf("spoilt, it tells %v", events)
+		t.Errorf("a corrupt history has %v", events)
 	}
 	m.Check()
 	if events := m.ConsistentEvents("checked"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
-		t.Errorf("after a check it tells %v", events)
+		t.Errorf("after a check the events are %v", events)
 	}
 }
 
-// What moved the state without a check is told before the check that came after it.
-func TestHistoryTellsOfPoliciesAndSettings(t *testing.T) {
+// A change of state that no check caused is recorded before the event of the next check.
+func TestHistoryRecordsChangesByPolicyAndConfig(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -128,7 +128,7 @@ func TestHistoryTellsOfPoliciesAndSettings(t *testing.T) {
 	m.ConsistentEvents("settings, a policy, then a write")
 }
 
-func TestTheSweepTellsWhatTimeChanged(t *testing.T) {
+func TestSweepRecordsChangesCausedByTime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -160,8 +160,8 @@ func TestTheSweepTellsWhatTimeChanged(t *testing.T) {
 	})
 }
 
-// What time changed while no process ran is told with its own dates.
-func TestHistoryCatchesUp(t *testing.T) {
+// Changes that time caused while no process ran are recorded with the dates on which they happened.
+func TestHistoryCatchesUpAfterDowntime(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, pod := &logical.InmemStorage{}, &mounttest.FakePod{Login: oracle.LoginAccepted}

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// On a performance standby each write of another node is heard of by its key, and only that is read again.
-func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
+// A performance standby learns the key of each write of another node, and reads only that entry again.
+func TestInvalidationReloadsOnlyThatKey(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t, mounttest.SomeUsers(20)...)
 	for i := range 20 {
@@ -31,7 +31,7 @@ func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
 	for _, step := range []struct {
 		name  string
 		write func()
-		keys  []string // that Vault names
+		keys  []string // the keys that Vault invalidates
 		reads []string
 		shows func() bool
 	}{
@@ -95,8 +95,8 @@ func TestOnlyWhatAnotherNodeWroteIsReadAgain(t *testing.T) {
 	}
 }
 
-// What another node's check spent of a user's logins is heard of in the same way.
-func TestTheLoginsOfAnotherNodeAreReadAgain(t *testing.T) {
+// The failed logins of another node's check reach a standby in the same way.
+func TestInvalidationReloadsLedger(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write(map[string]any{"verify_connection": false, "password": "Wrong-Horse-9"})

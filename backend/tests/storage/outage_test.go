@@ -10,39 +10,39 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// A request that changes something, and whose storage fails at any operation, is done all the same or answered with 5xx: 4xx would
-// blame who sent it.
-func TestNobodyIsBlamedForAnOutageOfTheStorage(t *testing.T) {
+// If storage fails at any operation of a write request, the request either succeeds or gets a 5xx status. A 4xx would blame the
+// caller.
+func TestStorageOutageIsServerError(t *testing.T) {
 	t.Parallel()
 	for _, row := range []struct {
 		operation logical.Operation
 		path      string
 		data      func(*mounttest.Mount) map[string]any
 	}{
-		{logical.UpdateOperation, "config", sends("max_concurrent_checks", 5)},
-		{logical.UpdateOperation, "policies/new", sends("rotation_period", "30d")},
-		{logical.PatchOperation, "policies/monthly", sends("rotation_period", "31d")},
+		{logical.UpdateOperation, "config", oneField("max_concurrent_checks", 5)},
+		{logical.UpdateOperation, "policies/new", oneField("rotation_period", "30d")},
+		{logical.PatchOperation, "policies/monthly", oneField("rotation_period", "31d")},
 		{logical.DeleteOperation, "policies/monthly", nil},
 		{logical.UpdateOperation, "integrations/new", func(m *mounttest.Mount) map[string]any {
 			return m.Fields(map[string]any{"username": "CFO", "password": "Victim-Horse-1"})
 		}},
 		{logical.UpdateOperation, "integrations/gl", func(m *mounttest.Mount) map[string]any { return m.Fields() }},
-		{logical.PatchOperation, "integrations/gl", sends("timeout", 20)},
+		{logical.PatchOperation, "integrations/gl", oneField("timeout", 20)},
 		{logical.DeleteOperation, "integrations/gl", nil},
 		{logical.UpdateOperation, "directories/new", func(m *mounttest.Mount) map[string]any { return m.DomainFields(nil) }},
-		{logical.PatchOperation, "directories/idm", sends("password", mounttest.AdminSecret)},
+		{logical.PatchOperation, "directories/idm", oneField("password", mounttest.AdminSecret)},
 		{logical.UpdateOperation, "directories/idm/rotate", nil},
-		{logical.UpdateOperation, "directories/idm/reconcile", sends("action", "use_current")},
+		{logical.UpdateOperation, "directories/idm/reconcile", oneField("action", "use_current")},
 		{logical.DeleteOperation, "directories/spare", nil},
 		{logical.UpdateOperation, "signers/new", func(m *mounttest.Mount) map[string]any { return m.SignerFields(nil) }},
-		{logical.PatchOperation, "signers/fin", sends("renew_before", "20d")},
+		{logical.PatchOperation, "signers/fin", oneField("renew_before", "20d")},
 		{logical.UpdateOperation, "signers/fin/check", nil},
 		{logical.UpdateOperation, "signers/fin/rotate", nil},
 		{logical.DeleteOperation, "signers/fin", nil},
 		{logical.UpdateOperation, "check/gl", nil},
 		{logical.UpdateOperation, "rotate/gl", nil},
-		{logical.UpdateOperation, "reconcile/gl", sends("action", "use_current")},
-		{logical.UpdateOperation, "sweep", sends("wait", 5)},
+		{logical.UpdateOperation, "reconcile/gl", oneField("action", "use_current")},
+		{logical.UpdateOperation, "sweep", oneField("wait", 5)},
 	} {
 		t.Run(string(row.operation)+" "+row.path, func(t *testing.T) {
 			t.Parallel()
@@ -59,7 +59,7 @@ func TestNobodyIsBlamedForAnOutageOfTheStorage(t *testing.T) {
 			for _, short := range []bool{false, true} {
 				for n := 1; ; n++ {
 					outage := &mounttest.FailNth{N: n, Reads: true, Forever: !short}
-					m.Storage = mounttest.NewStorage(stores(t, before), outage.Hook)
+					m.Storage = mounttest.NewStorage(storageWith(t, before), outage.Hook)
 					m.Restart()
 					status, text := m.StatusOf(row.operation, row.path, data)
 					if !outage.Reached() {
@@ -79,13 +79,13 @@ func TestNobodyIsBlamedForAnOutageOfTheStorage(t *testing.T) {
 	}
 }
 
-// sends is a request with one field.
-func sends(field string, value any) func(*mounttest.Mount) map[string]any {
+// oneField returns the data function of a request with one field.
+func oneField(field string, value any) func(*mounttest.Mount) map[string]any {
 	return func(*mounttest.Mount) map[string]any { return map[string]any{field: value} }
 }
 
-// stores is new storage with some entries.
-func stores(t *testing.T, entries map[string]string) logical.Storage {
+// storageWith returns a new storage that holds the given entries.
+func storageWith(t *testing.T, entries map[string]string) logical.Storage {
 	t.Helper()
 	storage := &logical.InmemStorage{}
 	for key, value := range entries {

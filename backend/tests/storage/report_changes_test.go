@@ -13,9 +13,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Whatever is written and deleted in whatever order: what changed since a revision is what was touched since, and the
-// counts are those of the states.
-func TestAReportOfChangesHasWhatWasTouched(t *testing.T) {
+// After any sequence of writes and deletes, the report since a revision lists exactly the integrations that were touched, and its
+// counts match the states.
+func TestReportSinceRevisionListsExactlyTheChanges(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		m := mounttest.NewMount(t)
@@ -63,8 +63,8 @@ func TestAReportOfChangesHasWhatWasTouched(t *testing.T) {
 	})
 }
 
-// Another node deleted and wrote, and Vault says so: the counts are those of what is in storage now.
-func TestCountsAreThoseOfTheMountAsItWasReadLast(t *testing.T) {
+// After another node has deleted and written entries, and Vault has invalidated their keys, the counts match storage.
+func TestReportCountsFollowInvalidation(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	for _, name := range []string{"a", "b", "c"} {
@@ -83,9 +83,8 @@ func TestCountsAreThoseOfTheMountAsItWasReadLast(t *testing.T) {
 	}
 }
 
-// A directory that logs in as the user of an integration shares its account with it, which is then not rotated: it has
-// changed without being written.
-func TestADirectoryOfTheSameUserChangesAnIntegration(t *testing.T) {
+// An integration whose user a directory logs in as is not rotated. So it changes in the report without being written.
+func TestDirectoryWithSameUserChangesIntegrationReport(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Ok(logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"verify_connection": false}))

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestTheSweepChecksByThePolicysSchedule(t *testing.T) {
+func TestSweepFollowsCheckSchedule(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -40,7 +40,7 @@ func TestTheSweepChecksByThePolicysSchedule(t *testing.T) {
 	})
 }
 
-func TestWhatWasMissedWhileVaultWasDownRunsOnce(t *testing.T) {
+func TestMissedChecksRunOnceAfterRestart(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, pod := &logical.InmemStorage{}, &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -60,7 +60,7 @@ func TestWhatWasMissedWhileVaultWasDownRunsOnce(t *testing.T) {
 	})
 }
 
-func TestARefusedPasswordIsTriedTwiceInAYear(t *testing.T) {
+func TestRefusedPasswordIsTriedOnlyTwiceInOneYear(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -88,7 +88,7 @@ func TestARefusedPasswordIsTriedTwiceInAYear(t *testing.T) {
 	})
 }
 
-func TestTimeAloneMovesTheStateAndTheReport(t *testing.T) {
+func TestTimeChangesStateAndReportWithoutSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
@@ -112,7 +112,7 @@ func TestTimeAloneMovesTheStateAndTheReport(t *testing.T) {
 	})
 }
 
-func TestCleanEndsEverythingWithinASecond(t *testing.T) {
+func TestCleanupStopsEverythingWithinOneSecond(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	synctest.Test(t, func(t *testing.T) {
 		pod := &mounttest.FakePod{Login: oracle.LoginAccepted}

@@ -10,9 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// A write whose n-th storage operation fails leaves, after a restart, an engine that serves either the old
-// password or the new one, knows its login ledger, and can be written to again.
-func TestAWriteWhoseStorageFailsAtEachOperation(t *testing.T) {
+// The n-th storage write of a request fails. After a restart, the engine serves the old password or the new one, and can read its
+// status.
+func TestPasswordWriteSurvivesFailureAtEachOperation(t *testing.T) {
 	t.Parallel()
 	points := 0
 	for n := 1; ; n++ {
@@ -49,14 +49,14 @@ func TestAWriteWhoseStorageFailsAtEachOperation(t *testing.T) {
 	t.Logf("%d points of failure", points)
 }
 
-func TestADeleteWhoseStorageFailsCanBeRepeated(t *testing.T) {
+func TestFailedDeleteCanBeRepeated(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
 	healthy := m.Storage
 	m.WrapStorage((&mounttest.FailNth{N: 1}).Hook)
 	if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
-		t.Fatal("the delete said it was done")
+		t.Fatal("the delete did not fail")
 	}
 	m.Storage = healthy
 	m.Restart()

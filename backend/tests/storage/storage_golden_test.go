@@ -16,18 +16,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// golden is a mount as an earlier version stored it, with {{pod}}, {{domain}} and {{ca}} where the simulator's addresses and
-// authority stood. A new storage format adds a file and keeps the others.
+// golden is a mount's storage as an earlier release wrote it, with {{pod}}, {{domain}} and {{ca}} in place of the simulator's
+// addresses and certificate. A new storage format adds a file, and keeps the others.
 type golden struct {
 	Written  time.Time                  `json:"written"`
 	Entries  map[string]json.RawMessage `json:"entries"`
-	Live     map[string]string          `json:"live"`     // which password Oracle took then, by user
+	Live     map[string]string          `json:"live"`     // the password that Oracle accepted then, by user
 	Versions map[string]int             `json:"versions"` // credential_version, by integration
 }
 
-// What storage format 1 holds opens whole, and every job goes on with it: reading, checking, rotating, a rotation that was
-// under way when it was written, and a hold.
-func TestStorageOfFormat1GoesOn(t *testing.T) {
+// Everything in storage format 1 keeps working: reads, checks, rotations, a rotation that was in progress, and a hold.
+func TestStorageOfFormat1Opens(t *testing.T) {
 	t.Parallel()
 	m, written := openGolden(t, "testdata/storage-1.json")
 	serves := func(what, name string) {
@@ -62,8 +61,8 @@ func TestStorageOfFormat1GoesOn(t *testing.T) {
 	}
 }
 
-// later is a stored text with all its times moved, as if it had been written later.
-func later(t *testing.T, text string, by time.Duration) string {
+// shiftTimes moves all times in a stored text forward, as if it had been written later.
+func shiftTimes(t *testing.T, text string, by time.Duration) string {
 	t.Helper()
 	return regexp.MustCompile(`20\d\d-\d\d-\d\dT[\d:.]+Z`).ReplaceAllStringFunc(text, func(stamp string) string {
 		at, err := time.Parse(time.RFC3339, stamp)
@@ -72,7 +71,7 @@ func later(t *testing.T, text string, by time.Duration) string {
 	})
 }
 
-// openGolden starts an engine on what was stored, beside a pod whose users have the passwords that were live then.
+// openGolden starts an engine on a golden file, and a pod whose users have the passwords that were valid when it was written.
 func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -92,12 +91,12 @@ func openGolden(t *testing.T, file string) (*mounttest.Mount, golden) {
 	here := strings.NewReplacer("{{ca}}", strings.Trim(string(ca), `"`),
 		"{{pod}}", strings.TrimPrefix(sim.URL(), "https://"), "{{domain}}", strings.TrimPrefix(sim.DomainURL(), "https://"))
 	m := &mounttest.Mount{T: t, Sim: sim, Storage: &logical.InmemStorage{}}
-	age := time.Since(written.Written) - 5*time.Minute // by then what was under way can no longer arrive
+	age := time.Since(written.Written) - 5*time.Minute // requests that were in flight can no longer arrive after five minutes
 	for key, entry := range written.Entries {
-		value := []byte(here.Replace(later(t, string(entry), age)))
+		value := []byte(here.Replace(shiftTimes(t, string(entry), age)))
 		var stored struct{ Account string }
 		switch {
-		case strings.HasPrefix(key, "ledger/"): // under the hash of its account, which has the pod's address in it
+		case strings.HasPrefix(key, "ledger/"): // its key is the hash of the account, which includes the pod's address
 			mounttest.Must(t, json.Unmarshal(value, &stored))
 			sum := sha256.Sum256([]byte(stored.Account))
 			key = "ledger/" + hex.EncodeToString(sum[:])

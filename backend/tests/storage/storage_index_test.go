@@ -56,10 +56,10 @@ func (s *indexTracker) leave(state *logical.WALState) {
 	state.LocalIndex = s.last
 }
 
-// request makes a request as Vault's plugin server does, and gives the index that the client is told.
-func (s *indexTracker) request(m *mounttest.Mount, operation logical.Operation, path string, patience time.Duration) uint64 {
+// request makes a request as Vault's plugin server does, and returns the index that the client receives.
+func (s *indexTracker) request(m *mounttest.Mount, operation logical.Operation, path string, timeout time.Duration) uint64 {
 	state := &logical.WALState{}
-	ctx, hangUp := context.WithTimeout(logical.IndexStateContext(m.T.Context(), state), patience)
+	ctx, hangUp := context.WithTimeout(logical.IndexStateContext(m.T.Context(), state), timeout)
 	defer hangUp()
 	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{Operation: operation, Path: path, Storage: m.Storage})
 	var coded logical.HTTPCodedError
@@ -73,30 +73,30 @@ func (s *indexTracker) request(m *mounttest.Mount, operation logical.Operation, 
 	return state.LocalIndex
 }
 
-// written is the index of the last write.
+// written returns the index of the last write.
 func (s *indexTracker) written() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.last
 }
 
-// onIndexed plays a story with the integration gl, which has two accounts, a directory and a signer.
-func onIndexed(t *testing.T, story func(*mounttest.Mount, *indexTracker)) {
+// withIndexTracker runs body in fake time on the integration gl, which has two accounts and a directory.
+func withIndexTracker(t *testing.T, body func(*mounttest.Mount, *indexTracker)) {
 	t.Helper()
-	stage := mounttest.NewSharedPod(t, "")
+	pod := mounttest.NewSharedPod(t, "")
 	tracker := &indexTracker{t: t, writing: map[*logical.WALState]int{}, answered: map[*logical.WALState]bool{}}
 	storage := mounttest.NewStorage(nil, mounttest.On(mounttest.Put, "", tracker.put))
-	stage.Run(t, stage.Start, oraclesim.Switches{}, storage, func(m *mounttest.Mount) {
+	pod.Run(t, pod.Start, oraclesim.Switches{}, storage, func(m *mounttest.Mount) {
 		m.Ok(logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"})
 		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
 		m.Write(map[string]any{"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword})
-		story(m, tracker)
+		body(m, tracker)
 	})
 }
 
-func TestAClientIsToldTheIndexOfAllThatWasWritten(t *testing.T) {
+func TestClientGetsIndexOfLastWrite(t *testing.T) {
 	t.Parallel()
-	onIndexed(t, func(m *mounttest.Mount, tracker *indexTracker) {
+	withIndexTracker(t, func(m *mounttest.Mount, tracker *indexTracker) {
 		for _, path := range []string{"check/gl", "rotate/gl"} {
 			if got, want := tracker.request(m, logical.UpdateOperation, path, time.Minute), tracker.written(); got != want {
 				t.Errorf("after %s the client is told the index %d, not %d", path, got, want)
@@ -105,15 +105,15 @@ func TestAClientIsToldTheIndexOfAllThatWasWritten(t *testing.T) {
 	})
 }
 
-func TestWhatOutlivesItsRequestNotesNoIndexInIt(t *testing.T) {
+func TestBackgroundWorkDoesNotUseRequestIndex(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		before    func(*mounttest.Mount)
 		operation logical.Operation
 		path      string
-		slow      mounttest.Call // takes 20 seconds, but for the first ones
-		quick     int64          // how many those are
-		patience  time.Duration
+		slow      mounttest.Call // calls of this kind take 20 seconds
+		quick     int64          // except for this many at the start
+		timeout   time.Duration
 	}{
 		"a rotation": {func(*mounttest.Mount) {}, logical.UpdateOperation, "rotate/gl", mounttest.CallOther, 0, time.Minute},
 		"a look-up":  {func(m *mounttest.Mount) { m.Sim.Pod().Domain.RevokeTokens() }, logical.UpdateOperation, "check/gl", mounttest.CallOther, 2, time.Minute},
@@ -126,7 +126,7 @@ func TestWhatOutlivesItsRequestNotesNoIndexInIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			onIndexed(t, func(m *mounttest.Mount, tracker *indexTracker) {
+			withIndexTracker(t, func(m *mounttest.Mount, tracker *indexTracker) {
 				c.before(m)
 				var calls atomic.Int64
 				m.Spy.BeforeCall(func(call mounttest.Call) {
@@ -134,12 +134,12 @@ func TestWhatOutlivesItsRequestNotesNoIndexInIt(t *testing.T) {
 						time.Sleep(20 * time.Second)
 					}
 				})
-				tracker.request(m, c.operation, c.path, c.patience)
+				tracker.request(m, c.operation, c.path, c.timeout)
 				answered := tracker.written()
 				m.Spy.BeforeCall(nil)
 				m.Advance(time.Minute)
 				if tracker.written() == answered {
-					t.Error("nothing was written after the request was answered: this tries nothing")
+					t.Error("nothing was written after the request was answered: the test proves nothing")
 				}
 			})
 		})

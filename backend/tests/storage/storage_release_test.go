@@ -13,7 +13,7 @@ import (
 func TestStorageOf511a03eOpens(t *testing.T) {
 	t.Parallel()
 	m, written := openGolden(t, "testdata/storage-511a03e.json")
-	trustsStored(m)
+	trustStoredCertificates(m)
 	write := func(path string) map[string]any { return m.Ok(logical.UpdateOperation, path, nil).Data }
 	wantServed := func(name string, version int) {
 		t.Helper()

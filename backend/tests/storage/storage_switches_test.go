@@ -29,7 +29,7 @@ func TestStorageOfFormat3Opens(t *testing.T) {
 	mounttest.AssertFields(t, "enabled", m.Read("creds/gl"), map[string]any{"password": written.Live[mounttest.User]})
 	m.RefusedAs(usererror.Disabled, logical.ReadOperation, "token/gl", nil)
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"disabled": false})
-	trustsStored(m)
+	trustStoredCertificates(m)
 	m.Read("token/gl")
 	for key, text := range m.Stored() {
 		if strings.Contains(text, `"storage_version":3`) {

@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// trustsStored lets the domain trust every certificate that is stored, but the next ones.
-func trustsStored(m *mounttest.Mount) {
+// trustStoredCertificates makes the identity domain trust every stored certificate of the signer fin, except those in phase next.
+func trustStoredCertificates(m *mounttest.Mount) {
 	m.T.Helper()
 	var signer struct {
 		Keys []struct{ Alias, Phase, Certificate string }
@@ -31,11 +31,11 @@ func trustsStored(m *mounttest.Mount) {
 	}
 }
 
-// What storage format 2 added to the first, a signer and integrations that have one, opens whole, and every job goes on with it.
-func TestStorageOfFormat2GoesOn(t *testing.T) {
+// Storage format 2 adds signers, and integrations that use one. All of it keeps working.
+func TestStorageOfFormat2Opens(t *testing.T) {
 	t.Parallel()
 	m, _ := openGolden(t, "testdata/storage-2.json")
-	trustsStored(m)
+	trustStoredCertificates(m)
 	signer := m.Read("signers/fin")
 	mounttest.AssertFields(t, "the signer", signer, map[string]any{"state": "ok", "client_id": mounttest.Application, "allowed_usernames": "[API_*]"})
 	if n := len(signer["certificates"].([]any)); n != 2 {
@@ -49,17 +49,18 @@ func TestStorageOfFormat2GoesOn(t *testing.T) {
 	if creds := m.Read("creds/gl"); !m.Sim.Pod().HasPassword(mounttest.User, creds["password"].(string)) {
 		t.Error("creds/gl has a password that is not the live one")
 	}
-	m.TrustSigner("fin") // the next certificate, which waited
+	m.TrustSigner("fin") // the pending certificate
 	mounttest.AssertFields(t, "imported", m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data, map[string]any{"state": "ok"})
 	mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	m.Restart()
 	m.Read("token/ap")
 }
 
-// A mount that has passwords only can be opened by the version before, whatever was done with it; and again once its last signer is gone.
+// A mount that has only passwords can be opened by a release that knows only format 1, whatever was done with it. So can a mount whose
+// last signer was deleted.
 func TestPasswordsStayInFormat1(t *testing.T) {
 	t.Parallel()
-	inFirst := func(m *mounttest.Mount, what string) {
+	assertFormat1 := func(m *mounttest.Mount, what string) {
 		t.Helper()
 		for key, text := range m.Stored() {
 			var entry map[string]any
@@ -75,7 +76,7 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 		m.Check()
 		mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Somebody-Elses-1"))
 		m.Check()
-		inFirst(m, string(w))
+		assertFormat1(m, string(w))
 	}
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
@@ -86,5 +87,5 @@ func TestPasswordsStayInFormat1(t *testing.T) {
 	}
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": nil})
 	m.Ok(logical.DeleteOperation, "signers/fin", nil)
-	inFirst(m, "after the last signer")
+	assertFormat1(m, "after the last signer")
 }

@@ -9,10 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Going back to a version that does not know the storage must not cost a login or a password: where an entry is of a later
-// version, everything that would act on it says so and stops, creds/ is served as long as its own entry can be read, and
-// nothing is written over.
-func TestStorageOfALaterVersionIsLeftAlone(t *testing.T) {
+// A downgrade must not cost a login or a password. Everything that would act on an entry of a newer version stops with an error,
+// creds/ is served as long as its own entry is readable, and nothing is overwritten.
+func TestNewerStorageVersionIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	for prefix, served := range map[string]bool{"integration/": false, "policy/": true, "config": true, "ledger/": true} {
 		t.Run(prefix, func(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-func TestARecordThatCannotBeReadIsMadeAnew(t *testing.T) {
+func TestCorruptRecordIsRebuilt(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -21,7 +21,7 @@ func TestARecordThatCannotBeReadIsMadeAnew(t *testing.T) {
 	}
 }
 
-func TestAnIntegrationThatCannotBeReadClosesNoOther(t *testing.T) {
+func TestCorruptIntegrationDoesNotAffectOthers(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t, mounttest.SomeUsers(2)...)
 	for name, user := range map[string]string{"a": "API_0", "b": "API_1"} {

@@ -5,12 +5,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-func TestUsageCountsTheReadsOfADay(t *testing.T) {
+func TestUsageCountsReadsOfLast24Hours(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -25,17 +25,17 @@ func TestUsageCountsTheReadsOfADay(t *testing.T) {
 			inside.Read("creds/gl")
 			inside.Read("creds/gl")
 			if got, want := usage(), int64(2*min(hour, 24)); got != want {
-				t.Fatalf("after %d hours with two reads each, %v reads are told of the last 24, want %d", hour, got, want)
+				t.Fatalf("after %d hours with two reads each, %v reads are reported of the last 24, want %d", hour, got, want)
 			}
 			time.Sleep(time.Hour)
 		}
 		time.Sleep(10 * time.Hour)
 		if got := usage(); got != int64(2*13) {
-			t.Errorf("after ten hours without a read, %v reads are told", got)
+			t.Errorf("after ten hours without a read, %v reads are reported", got)
 		}
 		time.Sleep(24 * time.Hour)
 		if got := usage(); got != int64(0) {
-			t.Errorf("after a day without a read, %v reads are told", got)
+			t.Errorf("after a day without a read, %v reads are reported", got)
 		}
 	})
 }

@@ -12,9 +12,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// memory looks for texts in everything of the engine's own that can be reached from a value. What others made is left out,
-// the test's storage too, and so is the sweeper, which knows names and times and never rests: no lock is held here.
-type memory struct {
+// memoryScan searches for texts in all of the engine's own values that can be reached from one value. It skips types of other modules,
+// which include the test's storage. It also skips the sweeper, which holds only names and times and is always running, because the
+// scan takes no lock.
+type memoryScan struct {
 	seen  map[visit]bool
 	found map[string]bool
 	texts []string
@@ -27,14 +28,14 @@ type visit struct {
 	address uintptr
 }
 
-// holds says which of the texts are in what a backend keeps.
-func holds(b logical.Backend, texts ...string) map[string]bool {
-	m := memory{map[visit]bool{}, map[string]bool{}, texts}
+// findInMemory returns the texts that a backend holds in memory.
+func findInMemory(b logical.Backend, texts ...string) map[string]bool {
+	m := memoryScan{map[visit]bool{}, map[string]bool{}, texts}
 	m.walk(reflect.ValueOf(b))
 	return m.found
 }
 
-func (m *memory) walk(v reflect.Value) {
+func (m *memoryScan) walk(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.String:
 		for _, text := range m.texts {
@@ -48,18 +49,18 @@ func (m *memory) walk(v reflect.Value) {
 			return
 		}
 		m.seen[place] = true
-		m.within(v)
+		m.walkElements(v)
 	case reflect.Interface:
 		if !v.IsNil() {
 			m.walk(v.Elem())
 		}
 	default:
-		m.within(v)
+		m.walkElements(v)
 	}
 }
 
-// within looks into what holds other values.
-func (m *memory) within(v reflect.Value) {
+// walkElements walks the elements of a container.
+func (m *memoryScan) walkElements(v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Pointer:
 		m.walk(v.Elem())
@@ -87,27 +88,27 @@ func (m *memory) within(v reflect.Value) {
 		for i := range v.Len() {
 			m.walk(v.Index(i))
 		}
-	default: // a number, or what cannot be looked into
+	default: // a number, or a value that reflection cannot inspect
 	}
 }
 
-// Of the passwords in storage, memory keeps the served one, once it was read, and on the node that writes.
-func TestOnlyWhatIsServedIsKept(t *testing.T) {
+// Of the stored passwords, memory holds only the one that is served, only after it was read, and only on the active node.
+func TestOnlyServedPasswordIsCached(t *testing.T) {
 	t.Parallel()
-	m, _, _ := newServing(t)
+	m, _, _ := newActiveMount(t)
 	const second = "Another-Horse-1"
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, second))
 	m.Write(map[string]any{"password": second}) // the first is kept in storage, as the previous one
-	if found := holds(m.Backend, mounttest.Password, second, "gl"); found[mounttest.Password] || found[second] || !found["gl"] {
+	if found := findInMemory(m.Backend, mounttest.Password, second, "gl"); found[mounttest.Password] || found[second] || !found["gl"] {
 		t.Errorf("before a read, memory holds %v", found)
 	}
 	m.Read("creds/gl")
 	m.Read("status/gl")
-	if found := holds(m.Backend, mounttest.Password, second); found[mounttest.Password] || !found[second] {
+	if found := findInMemory(m.Backend, mounttest.Password, second); found[mounttest.Password] || !found[second] {
 		t.Errorf("after a read, memory holds %v", found)
 	}
 	m.Backend.Cleanup(t.Context())
-	if found := holds(m.Backend, mounttest.Password, second); len(found) > 0 {
+	if found := findInMemory(m.Backend, mounttest.Password, second); len(found) > 0 {
 		t.Errorf("after the mount was taken down, memory holds %v", found)
 	}
 }

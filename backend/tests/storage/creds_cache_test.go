@@ -17,8 +17,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// newServing is a mount on the active node, whose sweep is off.
-func newServing(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog) {
+// newActiveMount returns a mount on the active node with the integration gl and the sweep disabled, its storage, and the log of that
+// storage.
+func newActiveMount(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog) {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: mounttest.User, Password: mounttest.Password}}})
 	mounttest.Must(t, err)
@@ -32,9 +33,9 @@ func newServing(t *testing.T) (*mounttest.Mount, *mounttest.Storage, *opLog) {
 	return m, storage, log
 }
 
-func TestACredentialIsReadFromStorageOnce(t *testing.T) {
+func TestCredentialIsReadFromStorageOnce(t *testing.T) {
 	t.Parallel()
-	m, _, log := newServing(t)
+	m, _, log := newActiveMount(t)
 	m.Read("creds/gl")
 	log.take()
 	for range 5 {
@@ -48,9 +49,9 @@ func TestACredentialIsReadFromStorageOnce(t *testing.T) {
 	}
 }
 
-func TestACredentialIsNeverOld(t *testing.T) {
+func TestCachedCredentialIsNeverStale(t *testing.T) {
 	t.Parallel()
-	m, storage, _ := newServing(t)
+	m, storage, _ := newActiveMount(t)
 	m.Read("creds/gl")
 
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
@@ -67,7 +68,7 @@ func TestACredentialIsNeverOld(t *testing.T) {
 
 	m.Write(map[string]any{"password": "Another-Horse-1"})
 	m.Read("creds/gl")
-	// Another node wrote, and Vault says so.
+	// Another node writes, and Vault invalidates the key.
 	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}
 	other.Restart()
 	other.Write(map[string]any{"password": "Another-Horse-1", "timeout": 17})
@@ -77,10 +78,10 @@ func TestACredentialIsNeverOld(t *testing.T) {
 	}
 }
 
-// A read that asked storage before a write, and comes back after it, must not be kept.
-func TestWhatWasReadBeforeAWriteIsNotKept(t *testing.T) {
+// A read that reached storage before a write, and returns after it, must not be cached.
+func TestReadBeforeWriteIsNotCached(t *testing.T) {
 	t.Parallel()
-	m, storage, _ := newServing(t)
+	m, storage, _ := newActiveMount(t)
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
 	var first atomic.Bool
 	var slow sync.WaitGroup
@@ -103,10 +104,10 @@ func TestWhatWasReadBeforeAWriteIsNotKept(t *testing.T) {
 	}
 }
 
-// A read while a write is under way may have either, and must not be kept.
-func TestWhatWasReadDuringAWriteIsNotKept(t *testing.T) {
+// A read during a write may return either value, and must not be cached.
+func TestReadDuringWriteIsNotCached(t *testing.T) {
 	t.Parallel()
-	m, storage, _ := newServing(t)
+	m, storage, _ := newActiveMount(t)
 	m.Read("creds/gl")
 	storage.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 		if got := m.Read("creds/gl")["timeout"]; got != int64(30) {
@@ -121,11 +122,11 @@ func TestWhatWasReadDuringAWriteIsNotKept(t *testing.T) {
 	}
 }
 
-// A write that failed may have been made, or be made later: nothing is kept until another succeeds.
-func TestAfterADoubtfulWriteStorageIsAsked(t *testing.T) {
+// A failed write may have taken effect, or may do so later. Nothing is cached until another write succeeds.
+func TestNothingIsCachedAfterFailedWrite(t *testing.T) {
 	t.Parallel()
 	for late, fail := range map[bool]mounttest.Hook{false: mounttest.Fail, true: mounttest.ApplyAndFail} {
-		m, storage, log := newServing(t)
+		m, storage, log := newActiveMount(t)
 		m.Read("creds/gl")
 		storage.SetHook(mounttest.On(mounttest.Put, "integration/", fail))
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", map[string]any{"timeout": 17}); err == nil {
@@ -151,9 +152,9 @@ func TestAfterADoubtfulWriteStorageIsAsked(t *testing.T) {
 	}
 }
 
-func TestOnlyTheNodeThatWritesKeepsCredentials(t *testing.T) {
+func TestOnlyActiveNodeCachesCredentials(t *testing.T) {
 	t.Parallel()
-	m, storage, log := newServing(t)
+	m, storage, log := newActiveMount(t)
 	asks := func(m *mounttest.Mount) int {
 		m.Read("creds/gl")
 		log.take()
@@ -177,8 +178,8 @@ func TestOnlyTheNodeThatWritesKeepsCredentials(t *testing.T) {
 	}
 }
 
-// A process that was stopped may have been replaced by another, and not know it yet.
-func TestAfterAPauseStorageIsAsked(t *testing.T) {
+// A process that was paused may have been replaced by another without knowing it yet.
+func TestCacheIsBypassedAfterPause(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
@@ -191,7 +192,7 @@ func TestAfterAPauseStorageIsAsked(t *testing.T) {
 		}
 		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
 		log.take()
-		for range 30 { // nobody pauses for long
+		for range 30 { // no gap is long enough to count as a pause
 			m.Read("creds/gl")
 			time.Sleep(900 * time.Millisecond)
 		}
@@ -209,10 +210,10 @@ func TestAfterAPauseStorageIsAsked(t *testing.T) {
 	})
 }
 
-// Another process wrote, and Vault does not say so; a check finds it out.
-func TestWhatIsFoundToBeOldIsNotServed(t *testing.T) {
+// Another process writes, Vault does not invalidate the key, and a check discovers the change.
+func TestCheckDropsStaleCredential(t *testing.T) {
 	t.Parallel()
-	m, storage, _ := newServing(t)
+	m, storage, _ := newActiveMount(t)
 	m.Read("creds/gl")
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Another-Horse-1"))
 	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: storage}
@@ -224,8 +225,8 @@ func TestWhatIsFoundToBeOldIsNotServed(t *testing.T) {
 	}
 }
 
-// Applications read these all the time, and a question to Vault would take as long as the rest of the answer.
-func TestReadingAccessAsksVaultNothing(t *testing.T) {
+// Applications read these paths constantly, and a call to Vault would take as long as the rest of the response.
+func TestCredentialReadsDoNotCallVault(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
@@ -244,7 +245,7 @@ func TestReadingAccessAsksVaultNothing(t *testing.T) {
 			t.Errorf("a read of %s asked Vault for its state %d times", path, n)
 		}
 	}
-	view.ReplicationStateVal = consts.ReplicationPerformanceStandby // what a standby forwards still needs the question
+	view.ReplicationStateVal = consts.ReplicationPerformanceStandby // requests that a standby forwards must still ask
 	for operation, path := range map[logical.Operation]string{logical.UpdateOperation: "check/gl", logical.ReadOperation: "status/gl"} {
 		if _, err := m.Do(operation, path, nil); !errors.Is(err, logical.ErrReadOnly) {
 			t.Errorf("a standby answered %s of %s with %v, and did not forward it", operation, path, err)

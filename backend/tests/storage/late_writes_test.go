@@ -20,9 +20,9 @@ func applyLate(op *mounttest.Op) error {
 	return mounttest.ErrStorage
 }
 
-// A create that failed and was made all the same is swept like any other, though nobody asks for anything: whether
-// storage could not be read either when it was asked what became of it, or the write was made only after that.
-func TestACreateThatFailedButWasMadeIsSwept(t *testing.T) {
+// A create that failed but took effect is checked like any other, without a further request. That holds even if storage was unreadable
+// when the engine looked for the result, or if the write took effect only later.
+func TestFailedButAppliedCreateIsSwept(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		put        mounttest.Hook
@@ -39,7 +39,7 @@ func TestACreateThatFailedButWasMadeIsSwept(t *testing.T) {
 				pod := &mounttest.FakePod{Login: oracle.LoginAccepted}
 				m := mounttest.NewFakePodMount(t, disk, pod)
 				defer m.Backend.Cleanup(t.Context())
-				synctest.Wait() // it has read the empty mount
+				synctest.Wait() // the engine has loaded the empty mount
 				disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
 					disk.SetHook(nil)
 					if c.unreadable > 0 {
@@ -49,7 +49,7 @@ func TestACreateThatFailedButWasMadeIsSwept(t *testing.T) {
 					return c.put(op)
 				}))
 				if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false})); err == nil {
-					t.Fatal("the write said nothing")
+					t.Fatal("the write did not fail")
 				}
 				time.Sleep(3 * time.Hour)
 				if n := pod.Count(); n < 2 || n > 4 {
@@ -63,8 +63,8 @@ func TestACreateThatFailedButWasMadeIsSwept(t *testing.T) {
 	}
 }
 
-// A write that failed and was not made leaves storage alone after a second question.
-func TestAfterAWriteThatFailedStorageIsAskedOnceMore(t *testing.T) {
+// After a failed write that did not take effect, the engine reads the entry one more time, and then stops.
+func TestFailedWriteIsReadBackOnlyOnceMore(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		storage, log := newLoggedStorage()
@@ -73,7 +73,7 @@ func TestAfterAWriteThatFailedStorageIsAskedOnceMore(t *testing.T) {
 		synctest.Wait()
 		storage.SetHook(mounttest.FailPuts("integration/"))
 		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", mounttest.FakePodFields(map[string]any{"verify_connection": false})); err == nil {
-			t.Fatal("the write said nothing")
+			t.Fatal("the write did not fail")
 		}
 		log.take()
 		time.Sleep(24 * time.Hour)
@@ -83,8 +83,8 @@ func TestAfterAWriteThatFailedStorageIsAskedOnceMore(t *testing.T) {
 	})
 }
 
-// Writes that go on failing do not put the question off about one that failed before them.
-func TestOtherFailuresDoNotPutTheSecondQuestionOff(t *testing.T) {
+// Writes that keep failing do not postpone the second read of an entry whose write failed earlier.
+func TestLaterFailuresDoNotDelayReadBack(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)
@@ -104,12 +104,39 @@ func TestOtherFailuresDoNotPutTheSecondQuestionOff(t *testing.T) {
 			}
 			fields := mounttest.FakePodFields(map[string]any{"verify_connection": false, "username": "API_" + name})
 			if _, err := m.Do(logical.UpdateOperation, "integrations/"+name, fields); err == nil {
-				t.Fatal("the write said nothing")
+				t.Fatal("the write did not fail")
 			}
 			time.Sleep(30 * time.Second)
 		}
 		if status := m.Read("status/gl"); status["state"] != "unchecked" {
 			t.Errorf("after five minutes status answered %v", status)
 		}
+	})
+}
+
+// A write that failed and took effect later frees the user that it replaced, as a successful write does.
+func TestUserReplacedByLateWriteIsFreed(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		disk := mounttest.NewStorage(nil, nil)
+		m := mounttest.NewFakePodMount(t, disk, &mounttest.FakePod{Login: oracle.LoginAccepted})
+		defer m.Backend.Cleanup(t.Context())
+		unverified := mounttest.FakePodFields(map[string]any{"verify_connection": false})
+		m.Ok(logical.UpdateOperation, "integrations/gl", unverified)
+		disk.SetHook(mounttest.On(mounttest.Put, "integration/", func(op *mounttest.Op) error {
+			disk.SetHook(nil)
+			return applyLate(op)
+		}))
+		other := mounttest.FakePodFields(map[string]any{"username": "ANOTHER", "verify_connection": false, "replace_user": true})
+		if _, err := m.Do(logical.UpdateOperation, "integrations/gl", other); err == nil {
+			t.Fatal("the write did not fail")
+		}
+		time.Sleep(2 * time.Minute)
+		if now := m.Read("integrations/gl"); now["username"] != "ANOTHER" {
+			t.Fatalf("the write was not made: %v", now)
+		}
+		m.Ok(logical.UpdateOperation, "integrations/second", unverified)
+		m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+		m.Ok(logical.UpdateOperation, "integrations/third", other)
 	})
 }

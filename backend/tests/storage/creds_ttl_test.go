@@ -9,9 +9,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Vault Secrets Operator never reads again after one answer without these two, and then holds a dead password after the next
-// rotation, whoever made it.
-func TestReadersAreAlwaysToldWhenToReadAgain(t *testing.T) {
+// After one response without these two fields, Vault Secrets Operator never reads again. It then keeps an invalid password after the
+// next rotation, whoever makes it.
+func TestCredsAlwaysHaveTTLAndRotationPeriod(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	disk := m.WrapStorage(nil)

@@ -14,10 +14,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// What becomes of events whose move into the history breaks off.
+// Tests of failures while events are flushed from a full record into the history.
 
-// movers are what finds the record full; each brings a number of events.
-var movers = map[string]struct {
+// flushers lists operations that flush a full record, with the number of events that each adds.
+var flushers = map[string]struct {
 	events int
 	do     func(*mounttest.Mount) error
 }{
@@ -33,14 +33,14 @@ var movers = map[string]struct {
 		_, err := m.Do(logical.UpdateOperation, "check/gl", nil)
 		return err
 	}},
-	"a check without news": {0, func(m *mounttest.Mount) error {
+	"a check that finds no change": {0, func(m *mounttest.Mount) error {
 		_, err := m.Do(logical.UpdateOperation, "check/gl", nil)
 		return err
 	}},
 }
 
-func TestNoEventIsLostWhereItsProcessDies(t *testing.T) {
-	for name, mover := range movers {
+func TestNoEventIsLostInCrash(t *testing.T) {
+	for name, flusher := range flushers {
 		t.Run(name, func(t *testing.T) {
 			var before []map[string]any
 			var done error
@@ -48,10 +48,10 @@ func TestNoEventIsLostWhereItsProcessDies(t *testing.T) {
 				m.Write()
 				m.AddEvents(account.MaxRecent - 1)
 			}, func(m *mounttest.Mount) {
-				done = mover.do(m)
+				done = flusher.do(m)
 			}, func(m *mounttest.Mount, point string) {
 				before = m.Events()
-				m.AssertEventsKept(point, before, done == nil, mover.events)
+				m.AssertEventsKept(point, before, done == nil, flusher.events)
 				m.Check()
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
 				events := m.ConsistentEvents(point)
@@ -63,10 +63,10 @@ func TestNoEventIsLostWhereItsProcessDies(t *testing.T) {
 	}
 }
 
-// The same while the process goes on: an operation of storage fails, or is made and said to have failed.
-func TestNoEventIsLostWhereStorageFails(t *testing.T) {
+// The process survives, and a write fails before or after it takes effect.
+func TestNoEventIsLostWhenWriteFails(t *testing.T) {
 	t.Parallel()
-	for name, mover := range movers {
+	for name, flusher := range flushers {
 		for _, key := range []string{"history/", "record/"} {
 			for _, made := range []bool{false, true} {
 				m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "")
@@ -82,12 +82,12 @@ func TestNoEventIsLostWhereStorageFails(t *testing.T) {
 					return mounttest.ErrStorage
 				}))
 				point := fmt.Sprintf("%s, %s, made %v", name, key, made)
-				if err := mover.do(m); err == nil || failed == 0 {
+				if err := flusher.do(m); err == nil || failed == 0 {
 					t.Errorf("%s: %d writes failed, and it said %v", point, failed, err)
 				}
 				disk.SetHook(nil)
 				before := m.Events()
-				m.AssertEventsKept(point, before, false, mover.events)
+				m.AssertEventsKept(point, before, false, flusher.events)
 				m.Check()
 				m.AddEvents(2)
 				events := m.ConsistentEvents(point)
@@ -100,7 +100,7 @@ func TestNoEventIsLostWhereStorageFails(t *testing.T) {
 	}
 }
 
-func TestAHistoryOfALaterVersionIsNotWrittenOver(t *testing.T) {
+func TestHistoryOfNewerVersionIsNotOverwritten(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -109,8 +109,8 @@ func TestAHistoryOfALaterVersionIsNotWrittenOver(t *testing.T) {
 	history["storage_version"] = 4
 	m.PutEntry("history/gl", history)
 	before := m.Stored()["history/gl"]
-	if err := movers["a write"].do(m); err == nil {
-		t.Error("the write said nothing")
+	if err := flushers["a write"].do(m); err == nil {
+		t.Error("the write did not fail")
 	}
 	if after := m.Stored()["history/gl"]; after != before {
 		t.Errorf("it is %s by now", after)
@@ -119,6 +119,6 @@ func TestAHistoryOfALaterVersionIsNotWrittenOver(t *testing.T) {
 	m.PutEntry("history/gl", history)
 	m.AddEvents(1)
 	if events := m.ConsistentEvents("once it can be read"); len(events) != 2*account.MaxRecent+1 {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 }

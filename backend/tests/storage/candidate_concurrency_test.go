@@ -13,17 +13,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// slowPod takes five seconds for a login. Of users with a kept password it refuses the stored one, and has no answer to the
-// other.
+// slowPod takes five seconds for a login. It accepts mounttest.User. For other users it refuses the stored password, and answers 503
+// to a candidate.
 type slowPod struct {
 	mounttest.FakePod
-	asked, most, kept int
+	running, maxRunning, candidateLogins int
 }
 
 func (p *slowPod) Survey(ctx context.Context, _ oracle.Endpoint, login oracle.Login, _ []oracle.Plan) oracle.Findings {
 	p.Mu.Lock()
-	p.asked++
-	p.most = max(p.most, p.asked)
+	p.running++
+	p.maxRunning = max(p.maxRunning, p.running)
 	p.Mu.Unlock()
 	select {
 	case <-time.After(5 * time.Second):
@@ -31,19 +31,19 @@ func (p *slowPod) Survey(ctx context.Context, _ oracle.Endpoint, login oracle.Lo
 	}
 	p.Mu.Lock()
 	defer p.Mu.Unlock()
-	p.asked--
+	p.running--
 	switch {
 	case login.Username == mounttest.User:
 		return oracle.Findings{Login: oracle.LoginAccepted}
 	case login.Password.Reveal() == mounttest.Password:
 		return oracle.Findings{Login: oracle.LoginRefused, Cause: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}}
 	}
-	p.kept++
+	p.candidateLogins++
 	return oracle.Findings{Login: oracle.LoginUnproved, Cause: oracle.Answer{Outcome: oracle.Unavailable, Delivery: oracle.Answered, HTTPStatus: 503}}
 }
 
-// A kept password is tried with a place like any other login, also where the guard lets the check before it spend nothing.
-func TestAKeptPasswordIsTriedInAPlace(t *testing.T) {
+// A login with a candidate password counts against max_concurrent_checks, even if the guard allows the check before it no login.
+func TestCandidateLoginObeysConcurrencyLimit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		const pods = 300
@@ -63,10 +63,10 @@ func TestAKeptPasswordIsTriedInAPlace(t *testing.T) {
 		}
 		time.Sleep(6 * time.Hour)
 		pod.Mu.Lock()
-		most, kept := pod.most, pod.kept
+		maxRunning, candidateLogins := pod.maxRunning, pod.candidateLogins
 		pod.Mu.Unlock()
-		if most != 1 || kept <= pods/10 {
-			t.Errorf("%d asked at once where 1 may, and kept passwords were tried %d times", most, kept)
+		if maxRunning != 1 || candidateLogins <= pods/10 {
+			t.Errorf("%d logins ran at once, want 1, and candidates were tried %d times", maxRunning, candidateLogins)
 		}
 	})
 }

@@ -10,9 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// Entries that say nothing of the newest events: an earlier engine's, one that cannot be read, another integration's.
+// Tests of entries that lack the newest events: those of an earlier release, corrupt ones, and those of a deleted integration.
 
-func TestARecordWithoutEventsIsAnEarlierEngines(t *testing.T) {
+func TestOldHistoryLayoutIsRead(t *testing.T) {
 	t.Parallel()
 	for _, count := range []int{1, 5, account.MaxRecent + 2, 2*account.MaxRecent + 3} {
 		m := mounttest.NewMount(t)
@@ -21,19 +21,19 @@ func TestARecordWithoutEventsIsAnEarlierEngines(t *testing.T) {
 		before := m.ConsistentEvents("as stored now")
 		m.UseOldHistoryLayout()
 		if events := m.ConsistentEvents("as an earlier engine stored it"); !reflect.DeepEqual(events, before) {
-			t.Errorf("%d: told are %v, not %v", count, events, before)
+			t.Errorf("%d: the events are %v, not %v", count, events, before)
 		}
 		for more := 1; more <= account.MaxRecent+2; more++ {
 			m.AddEvents(1)
 			if events := m.ConsistentEvents("and more"); len(events) != count+more || !reflect.DeepEqual(events[:count], before) {
-				t.Fatalf("%d and %d more: told are %v", count, more, events)
+				t.Fatalf("%d and %d more: the events are %v", count, more, events)
 			}
 		}
 	}
 }
 
-// An earlier engine stored an event before its record: it may have died between, and the event never happened.
-func TestWhatAnEarlierEngineDidNotFinishIsReplaced(t *testing.T) {
+// Earlier releases stored an event before its record. After a crash between the two, the history has an event that never happened.
+func TestUnfinishedEventOfOldLayoutIsReplaced(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -49,17 +49,17 @@ func TestWhatAnEarlierEngineDidNotFinishIsReplaced(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	m.Check()
 	if events := m.ConsistentEvents("replaced"); len(events) != 5 || events[4]["to_state"] != "rejected" {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 	m.Restart()
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"})
-	m.AddEvents(account.MaxRecent) // moved into the history, where the other still is
+	m.AddEvents(account.MaxRecent) // moves the events into the history, which still holds the unfinished one
 	if events := m.ConsistentEvents("moved"); len(events) != 6+account.MaxRecent || events[4]["to_state"] != "rejected" {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 }
 
-func TestARecordThatCannotBeReadBeginsTheEventsAnew(t *testing.T) {
+func TestCorruptRecordRestartsHistory(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -67,15 +67,15 @@ func TestARecordThatCannotBeReadBeginsTheEventsAnew(t *testing.T) {
 	m.Corrupt("record/gl")
 	m.Check()
 	if events := m.ConsistentEvents("made anew"); len(events) != 2 || events[0]["from_state"] != nil || events[1]["to_state"] != "ok" {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 	m.AddEvents(account.MaxRecent)
 	if events := m.ConsistentEvents("moved"); len(events) != 2+account.MaxRecent {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 }
 
-func TestAHistoryThatCannotBeReadTakesNothingElseAway(t *testing.T) {
+func TestCorruptHistoryKeepsRecentEvents(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
@@ -83,16 +83,15 @@ func TestAHistoryThatCannotBeReadTakesNothingElseAway(t *testing.T) {
 	m.PutEntry("history/gl", map[string]any{"history": 7})
 	m.Restart()
 	if events := m.Events(); len(events) != 2 || events[0]["seq"] != int64(account.MaxRecent+1) {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 	m.AddEvents(account.MaxRecent)
 	if events := m.Events(); len(events) != account.MaxRecent+2 || events[0]["seq"] != int64(account.MaxRecent+1) {
-		t.Errorf("told are %v", events)
+		t.Errorf("the events are %v", events)
 	}
 }
 
-// A create after a delete that broke off has nothing of the one before it.
-func TestANamesakesEventsEndWithIt(t *testing.T) {
+func TestCreateAfterInterruptedDeleteHasNoOldEvents(t *testing.T) {
 	t.Parallel()
 	for n := 4; n <= 5; n++ { // the writes are: the password's age, audit event, integration, record, history
 		m := mounttest.NewMount(t)
@@ -101,17 +100,17 @@ func TestANamesakesEventsEndWithIt(t *testing.T) {
 		healthy := m.Storage
 		m.WrapStorage((&mounttest.FailNth{N: n}).Hook)
 		if _, err := m.Do(logical.DeleteOperation, "integrations/gl", nil); err == nil {
-			t.Fatal("the delete said it was done")
+			t.Fatal("the delete did not fail")
 		}
 		m.Write()
 		if events := m.ConsistentEvents("created anew"); len(events) != 1 || events[0]["from_state"] != nil {
-			t.Errorf("created anew it tells %v", events)
+			t.Errorf("created anew the events are %v", events)
 		}
 		m.Storage = healthy
 		m.Restart()
 		m.AddEvents(account.MaxRecent)
 		if events := m.ConsistentEvents("moved"); len(events) != 1+account.MaxRecent {
-			t.Errorf("told are %v", events)
+			t.Errorf("the events are %v", events)
 		}
 	}
 }

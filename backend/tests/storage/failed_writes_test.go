@@ -13,10 +13,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Storage that loses a write, or makes it and says that it failed, as raft does when its answer is late.
+// Tests of storage that fails a write, either before it takes effect or after, as raft does when its answer is late.
 
-// wavers runs a test in fake time on such a storage, with one integration stored and verified.
-func wavers(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.FakePod, *mounttest.Storage)) {
+// withIntegration runs body in fake time, on a mount with one verified integration and a storage whose hook body may set.
+func withIntegration(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.FakePod, *mounttest.Storage)) {
 	t.Helper()
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
@@ -30,8 +30,8 @@ func wavers(t *testing.T, body func(*testing.T, *mounttest.Mount, *mounttest.Fak
 	})
 }
 
-func TestARefusalShowsThoughItsRecordWasLost(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+func TestRefusalShowsAfterRecordWriteFails(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		disk.SetHook(mounttest.FailPuts("record/"))
 		time.Sleep(2 * time.Hour)
@@ -43,8 +43,8 @@ func TestARefusalShowsThoughItsRecordWasLost(t *testing.T) {
 	})
 }
 
-func TestAUserThatWasNeverVerifiedIsUnchecked(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+func TestUnverifiedUserIsUncheckedAfterRecordWriteFails(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.FailPuts("record/"))
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"username": "OTHER", "password": mounttest.Password, "verify_connection": false, "replace_user": true})
 		disk.SetHook(nil)
@@ -56,11 +56,11 @@ func TestAUserThatWasNeverVerifiedIsUnchecked(t *testing.T) {
 	})
 }
 
-func TestAWriteThatWasMadeThoughItFailedIsSeen(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+func TestFailedButAppliedWriteIsNoticed(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.On(mounttest.Put, "integration/gl", mounttest.ApplyAndFail))
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9"}); err == nil {
-			t.Fatal("the write said nothing")
+			t.Fatal("the write did not fail")
 		}
 		disk.SetHook(nil)
 		if status, creds := m.Read("status/gl"), m.Read("creds/gl"); status["credential_version"] != 2 || creds["credential_version"] != 2 {
@@ -73,12 +73,12 @@ func TestAWriteThatWasMadeThoughItFailedIsSeen(t *testing.T) {
 	})
 }
 
-func TestANewPasswordIsTriedWhenThePeoplesWindowHasMovedOn(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+func TestNewPasswordIsTriedInNextOperatorWindow(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"operator_login_budget": 1})
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
-		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) // the third in a row, and all that people may add
+		m.Ok(logical.UpdateOperation, "check/gl", map[string]any{"force": true}) // the third failure in a row, which uses up the operator budget
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
 		if next := m.Read("status/gl")["next_check_time"]; next == nil {
@@ -91,8 +91,8 @@ func TestANewPasswordIsTriedWhenThePeoplesWindowHasMovedOn(t *testing.T) {
 	})
 }
 
-func TestANewPasswordOutlivesAPodThatIsDown(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+func TestNewPasswordIsTriedAfterPodOutage(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false})
@@ -106,13 +106,13 @@ func TestANewPasswordOutlivesAPodThatIsDown(t *testing.T) {
 	})
 }
 
-func TestAWriteThatFailedLetsNothingBeTried(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+func TestFailedWriteGrantsNoLogin(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		disk.SetHook(mounttest.FailPuts("integration/"))
 		if _, err := m.Do(logical.PatchOperation, "integrations/gl", map[string]any{"password": "Second-Horse-9", "verify_connection": false}); err == nil {
-			t.Fatal("the write said nothing")
+			t.Fatal("the write did not fail")
 		}
 		disk.SetHook(nil)
 		m.Ok(logical.UpdateOperation, "check/gl", nil)
@@ -123,8 +123,8 @@ func TestAWriteThatFailedLetsNothingBeTried(t *testing.T) {
 	})
 }
 
-func TestModulesThatWereNotAskedAreNotOK(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+func TestModuleChangeDuringCheckLeavesStateUnchecked(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) {
 			p.During = func() {
 				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"modules": "AP", "verify_connection": false})
@@ -137,14 +137,14 @@ func TestModulesThatWereNotAskedAreNotOK(t *testing.T) {
 	})
 }
 
-func TestTheCalendarHearsOfTheLedger(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
+func TestCheckIsRescheduledWhenOnlyLedgerWasStored(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, disk *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginAccepted })
 		disk.SetHook(mounttest.FailPuts("record/"))
 		if _, err := m.Do(logical.UpdateOperation, "check/gl", map[string]any{"force": true}); err == nil {
-			t.Fatal("the check said nothing")
+			t.Fatal("the check did not fail")
 		}
 		disk.SetHook(nil)
 		time.Sleep(2 * time.Hour)
@@ -154,8 +154,8 @@ func TestTheCalendarHearsOfTheLedger(t *testing.T) {
 	})
 }
 
-func TestALoginThatCouldNotBeStoredStillEndsTheHold(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+func TestAcceptedLoginOfRefusedWriteEndsHold(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		pod.Set(func(p *mounttest.FakePod) { p.Login = oracle.LoginRefused })
 		time.Sleep(48 * time.Hour)
 		pod.Set(func(p *mounttest.FakePod) { p.Login, p.Module = oracle.LoginAccepted, oracle.NoPrivilege })
@@ -168,8 +168,8 @@ func TestALoginThatCouldNotBeStoredStillEndsTheHold(t *testing.T) {
 	})
 }
 
-func TestLagShowsThatNothingCanBeStored(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.FakePod, disk *mounttest.Storage) {
+func TestSweepLagGrowsWhileWritesFail(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, _ *mounttest.FakePod, disk *mounttest.Storage) {
 		disk.SetHook(mounttest.FailPuts(""))
 		time.Sleep(30*time.Hour + 30*time.Second)
 		sweep := m.Read("report")["sweep"].(map[string]any)
@@ -179,13 +179,13 @@ func TestLagShowsThatNothingCanBeStored(t *testing.T) {
 	})
 }
 
-func TestALoginOutlivesTheClientThatAskedForIt(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+func TestLoginCompletesAfterClientDisconnects(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		for range 3 {
 			ctx, cancel := context.WithCancel(t.Context())
 			pod.Set(func(p *mounttest.FakePod) {
 				p.During = func() {
-					cancel() // the client hangs up while Oracle thinks
+					cancel() // the client disconnects during the login
 					time.Sleep(2 * time.Second)
 				}
 			})
@@ -197,8 +197,8 @@ func TestALoginOutlivesTheClientThatAskedForIt(t *testing.T) {
 	})
 }
 
-func TestAPasswordIsNotSentOnceItsIntegrationIsGone(t *testing.T) {
-	wavers(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
+func TestNoLoginAfterIntegrationIsDeleted(t *testing.T) {
+	withIntegration(t, func(t *testing.T, m *mounttest.Mount, pod *mounttest.FakePod, _ *mounttest.Storage) {
 		waited := make(chan struct{})
 		pod.Set(func(p *mounttest.FakePod) {
 			p.During = func() {

@@ -35,9 +35,9 @@ func changeLedger(m *mounttest.Mount, change func(account.Ledger) account.Ledger
 	}
 }
 
-// What another process stores while a login is under way is there after it, however short the login was: one that was
-// stopped may go on beside this one and charge its own.
-func TestALoginIsSettledOnWhatIsStored(t *testing.T) {
+// A charge that another process stores during a login must survive it, however short the login is. A process that was paused may
+// resume beside this one and charge its own login.
+func TestLoginKeepsConcurrentLedgerChanges(t *testing.T) {
 	t.Parallel()
 	later := account.Charge{ID: "later", By: account.ByEngine, State: account.ChargeRefused, Time: time.Unix(0, 0), Deadline: time.Unix(0, 0)}
 	for _, takes := range []time.Duration{0, 100 * time.Millisecond, 10 * time.Second} {
@@ -62,8 +62,8 @@ func TestALoginIsSettledOnWhatIsStored(t *testing.T) {
 	}
 }
 
-// A write that failed and was made all the same is asked for in storage, however lately something else was written.
-func TestAFailedWriteOfALedgerIsAskedFor(t *testing.T) {
+// After a failed write the ledger is read from storage, however recently another write succeeded, because it may have taken effect.
+func TestLedgerIsReadBackAfterFailedWrite(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		disk := mounttest.NewStorage(nil, nil)

@@ -9,6 +9,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
+// If another process writes an entry that a load in progress has already read, the next request sees the new value.
+func TestWriteDuringLoadIsSeen(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewMount(t)
+	disk := m.WrapStorage(nil)
+	m.Write(map[string]any{"verify_connection": false})
+	other := &mounttest.Mount{T: t, Sim: m.Sim, Storage: disk}
+	other.Restart()
+	other.Ok(logical.ListOperation, "integrations", nil)
+
+	m.Backend.InvalidateKey(t.Context(), "integration/gl")
+	var load sync.WaitGroup
+	isRead, isWritten := make(chan struct{}), make(chan struct{})
+	disk.SetHook(holdFirstRead(isRead, isWritten))
+	load.Go(func() { _, _ = m.Do(logical.ListOperation, "integrations", nil) })
+	<-isRead
+	disk.SetHook(nil)
+	other.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": "2099-01-01T00:00:00Z", "pause_reason": "year end"})
+	m.Backend.InvalidateKey(t.Context(), "integration/gl")
+	close(isWritten)
+	load.Wait()
+	if now := m.Read("integrations/gl"); now["pause_reason"] != "year end" {
+		t.Errorf("it is not paused: %v", now)
+	}
+}
+
 // holdFirstRead returns a hook that closes isRead once an integration has been read, and holds back the result until resume is closed.
 func holdFirstRead(isRead chan<- struct{}, resume <-chan struct{}) mounttest.Hook {
 	var first sync.Once
@@ -22,9 +48,8 @@ func holdFirstRead(isRead chan<- struct{}, resume <-chan struct{}) mounttest.Hoo
 	})
 }
 
-// A load of the mount that has read an integration before it was deleted does not bring it back, whether memory knew it
-// before or not.
-func TestALoadThatIsUnderWayBringsNothingDeletedBack(t *testing.T) {
+// A load that read an integration before it was deleted does not bring it back, whether or not it was cached before.
+func TestLoadDoesNotRestoreDeletedIntegration(t *testing.T) {
 	t.Parallel()
 	for name, known := range map[string]bool{"known": true, "written by another process": false} {
 		t.Run(name, func(t *testing.T) {
