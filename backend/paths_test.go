@@ -187,7 +187,7 @@ func TestPathsHaveHelpAndSchemas(t *testing.T) {
 	m := mounttest.NewMount(t)
 	for _, path := range []string{
 		"config", "policies/", "policies/x", "integrations/", "integrations/x", "creds/", "creds/x", "connector/x", "check/x",
-		"status/", "status/x", "report", "sweep", "info",
+		"status/", "status/x", "report", "sweep", "info", "directories/", "directories/x", "reconcile/x", "history/x",
 	} {
 		router := m.Backend.(interface {
 			Route(path string) *framework.Path
@@ -202,10 +202,16 @@ func TestPathsHaveHelpAndSchemas(t *testing.T) {
 			if properties.Summary == "" || len(properties.Responses) == 0 || properties.DisplayAttrs == nil {
 				t.Errorf("%s %s lacks a summary, a response or an operation id", operation, path)
 			}
+			if operation != logical.ReadOperation && operation != logical.ListOperation && !properties.ForwardPerformanceStandby {
+				t.Errorf("%s %s is not forwarded to the active node", operation, path)
+			}
 		}
 		for name, field := range p.Fields {
 			if field.Description == "" {
 				t.Errorf("%s: %s has no description", path, name)
+			}
+			if (name == "password" || name == "client_secret") && (field.DisplayAttrs == nil || !field.DisplayAttrs.Sensitive) {
+				t.Errorf("%s: %s is not marked sensitive", path, name)
 			}
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -73,5 +74,23 @@ func (m *Mount) MarkAsNewerVersion(key string) string {
 func (m *Mount) Corrupt(key string) {
 	m.T.Helper()
 	Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(`{"record":7,"id":7}`)}))
+	m.Restart()
+}
+
+// NewStorageWith returns an in-memory storage that holds the given entries, as Stored returns them.
+func NewStorageWith(t *testing.T, entries map[string]string) logical.Storage {
+	t.Helper()
+	storage := &logical.InmemStorage{}
+	for key, value := range entries {
+		Must(t, storage.Put(t.Context(), &logical.StorageEntry{Key: key, Value: []byte(value)}))
+	}
+	return storage
+}
+
+// RestoreSnapshot restarts the engine on a new storage that holds an earlier result of Stored.
+func (m *Mount) RestoreSnapshot(snapshot map[string]string) {
+	m.T.Helper()
+	m.Stop()
+	m.Storage = NewStorageWith(m.T, snapshot)
 	m.Restart()
 }

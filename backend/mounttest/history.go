@@ -9,11 +9,9 @@ import (
 	"sync"
 	"time"
 
-	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/backend"
 )
 
 // Bus is a fake of Vault's event bus, which records the events.
@@ -50,19 +48,9 @@ func (b *Bus) Take() []SentEvent {
 // RestartWithBus restarts the engine with a new Bus, and returns it.
 func (m *Mount) RestartWithBus() *Bus {
 	m.T.Helper()
-	b := &Bus{}
-	m.restartWith(b)
-	return b
-}
-
-func (m *Mount) restartWith(b *Bus) {
-	m.T.Helper()
-	m.Config = logical.TestBackendConfig()
-	m.Config.StorageView, m.Config.Logger, m.Config.EventsSender = m.Storage, log.NewNullLogger(), b
-	engine, err := backend.New(backend.Options{OnError: RecordCode})(m.T.Context(), m.Config)
-	Must(m.T, err)
-	m.T.Cleanup(func() { engine.Cleanup(context.Background()) })
-	m.Backend = engine
+	m.Bus = &Bus{}
+	m.Restart()
+	return m.Bus
 }
 
 // UseOldHistoryLayout rewrites gl's entries in the layout of earlier releases, with all events in the history and none in the record,

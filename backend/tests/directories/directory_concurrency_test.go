@@ -9,10 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	log "github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/backend"
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -70,13 +68,7 @@ func withDomainPod(t *testing.T, body func(*testing.T, *mounttest.Mount, *domain
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		pod := &domainPod{FakePod: mounttest.FakePod{Login: oracle.LoginAccepted}, view: healthyUser()}
-		m := &mounttest.Mount{T: t, Storage: mounttest.NewStorage(nil, nil)}
-		m.Config = logical.TestBackendConfig()
-		m.Config.StorageView, m.Config.Logger = m.Storage, log.NewNullLogger()
-		b, err := backend.New(backend.Options{Oracle: pod, OnError: mounttest.RecordCode})(t.Context(), m.Config)
-		mounttest.Must(t, err)
-		mounttest.Must(t, b.Initialize(t.Context(), &logical.InitializationRequest{Storage: m.Storage}))
-		m.Backend = b
+		m := mounttest.NewFakePodMount(t, mounttest.NewStorage(nil, nil), pod)
 		m.Ok(logical.UpdateOperation, "directories/d", map[string]any{
 			"type": "identity_domain", "url": "https://idcs.identity.oraclecloud.com", "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey,
 			"allowed_usernames": "API_*", "allowed_server_hosts": "pod.oraclecloud.com",

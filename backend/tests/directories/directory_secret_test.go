@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
@@ -102,39 +101,6 @@ func TestFingerprintKeyIsReloadedAfterInvalidation(t *testing.T) {
 	text := m.RefusedAs(usererror.LoginRefused, logical.UpdateOperation, "integrations/gl", m.Fields(map[string]any{"password": "Wrong-Horse-9"}))
 	if len(m.Sim.Pod().Logins(mounttest.User)) != 2 {
 		t.Errorf("after %d logins it says %q", len(m.Sim.Pod().Logins(mounttest.User)), text)
-	}
-}
-
-func TestDirectoryAndHistoryPathsHaveHelpAndSchemas(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewMount(t)
-	for path, sensitive := range map[string][]string{"directories/": nil, "directories/x": {"password", "client_secret"}, "reconcile/x": nil, "history/x": nil} {
-		p := m.Backend.(interface {
-			Route(path string) *framework.Path
-		}).Route(path)
-		if p == nil || p.HelpSynopsis == "" || !strings.Contains(p.HelpDescription, "vault ") {
-			t.Errorf("%s has no help with an example", path)
-			continue
-		}
-		for operation, handler := range p.Operations {
-			properties := handler.Properties()
-			if properties.Summary == "" || len(properties.Responses) == 0 || properties.DisplayAttrs == nil {
-				t.Errorf("%s %s lacks a summary, a response or an operation id", operation, path)
-			}
-			if operation != logical.ReadOperation && operation != logical.ListOperation && !properties.ForwardPerformanceStandby {
-				t.Errorf("%s %s is not forwarded to the node that may write", operation, path)
-			}
-		}
-		for _, name := range sensitive {
-			if field := p.Fields[name]; field == nil || field.DisplayAttrs == nil || !field.DisplayAttrs.Sensitive {
-				t.Errorf("%s: %s is not marked sensitive", path, name)
-			}
-		}
-		for name, field := range p.Fields {
-			if field.Description == "" {
-				t.Errorf("%s: %s has no description", path, name)
-			}
-		}
 	}
 }
 

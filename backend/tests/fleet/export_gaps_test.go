@@ -11,17 +11,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// restore starts the engine on a copy of earlier storage.
-func restore(m *mounttest.Mount, snapshot map[string]string) {
-	m.T.Helper()
-	m.Stop()
-	m.Storage = &logical.InmemStorage{}
-	for key, text := range snapshot {
-		mounttest.Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(text)}))
-	}
-	m.Restart()
-}
-
 func useDirectory(m *mounttest.Mount, directory fields) {
 	m.T.Helper()
 	m.Ok(write, "directories/d", directory)
@@ -95,7 +84,7 @@ func TestRestoreLeavesGapButRestartDoesNot(t *testing.T) {
 					if !restored {
 						snapshot, want = m.Stored(), ""
 					}
-					restore(m, snapshot)
+					m.RestoreSnapshot(snapshot)
 					m.Advance(time.Minute)
 					c.first(m)
 					m.Advance(2 * day)

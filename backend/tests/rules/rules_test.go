@@ -84,15 +84,6 @@ func warns(t *testing.T, answer *logical.Response, want string) {
 	mentions(t, strings.Join(answer.Warnings, " "), want)
 }
 
-// restore gives a mount a new engine on a copy of earlier storage.
-func restore(m *mounttest.Mount, stored map[string]string) {
-	m.Storage = &logical.InmemStorage{}
-	for key, value := range stored {
-		mounttest.Must(m.T, m.Storage.Put(m.T.Context(), &logical.StorageEntry{Key: key, Value: []byte(value)}))
-	}
-	m.Restart()
-}
-
 func TestEachRuleHoldsForEachKind(t *testing.T) {
 	t.Parallel()
 	m := newMount(t)
@@ -104,7 +95,7 @@ func TestEachRuleHoldsForEachKind(t *testing.T) {
 		for _, k := range kinds() {
 			t.Run(name+"/"+k.path, func(t *testing.T) {
 				m.T = t
-				restore(m, stored)
+				m.RestoreSnapshot(stored)
 				rule(m, k)
 			})
 		}
@@ -162,7 +153,7 @@ func usersArePermitted(m *mounttest.Mount, k kind) {
 	}
 	for _, path := range []string{"signers/fin", "directories/iam"} {
 		for _, limit := range limits {
-			restore(m, stored)
+			m.RestoreSnapshot(stored)
 			warns(m.T, m.Ok(patch, path, fields{limit[0]: limit[1]}), k.name())
 			m.Ok(remove, k.path, nil)
 			m.RefusedAs(usererror.NotPermitted, write, k.path, entry, limit[0])

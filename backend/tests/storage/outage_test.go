@@ -59,7 +59,7 @@ func TestStorageOutageIsServerError(t *testing.T) {
 			for _, short := range []bool{false, true} {
 				for n := 1; ; n++ {
 					outage := &mounttest.FailNth{N: n, Reads: true, Forever: !short}
-					m.Storage = mounttest.NewStorage(storageWith(t, before), outage.Hook)
+					m.Storage = mounttest.NewStorage(mounttest.NewStorageWith(t, before), outage.Hook)
 					m.Restart()
 					status, text := m.StatusOf(row.operation, row.path, data)
 					if !outage.Reached() {
@@ -82,14 +82,4 @@ func TestStorageOutageIsServerError(t *testing.T) {
 // oneField returns the data function of a request with one field.
 func oneField(field string, value any) func(*mounttest.Mount) map[string]any {
 	return func(*mounttest.Mount) map[string]any { return map[string]any{field: value} }
-}
-
-// storageWith returns a new storage that holds the given entries.
-func storageWith(t *testing.T, entries map[string]string) logical.Storage {
-	t.Helper()
-	storage := &logical.InmemStorage{}
-	for key, value := range entries {
-		mounttest.Must(t, storage.Put(t.Context(), &logical.StorageEntry{Key: key, Value: []byte(value)}))
-	}
-	return storage
 }
