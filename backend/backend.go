@@ -95,6 +95,9 @@ func newBackend(options Options, storage logical.Storage) *backend {
 	b.engine = rotation.NewEngine(b.Backend, storage, options.Oracle, options.Jitter)
 	b.cache = b.engine.Cache()
 	b.Paths = b.paths()
+	for _, path := range b.Paths {
+		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
+	}
 	b.local = &framework.Backend{Paths: b.Paths}
 	b.local.Route("") // the first Route call rewrites the shared path patterns, so make it before requests run concurrently
 	b.InitializeFunc, b.Clean, b.Invalidate = b.engine.Start, b.engine.Stop, b.engine.Forget

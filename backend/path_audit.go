@@ -18,8 +18,7 @@ const maxAuditLimit = 1000
 func pathAudit(b *backend) *framework.Path {
 	const synopsis = "Read the audit record: rotations, key renewals, changes, deletions, changed roles and gaps."
 	return &framework.Path{
-		Pattern:      "audit$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "audit$",
 		Fields: map[string]*framework.FieldSchema{
 			"from":  {Type: framework.TypeTime, Query: true, Description: "Start of the period."},
 			"to":    {Type: framework.TypeTime, Query: true, Description: "End of the period, exclusive."},
@@ -27,16 +26,13 @@ func pathAudit(b *backend) *framework.Path {
 			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of events per page, 1 to 1000 (default 1000)."},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.auditRead), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "audit-record"},
-				Responses: answers("OK", map[string]*framework.FieldSchema{
+			logical.ReadOperation: newOperation(b.auditRead, primaryNode, "read", "audit-record",
+				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"events":         {Type: framework.TypeSlice, Required: true, Description: "Events, oldest first. Each has time, kind, entry_type, name and actor. Where they apply: entity_id, entity_name, result, reason, account, server_url, credential_version, alias, fields, values, roles_added, roles_removed, gap_from, gap_to, and before, which has the earlier limits, users and password ages."},
 					"next":           {Type: framework.TypeString, Description: "Send it as after to read the next page. Absent on the last page."},
 					"damaged":        {Type: framework.TypeInt, Description: "Number of events on this page that cannot be read. Absent if none."},
 					"complete_since": {Type: framework.TypeTime, Required: true, Description: "Time from which the record is complete."},
-				}),
-			},
+				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `

@@ -14,20 +14,15 @@ import (
 
 func pathCheck(b *backend) *framework.Path {
 	return &framework.Path{
-		Pattern:      nounCheck + "/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: nounCheck + "/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
 			"name":            nameField("integration"),
 			"least_privilege": {Type: framework.TypeBool, Description: "Also query the modules that are not selected, and report those that answer (default false)."},
 			"force":           {Type: framework.TypeBool, Description: "Log in even while the lockout guard holds the engine's logins, within operator_login_budget (default false)."},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(b.check), Summary: "Check one integration now and return its status.",
-				Responses:                 answers("The status after the check.", statusContent()),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "check", OperationSuffix: "integration"},
-			},
+			logical.UpdateOperation: newOperation(b.check, primaryNode, "check", "integration",
+				"Check one integration now and return its status.", answers("The status after the check.", statusContent())),
 		},
 		HelpSynopsis: "Check one integration now: one login, then one row from each module.",
 		HelpDescription: `

@@ -55,27 +55,15 @@ func configFields() map[string]*framework.FieldSchema {
 
 func pathConfig(b *backend) *framework.Path {
 	return &framework.Path{
-		Pattern:      "config",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       configFields(),
+		Pattern: "config",
+		Fields:  configFields(),
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.configRead), Summary: "Read the settings of the mount.",
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "configuration"},
-				Responses:    answers("The current settings.", configFields()),
-			},
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(b.configWrite), Summary: "Change the settings of the mount. Omitted fields keep their values.",
-				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "configure"},
-				Responses:                 noAnswerOrWarnings(),
-				ForwardPerformanceStandby: true,
-			},
-			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.configDelete), Summary: "Restore the default settings, except a longer audit_retention.",
-				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "reset", OperationSuffix: "configuration"},
-				Responses:                 noAnswerOrWarnings(),
-				ForwardPerformanceStandby: true,
-			},
+			logical.ReadOperation: newOperation(b.configRead, anyNode, "read", "configuration",
+				"Read the settings of the mount.", answers("The current settings.", configFields())),
+			logical.UpdateOperation: newOperation(b.configWrite, activeNode, "configure", "",
+				"Change the settings of the mount. Omitted fields keep their values.", noAnswerOrWarnings()),
+			logical.DeleteOperation: newOperation(b.configDelete, activeNode, "reset", "configuration",
+				"Restore the default settings, except a longer audit_retention.", noAnswerOrWarnings()),
 		},
 		HelpSynopsis: "Settings of this mount: allowed hosts, parallel checks, the audit record, and the deadline for tokens.",
 		HelpDescription: `

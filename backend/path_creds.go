@@ -70,23 +70,6 @@ application how to call the REST API.
 	return path
 }
 
-// readPath returns the read-only path NOUN/NAME.
-func readPath(noun, suffix, synopsis string, content map[string]*framework.FieldSchema, do operation, help string) *framework.Path {
-	return &framework.Path{
-		Pattern:      noun + "/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       map[string]*framework.FieldSchema{"name": nameField("integration")},
-		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(do), Summary: synopsis, Responses: answers("OK", content),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: suffix},
-			},
-		},
-		HelpSynopsis:    synopsis,
-		HelpDescription: help,
-	}
-}
-
 func pathCredsList(b *backend) *framework.Path {
 	return listPath(nounCreds, "List the integrations that have a password.", b.credsList)
 }

@@ -73,35 +73,25 @@ func directoryFields() map[string]*framework.FieldSchema {
 
 func pathDirectories(b *backend) *framework.Path {
 	write := func(verb, summary string) *framework.PathOperation {
-		return &framework.PathOperation{
-			Callback: handle(b.directoryWrite), Summary: summary, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-			Responses: answers("The directory after the write.", map[string]*framework.FieldSchema{
+		return newOperation(b.directoryWrite, primaryNode, verb, "directory",
+			summary, answers("The directory after the write.", map[string]*framework.FieldSchema{
 				"state": {Type: framework.TypeString, Description: "State of the directory after the write."},
-			}),
-			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "directory"},
-		}
+			}))
 	}
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change a directory. The engine verifies a new login first. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounDirectories + "/" + namePattern + "$",
-		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         directoryFields(),
 		ExistenceCheck: existence(b, b.cache.Directory),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a directory. null restores a field's default."),
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.directoryRead), Summary: "Read a directory and its state, without its secret.",
-				Responses: answers("The directory.", directoryContent()), ForwardPerformanceStandby: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "directory"},
-			},
-			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.directoryDelete), Summary: "Delete a directory that no integration uses.", Responses: noAnswer(),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "directory"},
-			},
+			logical.ReadOperation: newOperation(b.directoryRead, activeNode, "read", "directory",
+				"Read a directory and its state, without its secret.", answers("The directory.", directoryContent())),
+			logical.DeleteOperation: newOperation(b.directoryDelete, primaryNode, "delete", "directory",
+				"Delete a directory that no integration uses.", noAnswer()),
 		},
 		HelpSynopsis: "A second login to Oracle that shows why a user cannot log in, and sets passwords.",
 		HelpDescription: `

@@ -40,15 +40,11 @@ engine does not use the directory. An identity domain accepts only action=releas
 
 func directoryPath(verb, name string, fields map[string]*framework.FieldSchema, do operation, synopsis, help string) *framework.Path {
 	return &framework.Path{
-		Pattern:      nounDirectories + "/" + namePattern + "/" + verb + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       fields,
+		Pattern: nounDirectories + "/" + namePattern + "/" + verb + "$",
+		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(do), Summary: synopsis, Responses: answers("The directory after the change.", directoryContent()),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: name, OperationSuffix: "directory"},
-			},
+			logical.UpdateOperation: newOperation(do, primaryNode, name, "directory",
+				synopsis, answers("The directory after the change.", directoryContent())),
 		},
 		HelpSynopsis: synopsis, HelpDescription: help,
 	}

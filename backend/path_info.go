@@ -12,17 +12,13 @@ func pathInfo(b *backend) *framework.Path {
 		return &framework.FieldSchema{Type: framework.TypeString, Description: description}
 	}
 	return &framework.Path{
-		Pattern:      "info$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "info$",
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.info), Summary: "Read the version of the plugin.",
-				Responses: answers("The version.", map[string]*framework.FieldSchema{
+			logical.ReadOperation: newOperation(b.info, anyNode, "read", "info",
+				"Read the version of the plugin.", answers("The version.", map[string]*framework.FieldSchema{
 					"name": text("The plugin's name."), "version": text("Its version."), "commit": text("Commit from which it was built."),
 					"build_time": text("Time of that commit."), "sdk_version": text("Version of the Vault SDK that it uses."),
-				}),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "info"},
-			},
+				})),
 		},
 		HelpSynopsis:    "Version of the running plugin.",
 		HelpDescription: "\n    vault read oracle-financials/info\n",

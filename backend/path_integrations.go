@@ -116,34 +116,23 @@ func pathIntegrations(b *backend) *framework.Path {
 		"dry_run":              {Type: framework.TypeBool, Description: "True for a dry run, whose answer has no version, state or severity."},
 	}
 	write := func(verb, summary string) *framework.PathOperation {
-		return &framework.PathOperation{
-			Callback: handle(b.integrationWrite), Summary: summary,
-			Responses:                 answers("The integration after the write.", written),
-			ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "integration"},
-		}
+		return newOperation(b.integrationWrite, primaryNode, verb, "integration",
+			summary, answers("The integration after the write.", written))
 	}
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change an integration. The engine verifies a new user or password by a login first. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounIntegrations + "/" + namePattern + "$",
-		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         integrationFields(),
 		ExistenceCheck: existence(b, b.cache.EntryOf),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change an integration. null restores a field's default."),
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.integrationRead), Summary: "Read an integration, without its password.",
-				Responses:    answers("The integration.", integrationContent()),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "integration"},
-			},
-			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.integrationDelete), Summary: "Delete an integration.", Responses: noAnswer(),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "integration"},
-			},
+			logical.ReadOperation: newOperation(b.integrationRead, anyNode, "read", "integration",
+				"Read an integration, without its password.", answers("The integration.", integrationContent())),
+			logical.DeleteOperation: newOperation(b.integrationDelete, primaryNode, "delete", "integration",
+				"Delete an integration.", noAnswer()),
 		},
 		HelpSynopsis: "One Oracle integration user on one Fusion pod.",
 		HelpDescription: `
@@ -167,22 +156,6 @@ The connector's own field names (oracle-financials-server-url, -username, -passw
 
 func pathIntegrationsList(b *backend) *framework.Path {
 	return listPath(nounIntegrations, "List the integrations.", b.integrationList)
-}
-
-// listPath returns the path that lists the entries under noun.
-func listPath(noun, synopsis string, do operation) *framework.Path {
-	return &framework.Path{
-		Pattern:      noun + "/?$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ListOperation: &framework.PathOperation{
-				Callback: handle(do), Summary: synopsis, Responses: listAnswer(),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "list", OperationSuffix: noun},
-			},
-		},
-		HelpSynopsis:    synopsis,
-		HelpDescription: fmt.Sprintf("\n    vault list oracle-financials/%s\n", noun),
-	}
 }
 
 func (b *backend) integrationList(_ context.Context, _ request) (*logical.Response, error) {

@@ -16,23 +16,19 @@ import (
 func pathInvalidate(r retirement) *framework.Path {
 	const synopsis = "End the passwords of an integration that Vault does not hold."
 	return &framework.Path{
-		Pattern:      "retire/" + namePattern + "/invalidate$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "retire/" + namePattern + "/invalidate$",
 		Fields: map[string]*framework.FieldSchema{
 			"name":    nameField("integration"),
 			"before":  {Type: framework.TypeTime, Description: "Skip users that were invalidated after this time (RFC 3339, default: none are skipped)."},
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(r.invalidate), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "invalidate", OperationSuffix: "passwords"},
-				Responses: answers("OK", map[string]*framework.FieldSchema{
+			logical.UpdateOperation: newOperation(r.invalidate, primaryNode, "invalidate", "passwords",
+				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"complete":  {Type: framework.TypeBool, Required: true, Description: "False if an old password may still log in. A warning names each such user."},
 					"users":     resetsField(),
 					"throttled": {Type: framework.TypeBool, Required: true, Description: "True if Oracle answered 429, so the request should be repeated later."},
-				}),
-			},
+				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `

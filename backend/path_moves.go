@@ -43,15 +43,11 @@ func pathMoves(b *backend) *framework.Path {
 		Type: framework.TypeBool, Description: "This name permitted the same address without these certificates in the last 7 days.",
 	}
 	op := func(verb, summary string, do operation, responses map[int][]framework.Response) *framework.PathOperation {
-		return &framework.PathOperation{
-			Callback: handle(do), Summary: summary, Responses: responses, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "move"},
-		}
+		return newOperation(do, primaryNode, verb, "move", summary, responses)
 	}
 	return &framework.Path{
-		Pattern:      nounMoves + "/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       fields,
+		Pattern: nounMoves + "/" + namePattern + "$",
+		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.UpdateOperation: op("permit", "Permit a move. A write replaces all fields.", b.moveWrite, answers("The move.", content)),
 			logical.ReadOperation:   op("read", "Read a move.", b.moveRead, answers("The move.", content)),
@@ -148,8 +144,7 @@ func toMove(cache *store.Cache, move store.Move) []store.Reference {
 func pathMove(b *backend) *framework.Path {
 	const synopsis = "Carry out a permitted move for all integrations and fusion directories of the pod."
 	return &framework.Path{
-		Pattern:      "move/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "move/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
 			"name":    nameField("move"),
 			"id":      {Type: framework.TypeString, Description: "Move only if this is still the id of moves/:name. Required if that shows target_changed."},
@@ -157,14 +152,11 @@ func pathMove(b *backend) *framework.Path {
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(b.movePod), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "move", OperationSuffix: "pod"},
-				Responses: answers("OK", map[string]*framework.FieldSchema{
+			logical.UpdateOperation: newOperation(b.movePod, primaryNode, "move", "pod",
+				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"results": {Type: framework.TypeSlice, Required: true, Description: "For each entry: entry_type, name, result (moved, would_move or failed), error, and untested_usernames for users that move without a login."},
 					"next":    {Type: framework.TypeString, Description: "Present if entries remain: send it as after."},
-				}),
-			},
+				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `

@@ -163,31 +163,22 @@ func pathPolicies(b *backend) *framework.Path {
 	sent := policyFields()
 	sent["name"] = nameField("policy")
 	write := func(verb, summary string) *framework.PathOperation {
-		return &framework.PathOperation{
-			Callback: handle(b.policyWrite), Summary: summary, Responses: noAnswerOrWarnings(), ForwardPerformanceStandby: true,
-			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "policy"},
-		}
+		return newOperation(b.policyWrite, activeNode, verb, "policy", summary, noAnswerOrWarnings())
 	}
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create or change a policy. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounPolicies + "/" + namePattern + "$",
-		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         sent,
 		ExistenceCheck: existence(b, b.cache.Policy),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a policy. null restores a field's default."),
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.policyRead), Summary: "Read a policy.", Responses: answers("The policy.", content),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "policy"},
-			},
-			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.policyDelete), Summary: "Delete a policy that no integration or directory uses.", Responses: noAnswerOrWarnings(),
-				ForwardPerformanceStandby: true,
-				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "policy"},
-			},
+			logical.ReadOperation: newOperation(b.policyRead, anyNode, "read", "policy",
+				"Read a policy.", answers("The policy.", content)),
+			logical.DeleteOperation: newOperation(b.policyDelete, activeNode, "delete", "policy",
+				"Delete a policy that no integration or directory uses.", noAnswerOrWarnings()),
 		},
 		HelpSynopsis: "Times of checks and rotations, expiry warnings, and the limits for failed logins.",
 		HelpDescription: `

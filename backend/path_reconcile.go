@@ -61,16 +61,12 @@ func pathReconcile(b *backend) *framework.Path {
 		Type: framework.TypeBool, Description: "For release: only test whether the login budgets allow the login (default false).",
 	}
 	return &framework.Path{
-		Pattern:      nounReconcile + "/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       fields,
+		Pattern: nounReconcile + "/" + namePattern + "$",
+		Fields:  fields,
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(b.reconcile), Summary: "Release a hold or name the valid password, and return the status.",
-				Responses:                 answers("The status after the change.", statusContent()),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "reconcile", OperationSuffix: "integration"},
-			},
+			logical.UpdateOperation: newOperation(b.reconcile, primaryNode, "reconcile", "integration",
+				"Release a hold or name the valid password, and return the status.",
+				answers("The status after the change.", statusContent())),
 		},
 		HelpSynopsis: "Release a hold, name the valid password, or store one that was set by hand.",
 		HelpDescription: `

@@ -14,22 +14,17 @@ import (
 func pathRelease(b *backend) *framework.Path {
 	const synopsis = "Release all held accounts of a pod after an outage."
 	return &framework.Path{
-		Pattern:      "release$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "release$",
 		Fields: map[string]*framework.FieldSchema{
 			"server_url":  {Type: framework.TypeString, Description: "Address of the pod. Required."},
 			"count_reset": {Type: framework.TypeBool, Description: "State that Oracle did not count the failed logins, or counts from 0 again (default false)."},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(b.releasePod), Summary: synopsis,
-				Responses: answers("OK", map[string]*framework.FieldSchema{
+			logical.UpdateOperation: newOperation(b.releasePod, primaryNode, "release", "pod",
+				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"released": {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are no longer held."},
 					"held":     {Type: framework.TypeStringSlice, Required: true, Description: "Integrations that are still held, or were not tested within 40 seconds."},
-				}),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "release", OperationSuffix: "pod"},
-			},
+				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `

@@ -21,19 +21,16 @@ const (
 
 func pathReport(b *backend) *framework.Path {
 	return &framework.Path{
-		Pattern:      "report$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "report$",
 		Fields: map[string]*framework.FieldSchema{
 			"limit": {Type: framework.TypeInt, Query: true, Description: "Number of integrations per page, 1 to 1000 (default 500)."},
 			"after": {Type: framework.TypeString, Query: true, Description: "Last name of the previous page."},
 			"since": {Type: framework.TypeString, Query: true, Description: "Revision of an earlier report. The answer then has only the changes since that report."},
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.report), Summary: "Read the state of the whole mount: integrations by page or by change, and counts by state.",
-				ForwardPerformanceStandby: true,
-				DisplayAttrs:              &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "report"},
-				Responses: answers("The report.", map[string]*framework.FieldSchema{
+			logical.ReadOperation: newOperation(b.report, activeNode, "read", "report",
+				"Read the state of the whole mount: integrations by page or by change, and counts by state.",
+				answers("The report.", map[string]*framework.FieldSchema{
 					"generated_time":    {Type: framework.TypeTime, Required: true, Description: "Time of the report."},
 					"revision":          {Type: framework.TypeString, Required: true, Description: "Revision of the report. Send it as since to read only later changes."},
 					"full":              {Type: framework.TypeBool, Required: true, Description: "False if the report has only the changes since the given revision. True also if the engine can no longer compare that revision."},
@@ -46,8 +43,7 @@ func pathReport(b *backend) *framework.Path {
 					"deleted":           {Type: framework.TypeStringSlice, Required: true, Description: "Names of integrations deleted since the given revision."},
 					"sweep":             {Type: framework.TypeMap, Required: true, Description: "State of the sweep: last_started_time, last_finished_time, lag_seconds and due."},
 					"version":           {Type: framework.TypeString, Required: true, Description: "Version of the plugin."},
-				}),
-			},
+				})),
 		},
 		HelpSynopsis: "State of the whole mount for monitoring: statuses, counts by state, and the sweep.",
 		HelpDescription: `

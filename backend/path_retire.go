@@ -26,8 +26,7 @@ type retirement struct {
 func pathRetire(r retirement) *framework.Path {
 	const synopsis = "Remove the passwords of an integration whose applications use tokens."
 	return &framework.Path{
-		Pattern:      "retire/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: "retire/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
 			"name":       nameField("integration"),
 			"force":      {Type: framework.TypeBool, Description: "Remove a password even if it was read in the last 35 days, and repeat an invalidation (default false)."},
@@ -35,15 +34,12 @@ func pathRetire(r retirement) *framework.Path {
 			"dry_run":    dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(r.retire), Summary: synopsis, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "retire", OperationSuffix: "password"},
-				Responses: answers("OK", map[string]*framework.FieldSchema{
+			logical.UpdateOperation: newOperation(r.retire, primaryNode, "retire", "password",
+				synopsis, answers("OK", map[string]*framework.FieldSchema{
 					"result":      {Type: framework.TypeString, Required: true, Description: "retired, would_retire, already_retired, or recently_read if the password was kept."},
 					"invalidated": {Type: framework.TypeBool, Required: true, Description: "True if a login has proved that the old passwords were replaced."},
 					"users":       resetsField(),
-				}),
-			},
+				})),
 		},
 		HelpSynopsis: synopsis,
 		HelpDescription: `

@@ -20,20 +20,15 @@ import (
 
 func pathRotate(b *backend) *framework.Path {
 	return &framework.Path{
-		Pattern:      nounRotate + "/" + namePattern + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
+		Pattern: nounRotate + "/" + namePattern + "$",
 		Fields: map[string]*framework.FieldSchema{
 			"name":    nameField("integration"),
 			"cas":     {Type: framework.TypeInt, Description: "Rotate only if this equals the current credential_version."},
 			"dry_run": dryRunField(),
 		},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(b.rotate), Summary: "Rotate the password now and return the status.",
-				Responses:                 answers("The status after the rotation.", statusContent()),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "rotate", OperationSuffix: "integration"},
-			},
+			logical.UpdateOperation: newOperation(b.rotate, primaryNode, "rotate", "integration",
+				"Rotate the password now and return the status.", answers("The status after the rotation.", statusContent())),
 		},
 		HelpSynopsis: "Rotate the password now: generate it, set it in Oracle, verify it, and serve it.",
 		HelpDescription: `

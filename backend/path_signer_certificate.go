@@ -17,13 +17,12 @@ func pathSignerCertificate(b *backend) *framework.Path {
 		return &framework.FieldSchema{Type: framework.TypeString, Required: true, Description: description}
 	}
 	return &framework.Path{
-		Pattern:      nounSigners + "/" + namePattern + "/certificate$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       map[string]*framework.FieldSchema{"name": nameField("signer")},
+		Pattern: nounSigners + "/" + namePattern + "/certificate$",
+		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.signerCertificate), Summary: "Read the certificate to import into Oracle, with the steps.", ForwardPerformanceStandby: true,
-				Responses: answers("The next certificate if there is one, otherwise the current one.", map[string]*framework.FieldSchema{
+			logical.ReadOperation: newOperation(b.signerCertificate, activeNode, "read", "signer-certificate",
+				"Read the certificate to import into Oracle, with the steps.",
+				answers("The next certificate if there is one, otherwise the current one.", map[string]*framework.FieldSchema{
 					"certificate": text("The certificate in PEM format."),
 					"alias":       text("Alias under which to import it in both places."),
 					"phase":       text("next or current."),
@@ -31,9 +30,7 @@ func pathSignerCertificate(b *backend) *framework.Path {
 					"sha256":      text("Its fingerprint."),
 					"not_after":   {Type: framework.TypeTime, Required: true, Description: "Time at which the certificate expires."},
 					"steps":       {Type: framework.TypeStringSlice, Required: true, Description: "Steps in Oracle's console, in order."},
-				}),
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "signer-certificate"},
-			},
+				})),
 		},
 		HelpSynopsis: "The certificate that the identity domain must trust, and how to import it.",
 		HelpDescription: `

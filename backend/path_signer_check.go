@@ -10,15 +10,11 @@ import (
 
 func signerPath(verb string, do operation, synopsis, help string) *framework.Path {
 	return &framework.Path{
-		Pattern:      nounSigners + "/" + namePattern + "/" + verb + "$",
-		DisplayAttrs: &framework.DisplayAttributes{OperationPrefix: operationPrefix},
-		Fields:       map[string]*framework.FieldSchema{"name": nameField("signer")},
+		Pattern: nounSigners + "/" + namePattern + "/" + verb + "$",
+		Fields:  map[string]*framework.FieldSchema{"name": nameField("signer")},
 		Operations: map[logical.Operation]framework.OperationHandler{
-			logical.UpdateOperation: &framework.PathOperation{
-				Callback: handle(do), Summary: synopsis, Responses: answers("The signer after the change.", signerContent()),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "signer"},
-			},
+			logical.UpdateOperation: newOperation(do, primaryNode, verb, "signer",
+				synopsis, answers("The signer after the change.", signerContent())),
 		},
 		HelpSynopsis: synopsis, HelpDescription: help,
 	}

@@ -53,34 +53,23 @@ func pathSigners(b *backend) *framework.Path {
 	fields := signerContent()
 	fields["name"] = nameField("signer")
 	write := func(verb, summary string) *framework.PathOperation {
-		return &framework.PathOperation{
-			Callback: handle(b.signerWrite), Summary: summary, ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-			Responses:    answers("The signer.", signerContent()),
-			DisplayAttrs: &framework.DisplayAttributes{OperationVerb: verb, OperationSuffix: "signer"},
-		}
+		return newOperation(b.signerWrite, primaryNode, verb, "signer", summary, answers("The signer.", signerContent()))
 	}
 	// OpenAPI shows create and update as one POST with a single summary, so the summary must describe both.
 	const summary = "Create a signer with its first key, or change one. Omitted fields keep their values."
 	return &framework.Path{
 		Pattern:        nounSigners + "/" + namePattern + "$",
-		DisplayAttrs:   &framework.DisplayAttributes{OperationPrefix: operationPrefix},
 		Fields:         fields,
 		ExistenceCheck: existence(b, b.cache.Signer),
 		Operations: map[logical.Operation]framework.OperationHandler{
 			logical.CreateOperation: write("create", summary),
 			logical.UpdateOperation: write("update", summary),
 			logical.PatchOperation:  write("patch", "Change a signer. null restores a field's default."),
-			logical.ReadOperation: &framework.PathOperation{
-				Callback: handle(b.signerRead), Summary: "Read a signer, its state and the next step, without its key.",
-				Responses: answers("The signer.", signerContent()), ForwardPerformanceStandby: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "read", OperationSuffix: "signer"},
-			},
-			logical.DeleteOperation: &framework.PathOperation{
-				Callback: handle(b.signerDelete), Summary: "Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
-				Responses:                 noAnswerOrWarnings(),
-				ForwardPerformanceStandby: true, ForwardPerformanceSecondary: true,
-				DisplayAttrs: &framework.DisplayAttributes{OperationVerb: "delete", OperationSuffix: "signer"},
-			},
+			logical.ReadOperation: newOperation(b.signerRead, activeNode, "read", "signer",
+				"Read a signer, its state and the next step, without its key.", answers("The signer.", signerContent())),
+			logical.DeleteOperation: newOperation(b.signerDelete, primaryNode, "delete", "signer",
+				"Delete a signer that no integration uses, and destroy its keys. Its directory removes its certificates from the identity domain; a warning names those that you have to remove.",
+				noAnswerOrWarnings()),
 		},
 		HelpSynopsis: "A key with which the engine gets access tokens for integration users, without a password.",
 		HelpDescription: `
