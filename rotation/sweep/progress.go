@@ -75,6 +75,14 @@ func (s *Sweeper) Times() LastSweep {
 	return s.last
 }
 
+// Due returns the names of the jobs for which any of Times.Due, Times.Wake and Times.Slot has been reached.
+func (s *Sweeper) Due(now time.Time) []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.handleClockStep(now)
+	return s.schedule.upTo(now)
+}
+
 // Backlog returns the number of due jobs that have not started, and the longest wait among them.
 func (s *Sweeper) Backlog(now time.Time) (due int, lag time.Duration) {
 	s.mu.Lock()

@@ -53,8 +53,8 @@ type Sweeper struct {
 	work Work
 
 	mu       sync.Mutex
-	queue    dueQueue
-	schedule schedule
+	queue    timeHeap            // by the time of the next run; a waiting or running job is not in it
+	schedule timeHeap            // by Times.earliest; it keeps waiting and running jobs, so that Due and Backlog need not scan all entries
 	queues   map[string][]*entry // waiting jobs by host, oldest first
 	order    []string            // hosts with waiting jobs, in round-robin order
 	running  map[string]int      // number of running jobs by host
@@ -225,10 +225,10 @@ func (s *Sweeper) ended(e *entry, result Result) {
 	e.running = false
 	s.record(result, now)
 	s.reschedule(e.name, now)
-	if e.index != notInHeap && !e.at().After(now) {
+	if !e.inQueue.at.IsZero() && !e.at().After(now) {
 		// The job is still due, so its result was not stored. Delay it to avoid a busy loop.
 		e.notBefore = now.Add(retryPause)
-		s.queue.put(e)
+		s.queue.set(&e.inQueue, e.at())
 	}
 	s.wake()
 }
@@ -256,19 +256,19 @@ func (s *Sweeper) reschedule(name string, now time.Time) {
 	switch {
 	case !found:
 		if known {
-			s.queue.remove(e)
-			s.schedule.remove(e)
+			s.queue.remove(&e.inQueue)
+			s.schedule.remove(&e.inSchedule)
 			delete(s.entries, name)
 			s.record(Result{Name: name, Action: account.ActionSkip, Reason: "deleted"}, now)
 		}
 		return
 	case !known:
-		e = &entry{name: name, index: notInHeap, scheduled: notInHeap}
+		e = newEntry(name)
 		s.entries[name] = e
 	}
-	s.schedule.put(e, times)
+	s.schedule.set(&e.inSchedule, times.earliest())
 	e.times, e.notBefore = times, time.Time{}
-	s.queue.put(e)
+	s.queue.set(&e.inQueue, e.at())
 }
 
 func (s *Sweeper) wake() {
