@@ -70,6 +70,7 @@ type CheckOptions struct {
 	LeastPrivilege bool         // also probe the modules that were not selected
 	Kind           account.EventKind
 	Actor          string
+	Scheduled      bool         // the scheduler started the check; otherwise somebody requested it
 	Permit         sweep.Permit // limits concurrent requests; nil if not needed or already taken
 }
 
@@ -115,7 +116,7 @@ func (e *Engine) checksPassword(name string, options CheckOptions) bool {
 		return true
 	case snapshot.Integration.NoPassword:
 		return false
-	case options.Permit == nil && !snapshot.PasswordLoginsEnded(): // a requested check, since only scheduled checks have a permit
+	case !options.Scheduled && !snapshot.PasswordLoginsEnded():
 		return true
 	}
 	now := time.Now()

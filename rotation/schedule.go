@@ -127,7 +127,7 @@ func (e *Engine) Limits() sweep.Limits {
 
 func (e *Engine) sweepCheck(ctx context.Context, result sweep.Result, permit sweep.Permit) (sweep.Result, error) {
 	decision, err := e.CheckBoth(ctx, result.Name, CheckOptions{
-		By: account.ByEngine, Kind: account.EventCheck, Actor: account.ActorEngine, Permit: permit,
+		By: account.ByEngine, Kind: account.EventCheck, Actor: account.ActorEngine, Scheduled: true, Permit: permit,
 	})
 	after, found := e.cache.Snapshot(result.Name)
 	askedDirectory := found && after.Integration.Directory != "" && decision.Denial != account.DenyInFlight
