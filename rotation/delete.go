@@ -15,7 +15,7 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 	if err := w.cache.Load(ctx); err != nil {
 		return err
 	}
-	return w.store.Update(ctx, func(tx *store.Tx) error {
+	return w.store.Update(ctx, store.DirectoryRef(name), func(tx *store.Tx) error {
 		if err := store.CheckUnused(w.cache, store.DirectoryRef(name)); err != nil {
 			return err
 		}
@@ -31,7 +31,7 @@ func (w *Writer) DeleteDirectory(ctx context.Context, name string, force bool) e
 			w.forgetAccount(ctx, d.Account(), name)
 		}
 		return nil
-	}, store.DirectoryRef(name))
+	})
 }
 
 // DeleteIntegration deletes an integration, even if its entry cannot be decoded. The ledger of its user's failed logins is kept, because
@@ -40,7 +40,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 	if err := w.cache.Load(ctx); err != nil {
 		return err
 	}
-	return w.store.Update(ctx, func(tx *store.Tx) error {
+	return w.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		entry, found := w.cache.EntryOf(name)
 		if phase := entry.Rotation.Phase(); found && phase != account.PhaseIdle && !force {
 			return usererror.New(usererror.RotationOpen, "a rotation is not finished (rotation_phase %s): name the valid password with reconcile first, or delete with force=true, which deletes every password that may be valid", phase)
@@ -55,7 +55,7 @@ func (w *Writer) DeleteIntegration(ctx context.Context, name string, force bool)
 			w.forgetAccount(ctx, user, name)
 		}
 		return nil
-	}, store.IntegrationRef(name))
+	})
 }
 
 // forgetAccount deletes an account's login ledger if no entry uses the account and the ledger lists no failed logins.

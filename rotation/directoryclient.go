@@ -240,7 +240,7 @@ func (c *DirectoryClient) checkClient(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	unlock, err := c.verifier.locks.Lock(ctx, d.Account())
+	unlock, err := c.verifier.LockAccount(ctx, d.Account())
 	if err != nil {
 		return err
 	}

@@ -62,7 +62,7 @@ func (e *Engine) PlanRotation(ctx context.Context, owner account.Owner) (Outcome
 	if err != nil || cred.Progress.InPhase() != account.PhaseIdle {
 		return Outcome{}, err
 	}
-	unlock, err := r.verifier.locks.Lock(ctx, cred.Account(*cred.Rotating())) // wait for a running login, as a rotation does
+	unlock, err := r.verifier.LockAccount(ctx, cred.Account(*cred.Rotating())) // wait for a running login, as a rotation does
 	if err != nil {
 		return Outcome{}, err
 	}

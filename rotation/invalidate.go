@@ -124,7 +124,7 @@ func (e *Engine) invalidateAll(ctx context.Context, name string, o InvalidateOpt
 // has verified one already is safe too: another entry has claimed the account by then, and a write of this entry fails with a conflict.
 func (e *Engine) invalidateUser(ctx context.Context, name, username string, o InvalidateOptions) (account.Reset, error) {
 	seen, _ := e.cache.EntryOf(name)
-	unlock, err := e.verifier.locks.Lock(ctx, account.IDOf(username, seen.ServerURL))
+	unlock, err := e.verifier.LockAccount(ctx, account.IDOf(username, seen.ServerURL))
 	if err != nil {
 		return account.Reset{}, err
 	}

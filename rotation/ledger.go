@@ -8,6 +8,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/clock"
 )
 
+// LockAccount waits until nothing else in this process logs in as user or changes its password, and keeps it so until unlock is called.
+func (v *Verifier) LockAccount(ctx context.Context, user account.ID) (unlock func(), err error) {
+	return v.locks.Lock(ctx, user)
+}
+
 // open reads an account's ledger and corrects any timestamps that are in the future. It stores the corrected ledger. Otherwise
 // every read would reset those timestamps to the current time, which would keep extending a hold on logins.
 func (v *Verifier) open(ctx context.Context, user account.ID) (account.Ledger, error) {
@@ -38,7 +43,7 @@ func (v *Verifier) amend(ctx context.Context, user account.ID, by func(account.L
 }
 
 func (v *Verifier) update(ctx context.Context, user account.ID, change func(account.Ledger) account.Ledger) error {
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -49,7 +54,7 @@ func (v *Verifier) update(ctx context.Context, user account.ID, change func(acco
 // PasswordWritten records that an operator stored an unchecked password, and reports whether a scheduled check may try it once. That login
 // counts against the operator's login budget. The result is false if Oracle recently refused the password.
 func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerprint account.Fingerprint, policy account.Policy) (bool, error) {
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return false, err
 	}
@@ -71,7 +76,7 @@ func (v *Verifier) PasswordWritten(ctx context.Context, user account.ID, fingerp
 
 // CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return err
 	}
@@ -81,7 +86,7 @@ func (v *Verifier) CountReset(ctx context.Context, user account.ID, policy accou
 
 // Forget deletes a user's ledger, unless it lists a login that Oracle may still count towards a lockout.
 func (v *Verifier) Forget(ctx context.Context, user account.ID) error {
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return err
 	}

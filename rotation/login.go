@@ -84,7 +84,7 @@ func (v *Verifier) Verify(
 	if !bounded {
 		return account.Verification{}, errors.New("verify a login: the context has no deadline to charge it with")
 	}
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return notNow(), nil
 	}
@@ -279,7 +279,7 @@ func (v *Verifier) settle(ctx context.Context, user account.ID, a Attempt, charg
 func (v *Verifier) VerifyToken(
 	ctx context.Context, user account.ID, a Attempt, survey func(context.Context) oracle.Findings,
 ) (oracle.Findings, account.Decision, error) {
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return oracle.Findings{}, account.Decision{}, err
 	}

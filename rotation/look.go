@@ -42,7 +42,7 @@ func (v *Verifier) lookOnly(ctx context.Context, user account.ID, a Attempt) err
 
 // Observe queries the directory and stores the answer, unless a login is in flight, during which the ledger would discard it.
 func (v *Verifier) Observe(ctx context.Context, user account.ID, a Attempt) error {
-	unlock, err := v.locks.Lock(ctx, user)
+	unlock, err := v.LockAccount(ctx, user)
 	if err != nil {
 		return err
 	}

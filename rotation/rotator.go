@@ -85,7 +85,7 @@ func (r *Rotator) with(ctx context.Context, owner account.Owner, side account.Si
 		return Outcome{}, fmt.Errorf("load the passwords of %s %q: %w", owner.Kind, owner.Name, err)
 	}
 	user := cred.Account(*cred.Side(side))
-	unlock, err := r.verifier.locks.Lock(ctx, user)
+	unlock, err := r.verifier.LockAccount(ctx, user)
 	if errors.Is(err, context.DeadlineExceeded) {
 		return Outcome{Error: account.LoginHeldBack, Denial: account.DenyInFlight, Until: time.Now()}, nil
 	}

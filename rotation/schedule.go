@@ -155,7 +155,7 @@ func (e *Engine) withState(result sweep.Result) sweep.Result {
 func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Time) error {
 	ctx, cancel := context.WithTimeout(ctx, stateSaveTimeout)
 	defer cancel()
-	return e.store.Update(ctx, func(tx *store.Tx) error {
+	return e.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		stored, found := e.cache.Cached(name)
 		if !found || e.busy(name) {
 			return nil
@@ -171,7 +171,7 @@ func (e *Engine) saveReportedState(ctx context.Context, name string, now time.Ti
 		after.Record.Reported = reported
 		change := account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine}
 		return tx.PutRecords(ctx, snapshot, after, change)
-	}, store.IntegrationRef(name))
+	})
 }
 
 // sweepRotation starts a scheduled rotation or continues an unfinished one.

@@ -192,7 +192,7 @@ func (c *tokenChecker) surveyByToken(
 
 // saveTokenRecord stores the result of a token check, unless the user or signer has changed.
 func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of account.Subject, change account.Change) error {
-	return c.store.Update(ctx, func(tx *store.Tx) error {
+	return c.store.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		stored, found := c.cache.Cached(name)
 		if !found {
 			return nil
@@ -206,5 +206,5 @@ func (c *tokenChecker) saveTokenRecord(ctx context.Context, name string, of acco
 		after.Token, after.Record = &access, before.Scheduled(change.At)
 		after.Record.Reported = account.StateAfter(before, after, change.At)
 		return tx.PutRecords(ctx, before, after, change)
-	}, store.IntegrationRef(name))
+	})
 }

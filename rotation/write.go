@@ -141,9 +141,8 @@ func (w *Writer) verifyWrite(ctx context.Context, req Write, old store.Integrati
 // commit stores the entry and then its check results. A crash in between leaves the integration unchecked until its next check.
 func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEntry, m *IntegrationChange, verifications verifications) error {
 	name := req.Name
-	// Also lock the entries that the integration refers to, so that their allowlists cannot change. The signer's lock also stops another
-	// integration from claiming the same user with that signer.
-	return w.store.Update(ctx, func(tx *store.Tx) error {
+	// The signer's lock, which UpdateEntry takes, stops another integration from claiming the same user with that signer.
+	return w.store.UpdateEntry(ctx, store.IntegrationRef(name), m.Entry, func(tx *store.Tx) error {
 		if err := w.checkUnchanged(ctx, req, seen, m.Entry); err != nil {
 			return err
 		}
@@ -177,7 +176,7 @@ func (w *Writer) commit(ctx context.Context, req Write, seen store.IntegrationEn
 			w.vault.Logger().Error("the record of a written integration could not be stored", "integration", name, "error", err)
 		}
 		return nil
-	}, append([]store.Reference{store.IntegrationRef(name)}, m.Entry.References()...)...)
+	})
 }
 
 // checkUnchanged returns an error if the integration was written concurrently or is no longer valid. The caller must hold its lock.

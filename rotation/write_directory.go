@@ -146,7 +146,7 @@ func directoryRefusal(entry store.DirectoryEntry, look oracle.LookUp) error {
 }
 
 func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.DirectoryEntry, m *DirectoryChange, look *oracle.LookUp) error {
-	return w.store.Update(ctx, func(tx *store.Tx) error {
+	return w.store.UpdateEntry(ctx, store.DirectoryRef(name), m.Entry, func(tx *store.Tx) error {
 		stored, _, err := store.Optional(w.store.Directory(ctx, name))
 		if err != nil {
 			return err
@@ -173,7 +173,7 @@ func (w *Writer) commitDirectory(ctx context.Context, name string, seen store.Di
 			w.vault.Logger().Error("the health of a written directory could not be stored", "directory", name, "error", err)
 		}
 		return nil
-	}, store.DirectoryRef(name))
+	})
 }
 
 // permitDirectory lets the next check try an untested secret once, even if the directory's logins are on hold.

@@ -116,7 +116,7 @@ func (s *Storage) EditIntegration(name string, edit func(*store.IntegrationEntry
 	entry.Revision++
 	cached, _ := own.Cache().Cached(name)
 	cached.Entry = entry
-	s.Must(own.Update(ctx, func(tx *store.Tx) error {
+	s.Must(own.Update(ctx, store.IntegrationRef(name), func(tx *store.Tx) error {
 		return tx.PutIntegration(ctx, entry, own.Cache().SnapshotOfCached(name, cached))
 	}))
 }
@@ -124,7 +124,7 @@ func (s *Storage) EditIntegration(name string, edit func(*store.IntegrationEntry
 // SetRecords stores the records of a snapshot.
 func (s *Storage) SetRecords(snapshot account.Snapshot) {
 	ctx := s.t.Context()
-	s.Must(s.Store().Update(ctx, func(tx *store.Tx) error {
+	s.Must(s.Store().Update(ctx, store.IntegrationRef(snapshot.Integration.Name), func(tx *store.Tx) error {
 		return tx.PutRecords(ctx, snapshot, snapshot, account.Change{At: time.Now()})
 	}))
 }
@@ -136,7 +136,7 @@ func (s *Storage) EditDirectory(name string, edit func(*store.DirectoryEntry)) {
 	s.Must(err)
 	edit(&entry)
 	entry.Revision++
-	s.Must(own.Update(ctx, func(tx *store.Tx) error { return tx.PutDirectory(ctx, name, entry) }))
+	s.Must(own.Update(ctx, store.DirectoryRef(name), func(tx *store.Tx) error { return tx.PutDirectory(ctx, name, entry) }))
 }
 
 // Op is a read, or a write or deletion, of a storage key.

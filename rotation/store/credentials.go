@@ -233,12 +233,12 @@ func (s *Store) SaveCredential(ctx context.Context, seen, next account.Credentia
 		step.failure = next.LastError
 	}
 	saved := seen
-	err := s.Update(ctx, func(tx *Tx) (err error) {
+	err := s.Update(ctx, ref, func(tx *Tx) (err error) {
 		if saved, err = save(ctx, tx, seen, next, step); errors.Is(err, ErrOvertaken) {
 			tx.refresh(ctx, ref)
 		}
 		return err
-	}, ref)
+	})
 	return saved, err
 }
 

@@ -174,7 +174,7 @@ func (s *Store) Fingerprinted(ctx context.Context, name string, entry DirectoryE
 
 // SaveHealth records the result of a directory lookup, unless the directory's login has changed since the caller loaded it.
 func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look oracle.LookUp, now time.Time) error {
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, DirectoryRef(seen.Name), func(tx *Tx) error {
 		known, found := s.cache.Directory(seen.Name)
 		if !found || known.Entry.ID != seen.ID || known.Entry.LoginRevision != seen.LoginRevision {
 			return nil
@@ -197,7 +197,7 @@ func (s *Store) SaveHealth(ctx context.Context, seen account.Directory, look ora
 		}
 		tx.publish(setHealth(seen.Name, next))
 		return nil
-	}, DirectoryRef(seen.Name))
+	})
 }
 
 // noteDirectoryLogin marks a directory's stored password as verified.

@@ -81,7 +81,7 @@ func (r Reference) plural() string {
 	return r.Noun() + "s"
 }
 
-// references returns a reference for each non-empty name, in the lock order that Store.Update requires.
+// references returns a reference for each non-empty name.
 func references(policy, directory, signer string) []Reference {
 	all := []Reference{PolicyRef(policy), DirectoryRef(directory), SignerRef(signer)}
 	return slices.DeleteFunc(all, func(r Reference) bool { return r.Name == "" })

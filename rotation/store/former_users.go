@@ -170,7 +170,7 @@ func (s *Store) editIntegration(
 	ctx context.Context, name string, seen IntegrationEntry, edit func(*IntegrationEntry) error, events ...account.AuditEvent,
 ) error {
 	ref := IntegrationRef(name)
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, ref, func(tx *Tx) error {
 		stored, err := s.Integration(ctx, name)
 		if err != nil {
 			return err
@@ -192,5 +192,5 @@ func (s *Store) editIntegration(
 		}
 		tx.publish(editIntegration(name, func(k *CachedIntegration) { k.Entry = entry }))
 		return nil
-	}, ref)
+	})
 }

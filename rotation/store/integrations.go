@@ -69,7 +69,7 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
 		stored, found := s.cache.Cached(name)
 		if !found {
 			return nil
@@ -108,12 +108,12 @@ func (s *Store) SaveRecord(ctx context.Context, seen account.Snapshot, ledger ac
 			}
 		}
 		return nil
-	}, IntegrationRef(name))
+	})
 }
 
 // MakeCheckDue brings the next check of an integration forward to now.
 func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, IntegrationRef(name), func(tx *Tx) error {
 		before, found := s.cache.Snapshot(name)
 		if !found {
 			return nil
@@ -122,7 +122,7 @@ func (s *Store) MakeCheckDue(ctx context.Context, name string) error {
 		after.Record = account.CheckDue(before, now)
 		after.Record.Reported = account.StateAfter(before, after, now)
 		return tx.PutRecords(ctx, before, after, account.Change{At: now, Kind: account.EventCheck, Actor: account.ActorEngine})
-	}, IntegrationRef(name))
+	})
 }
 
 // noteLogin marks the stored password as verified. The engine rotates only verified passwords. Likewise, a replaced password is kept in
@@ -180,7 +180,7 @@ func (s *Store) DeleteLedger(ctx context.Context, user account.ID) error {
 }
 
 func (s *Store) writeLedger(ctx context.Context, user account.ID, ledger account.Ledger, value versioned) error {
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.update(ctx, func(tx *Tx) error {
 		key := ledgerKey(user)
 		err := tx.write(ctx, ParseLabel(key), key, value)
 		if err == nil && !reflect.DeepEqual(s.cache.LedgerOf(user), ledger) {

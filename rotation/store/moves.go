@@ -68,7 +68,7 @@ func (s *Store) MoveNames(ctx context.Context) ([]string, error) { return s.disk
 // SetMove stores a move, or deletes it if move is nil.
 func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
 	ref := Reference{kindMove, name}
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, ref, func(tx *Tx) error {
 		if err := tx.rememberTarget(ctx, name); err != nil {
 			return err
 		}
@@ -76,7 +76,7 @@ func (s *Store) SetMove(ctx context.Context, name string, move *Move) error {
 			return tx.Delete(ctx, ref)
 		}
 		return tx.put(ctx, ref, move, noEdit)
-	}, ref)
+	})
 }
 
 func noEdit(*Cache) []Reference { return nil }

@@ -48,7 +48,7 @@ func (s Settings) Retention() time.Duration { return cmp.Or(s.AuditRetention, De
 func (s *Store) ResetSettings(ctx context.Context) error {
 	if _, err := s.disk.get(ctx, configKey, &Settings{}); errors.Is(err, ErrDamaged) {
 		ref := Reference{Kind: kindSettings}
-		if err := s.Update(ctx, func(tx *Tx) error { return tx.Delete(ctx, ref) }, ref); err != nil {
+		if err := s.Update(ctx, ref, func(tx *Tx) error { return tx.Delete(ctx, ref) }); err != nil {
 			return err
 		}
 	}
@@ -72,7 +72,7 @@ func (s *Store) RemovePolicy(ctx context.Context, name string) error {
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
-	return s.Update(ctx, func(tx *Tx) error { return tx.Delete(ctx, PolicyRef(name)) }, PolicyRef(name))
+	return s.Update(ctx, PolicyRef(name), func(tx *Tx) error { return tx.Delete(ctx, PolicyRef(name)) })
 }
 
 // PolicyNames lists the policies in order, the default one included.
@@ -93,14 +93,14 @@ func (s *Store) ChangeSettings(ctx context.Context, change func(Settings) (Setti
 		return err
 	}
 	ref := Reference{Kind: kindSettings}
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, ref, func(tx *Tx) error {
 		settings, err := change(s.cache.Settings())
 		if err != nil {
 			return err
 		}
 		settings.Modified = time.Now().UTC()
 		return tx.put(ctx, ref, &settings, setSettings(settings))
-	}, ref)
+	})
 }
 
 // ChangePolicy applies change to a policy and stores the result. A new policy starts with the default values.
@@ -108,7 +108,7 @@ func (s *Store) ChangePolicy(ctx context.Context, name string, change func(old a
 	if err := s.cache.Load(ctx); err != nil {
 		return err
 	}
-	return s.Update(ctx, func(tx *Tx) error {
+	return s.Update(ctx, PolicyRef(name), func(tx *Tx) error {
 		old, found := s.cache.Policy(name)
 		if !found {
 			old = account.DefaultPolicy()
@@ -119,5 +119,5 @@ func (s *Store) ChangePolicy(ctx context.Context, name string, change func(old a
 		}
 		policy.Modified = time.Now().UTC()
 		return tx.put(ctx, PolicyRef(name), &policyEntry{Policy: policy}, setPolicy(name, &policy, false))
-	}, PolicyRef(name))
+	})
 }

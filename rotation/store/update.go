@@ -23,13 +23,30 @@ type Tx struct {
 	afterUnlock func()
 }
 
-// Update is the only way to change an entry. It locks refs and calls change, which reads from the Store and writes through tx. If a
-// write failed, Update reloads that entry, because storage may have applied the write anyway. Finally it releases the locks and
-// reports the changed entries to the scheduler.
+// Update locks the entry at ref and calls change, which reads from the Store and writes through tx. If a write failed, Update reloads
+// that entry, because storage may have applied the write anyway. Finally it releases the lock and reports the changed entries to the
+// scheduler. Every change of an entry goes through Update or UpdateEntry.
 //
-// To avoid deadlocks, list refs in this order: integration, policy, directory, signer. An entry need not be listed merely to keep it
-// from being deleted: Tx stores no new reference to a missing entry, and deletes no entry that another refers to.
-func (s *Store) Update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
+// Other entries need no lock to keep them from being deleted: Tx stores no new reference to a missing entry, and deletes no entry that
+// another refers to.
+func (s *Store) Update(ctx context.Context, ref Reference, change func(tx *Tx) error) error {
+	return s.update(ctx, change, ref)
+}
+
+// UpdateEntry is like Update for a change that stores next. It also locks the entries that next refers to, so that what change checks
+// against them, such as their allowlists, stays true until next is stored.
+func (s *Store) UpdateEntry(ctx context.Context, ref Reference, next Entry, change func(tx *Tx) error) error {
+	return s.update(ctx, change, inLockOrder(append(next.References(), ref))...)
+}
+
+// inLockOrder sorts references into the one order in which they are locked, which prevents deadlocks.
+func inLockOrder(refs []Reference) []Reference {
+	order := []Kind{KindIntegration, KindPolicy, KindDirectory, KindSigner}
+	slices.SortFunc(refs, func(a, b Reference) int { return slices.Index(order, a.Kind) - slices.Index(order, b.Kind) })
+	return refs
+}
+
+func (s *Store) update(ctx context.Context, change func(tx *Tx) error, refs ...Reference) error {
 	tx := &Tx{store: s}
 	err := tx.run(ctx, change, refs)
 	if err == nil && tx.afterUnlock != nil {
@@ -130,10 +147,10 @@ func (s *Store) reload(ctx context.Context, ref Reference) {
 		s.creds.forgetOne(ref.Name)
 	}
 	// The error is safe to ignore. Update fails only while another writer holds the lock, and that writer updates the cache.
-	_ = s.Update(ctx, func(tx *Tx) error {
+	_ = s.Update(ctx, ref, func(tx *Tx) error {
 		tx.refresh(ctx, ref)
 		return nil
-	}, ref)
+	})
 }
 
 // Delete removes an unused entry, even if it is damaged, and then its record, history or health. Login ledgers are not deleted. Data left

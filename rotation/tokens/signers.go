@@ -18,7 +18,7 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 	if err := m.cache.Load(ctx); err != nil {
 		return err
 	}
-	return m.store.Update(ctx, func(tx *store.Tx) error {
+	return m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
 		old, found, err := store.Optional(m.store.Signer(ctx, name))
 		if err != nil {
 			return err
@@ -41,7 +41,7 @@ func (m *Manager) WriteSigner(ctx context.Context, name string, change func(old 
 		}
 		next.Modified = time.Now().UTC()
 		return tx.PutSigner(ctx, name, next)
-	}, store.SignerRef(name))
+	})
 }
 
 // checkSigner returns an error if a signer's host is not allowed, or if its directory is missing or manages another identity domain.
@@ -66,7 +66,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 		return LeftoverCertificates{}, err
 	}
 	var left LeftoverCertificates
-	err := m.store.Update(ctx, func(tx *store.Tx) error {
+	err := m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
 		if err := store.CheckUnused(m.cache, store.SignerRef(name)); err != nil {
 			return err
 		}
@@ -76,7 +76,7 @@ func (m *Manager) DeleteSigner(ctx context.Context, name string) (LeftoverCertif
 		}
 		left = m.removeCertificates(ctx, signer)
 		return tx.Delete(ctx, store.SignerRef(name))
-	}, store.SignerRef(name))
+	})
 	return left, err
 }
 
@@ -124,7 +124,7 @@ func (m *Manager) MovePod(ctx context.Context, name string, move store.Move) {
 
 // changeSigner applies change to a stored signer, and stores the result unless change returns an error.
 func (m *Manager) changeSigner(ctx context.Context, name string, change func(store.SignerEntry) (store.SignerEntry, error)) (entry store.SignerEntry, err error) {
-	err = m.store.Update(ctx, func(tx *store.Tx) error {
+	err = m.store.Update(ctx, store.SignerRef(name), func(tx *store.Tx) error {
 		if entry, err = m.store.Signer(ctx, name); err != nil {
 			return err
 		}
@@ -132,6 +132,6 @@ func (m *Manager) changeSigner(ctx context.Context, name string, change func(sto
 			return err
 		}
 		return tx.PutSigner(ctx, name, entry)
-	}, store.SignerRef(name))
+	})
 	return entry, err
 }
