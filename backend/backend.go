@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 
-	"vault-plugin-secrets-oracle-financials/rotation"
-	"vault-plugin-secrets-oracle-financials/rotation/store"
-
 	"github.com/hashicorp/vault/sdk/framework"
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
+	"vault-plugin-secrets-oracle-financials/rotation/sweep"
+	"vault-plugin-secrets-oracle-financials/rotation/tokens"
 )
 
 // operationPrefix begins the name of each operation in Vault's OpenAPI document.
@@ -67,6 +69,10 @@ type backend struct {
 	*framework.Backend
 	local   *framework.Backend // serves the same paths, but skips the SDK's call that asks Vault whether this node is a standby
 	engine  *rotation.Engine
+	writer  *rotation.Writer
+	tokens  *tokens.Manager
+	sweeper *sweep.Sweeper
+	store   *store.Store
 	cache   *store.Cache
 	readers store.DailyReaders
 	version Version
@@ -92,8 +98,13 @@ func newBackend(options Options, storage logical.Storage) *backend {
 		RunningVersion: options.Version.Version,
 		PathsSpecial:   &logical.Paths{SealWrapStorage: store.SealWrapped()},
 	}
-	b.engine = rotation.NewEngine(b.Backend, storage, options.Oracle, options.Jitter)
-	b.cache = b.engine.Cache()
+	mount := rotation.NewMount(b.Backend, storage, options.Oracle, options.Jitter)
+	b.engine = mount.Engine
+	b.writer = mount.Writer
+	b.tokens = mount.Tokens
+	b.sweeper = mount.Sweeper
+	b.store = mount.Store
+	b.cache = mount.Store.Cache()
 	b.Paths = b.paths()
 	for _, path := range b.Paths {
 		path.DisplayAttrs = &framework.DisplayAttributes{OperationPrefix: operationPrefix}
@@ -106,6 +117,7 @@ func newBackend(options Options, storage logical.Storage) *backend {
 }
 
 func (b *backend) paths() []*framework.Path {
+	retire := retirement{b.engine, b.writer, b.cache}
 	return []*framework.Path{
 		pathCreds(b), pathConnector(b), pathToken(b), // the busiest paths come first, because patterns are tried in order
 		pathConfig(b),
@@ -116,7 +128,7 @@ func (b *backend) paths() []*framework.Path {
 		pathCredsList(b), pathTokenList(b),
 		pathCheck(b),
 		pathRotate(b), pathReconcile(b), pathRelease(b),
-		pathRetire(retirement{b.engine, b.cache}), pathInvalidate(retirement{b.engine, b.cache}),
+		pathRetire(retire), pathInvalidate(retire),
 		pathMovesList(b), pathMoves(b), pathMove(b),
 		pathStatusList(b), pathStatus(b),
 		pathHistory(b), pathAudit(b),

@@ -38,6 +38,6 @@ func (b *backend) recordReader(req request, entry store.IntegrationEntry) error 
 	if first && b.System().ReplicationState().HasState(consts.ReplicationPerformanceStandby) {
 		return logical.ErrReadOnly
 	}
-	b.engine.Store().RecordPasswordRead(req.name, entry, req.EntityID, name)
+	b.store.RecordPasswordRead(req.name, entry, req.EntityID, name)
 	return nil
 }

@@ -51,7 +51,7 @@ func TestStaleCheckResultIsNotStored(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewMount(t)
 			m.Write()
-			store := backend.EngineOf(m.Backend).Store()
+			store := backend.StoreOf(m.Backend)
 			seen, _, err := store.LoadIntegration(t.Context(), "gl", "")
 			mounttest.Must(t, err)
 			change(m)

@@ -112,7 +112,7 @@ func TestStaleDirectoryHealthIsNotStored(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			m.Ok(logical.UpdateOperation, "directories/d", m.DomainFields(nil))
-			store := backend.EngineOf(m.Backend).Store()
+			store := backend.StoreOf(m.Backend)
 			seen, _, _, err := store.LoadDirectory(t.Context(), "d")
 			mounttest.Must(t, err)
 			change(m)

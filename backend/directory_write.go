@@ -17,7 +17,7 @@ func (b *backend) directoryWrite(ctx context.Context, req request) (*logical.Res
 	for _, field := range directoryReadOnly {
 		delete(sent, field)
 	}
-	m, err := b.engine.Writer().WriteDirectory(ctx, writeOf(req), func(old store.DirectoryEntry, found bool) (rotation.DirectoryChange, error) {
+	m, err := b.writer.WriteDirectory(ctx, writeOf(req), func(old store.DirectoryEntry, found bool) (rotation.DirectoryChange, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.DirectoryChange{}, usererror.UnknownDirectory(req.name)
 		}

@@ -3,13 +3,13 @@ package backend
 import (
 	"github.com/hashicorp/vault/sdk/logical"
 
-	"vault-plugin-secrets-oracle-financials/rotation"
+	"vault-plugin-secrets-oracle-financials/rotation/store"
 )
 
-// EngineOf returns a mount's engine, for tests that act between two of its steps.
-func EngineOf(of logical.Backend) *rotation.Engine {
+// StoreOf returns the store of a mount, for tests that act between two steps of the engine.
+func StoreOf(of logical.Backend) *store.Store {
 	b, _ := of.(*backend)
-	return b.engine
+	return b.store
 }
 
 // PolicyFieldNames returns the names of all fields of a policy.

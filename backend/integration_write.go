@@ -29,7 +29,7 @@ func writeOf(req request) rotation.Write {
 
 func (b *backend) integrationWrite(ctx context.Context, req request) (*logical.Response, error) {
 	now := time.Now().UTC()
-	m, err := b.engine.Writer().WriteIntegration(ctx, writeOf(req), func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
+	m, err := b.writer.WriteIntegration(ctx, writeOf(req), func(old store.IntegrationEntry, found bool) (rotation.IntegrationChange, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return rotation.IntegrationChange{}, usererror.UnknownIntegration(req.name)
 		}

@@ -55,7 +55,7 @@ func (b *backend) auditRead(ctx context.Context, req request) (*logical.Response
 	case !query.To.IsZero() && query.To.Before(query.From):
 		return nil, usererror.BadRequest("to must not be before from")
 	}
-	page, err := b.engine.Store().ReadAudit(ctx, query)
+	page, err := b.store.ReadAudit(ctx, query)
 	if err != nil {
 		return nil, err
 	}

@@ -88,7 +88,7 @@ func (b *backend) configRead(_ context.Context, _ request) (*logical.Response, e
 }
 
 func (b *backend) configWrite(ctx context.Context, req request) (*logical.Response, error) {
-	err := b.engine.Store().ChangeSettings(ctx, func(config store.Settings) (store.Settings, error) { return mergeConfig(config, req.fields) })
+	err := b.store.ChangeSettings(ctx, func(config store.Settings) (store.Settings, error) { return mergeConfig(config, req.fields) })
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +154,7 @@ func mergeConfig(config store.Settings, f fields) (store.Settings, error) {
 }
 
 func (b *backend) configDelete(ctx context.Context, _ request) (*logical.Response, error) {
-	if err := b.engine.Store().ResetSettings(ctx); err != nil {
+	if err := b.store.ResetSettings(ctx); err != nil {
 		return nil, err
 	}
 	return cutOffAnswer(b.cache), nil

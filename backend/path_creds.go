@@ -103,7 +103,7 @@ works only there.
 
 // served returns the named integration, including its passwords. It returns an error if the integration is disabled.
 func (b *backend) served(ctx context.Context, name string) (store.IntegrationEntry, error) {
-	entry, err := b.engine.Store().Served(ctx, name)
+	entry, err := b.store.Served(ctx, name)
 	return entry, cmp.Or(err, checkEnabled(store.IntegrationRef(name), entry.Disabled))
 }
 
@@ -187,7 +187,7 @@ func (b *backend) addSchedule(ctx context.Context, name string, entry store.Inte
 	}
 	data["ttl"], data["rotation_period"] = seconds(ttl), rotationPeriod(snapshot.Policy, entry.BecameCurrent)
 	if _, watches := data["password_state"]; !watches { // a watching reader learns of a rotation in time
-		b.engine.Store().RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
+		b.store.RecordTTL(name, entry.CredentialVersion, now.Add(ttl))
 	}
 }
 

@@ -166,5 +166,5 @@ func (b *backend) readableDirectory(name string, k store.CachedDirectory, now ti
 }
 
 func (b *backend) directoryDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.Writer().DeleteDirectory(ctx, req.name, get(req.fields, "force", false))
+	return nil, b.writer.DeleteDirectory(ctx, req.name, get(req.fields, "force", false))
 }

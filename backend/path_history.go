@@ -29,7 +29,7 @@ func (b *backend) historyRead(ctx context.Context, req request) (*logical.Respon
 	if !found {
 		return nil, usererror.UnknownIntegration(req.name)
 	}
-	history, err := b.engine.Store().History(ctx, req.name)
+	history, err := b.store.History(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}

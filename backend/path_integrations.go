@@ -202,5 +202,5 @@ func addLabels(data map[string]any, e store.IntegrationEntry) {
 }
 
 func (b *backend) integrationDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.Writer().DeleteIntegration(ctx, req.name, get(req.fields, "force", false))
+	return nil, b.writer.DeleteIntegration(ctx, req.name, get(req.fields, "force", false))
 }

@@ -66,7 +66,7 @@ send stored passwords to a new address.
 
 func pathMovesList(b *backend) *framework.Path {
 	return listPath(nounMoves, "List the moves.", func(ctx context.Context, _ request) (*logical.Response, error) {
-		names, err := b.engine.Store().MoveNames(ctx)
+		names, err := b.store.MoveNames(ctx)
 		return logical.ListResponse(names), err
 	})
 }
@@ -88,7 +88,7 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 	case !oracle.HostAllowed(b.cache.Settings().AllowedHosts, move.To):
 		return nil, usererror.New(usererror.HostNotAllowed, "allowed_hosts does not allow the host of new_server_url: add it to config first")
 	}
-	if err := b.engine.Store().SetMove(ctx, req.name, &move); err != nil {
+	if err := b.store.SetMove(ctx, req.name, &move); err != nil {
 		return nil, err
 	}
 	refs := toMove(b.cache, move)
@@ -96,12 +96,12 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 		warnings = append(warnings, "this move changes no integration or directory: compare server_url with theirs")
 	}
 	for _, ref := range refs {
-		if err := b.engine.Writer().CheckMove(ctx, move, ref); err != nil {
+		if err := b.writer.CheckMove(ctx, move, ref); err != nil {
 			warnings = append(warnings, ref.Label()+" cannot be moved yet: "+err.Error())
 			break // one warning is enough: the other entries usually fail for the same reason
 		}
 	}
-	data, err := readableMove(ctx, b.engine.Store(), move)
+	data, err := readableMove(ctx, b.store, move)
 	if data["target_changed"] == true {
 		warnings = append(warnings, "this name permitted another target in the last 7 days: tell the operator the new one, which the move must name")
 	}
@@ -109,11 +109,11 @@ func (b *backend) moveWrite(ctx context.Context, req request) (*logical.Response
 }
 
 func (b *backend) moveRead(ctx context.Context, req request) (*logical.Response, error) {
-	move, err := b.engine.Store().Move(ctx, req.name)
+	move, err := b.store.Move(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
-	data, err := readableMove(ctx, b.engine.Store(), move)
+	data, err := readableMove(ctx, b.store, move)
 	return &logical.Response{Data: data}, err
 }
 
@@ -130,7 +130,7 @@ func readableMove(ctx context.Context, s *store.Store, move store.Move) (map[str
 }
 
 func (b *backend) moveDelete(ctx context.Context, req request) (*logical.Response, error) {
-	return nil, b.engine.Store().SetMove(ctx, req.name, nil)
+	return nil, b.store.SetMove(ctx, req.name, nil)
 }
 
 // toMove returns the entries whose URL or CA the move changes. Directories come first, because integrations depend on them.
@@ -197,7 +197,7 @@ func permittedMove(ctx context.Context, s *store.Store, req request) (store.Move
 }
 
 func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, error) {
-	move, err := permittedMove(ctx, b.engine.Store(), req)
+	move, err := permittedMove(ctx, b.store, req)
 	if err != nil {
 		return nil, err
 	}
@@ -212,11 +212,11 @@ func (b *backend) movePod(ctx context.Context, req request) (*logical.Response, 
 			break
 		}
 		row := map[string]any{"entry_type": ref.Noun(), "name": ref.Name}
-		untested := b.engine.Writer().UntestedUsers(move, ref)
+		untested := b.writer.UntestedUsers(move, ref)
 		if get(req.fields, "dry_run", false) {
-			row["result"], err = "would_move", b.engine.Writer().CheckMove(ctx, move, ref)
+			row["result"], err = "would_move", b.writer.CheckMove(ctx, move, ref)
 		} else {
-			row["result"], err = "moved", b.engine.Writer().Move(ctx, move, ref, req.actor)
+			row["result"], err = "moved", b.writer.Move(ctx, move, ref, req.actor)
 		}
 		if err != nil {
 			row["result"], row["error"] = "failed", strings.Replace(err.Error(), adviceToSkipLogin, "Then repeat the move.", 1)

@@ -248,7 +248,7 @@ func (b *backend) policyWrite(ctx context.Context, req request) (*logical.Respon
 }
 
 func (b *backend) changePolicy(ctx context.Context, req request) (warnings []string, err error) {
-	err = b.engine.Store().ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
+	err = b.store.ChangePolicy(ctx, req.name, func(old account.Policy, found bool) (account.Policy, error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return old, usererror.UnknownPolicy(req.name)
 		}
@@ -280,7 +280,7 @@ func rotationsMadeDue(cache *store.Cache, policy string, next account.Policy) []
 }
 
 func (b *backend) policyDelete(ctx context.Context, req request) (*logical.Response, error) {
-	if err := b.engine.Store().RemovePolicy(ctx, req.name); err != nil {
+	if err := b.store.RemovePolicy(ctx, req.name); err != nil {
 		return nil, err
 	}
 	return b.syncManager(ctx, req), nil

@@ -126,9 +126,9 @@ func (b *backend) reportDirectories(now time.Time) []any {
 }
 
 func (b *backend) sweepHealth(now time.Time) map[string]any {
-	due, lag := b.engine.Sweeper().Backlog(now)
+	due, lag := b.sweeper.Backlog(now)
 	health := map[string]any{"due": due, "lag_seconds": seconds(lag)}
-	times := b.engine.Sweeper().Times()
+	times := b.sweeper.Times()
 	addTimes(health, map[string]time.Time{"last_started_time": times.Started, "last_finished_time": times.Finished})
 	return health
 }

@@ -20,6 +20,7 @@ import (
 // retirement handles the paths below retire/.
 type retirement struct {
 	engine *rotation.Engine
+	writer *rotation.Writer
 	cache  *store.Cache
 }
 
@@ -121,7 +122,7 @@ func withoutPasswords(old store.IntegrationEntry, found bool) (rotation.Integrat
 
 // removePasswords verifies a token and removes the stored passwords, or checks that write in a dry run.
 func (r retirement) removePasswords(ctx context.Context, req request) error {
-	_, err := r.engine.Writer().WriteIntegration(ctx, writeOf(req), withoutPasswords)
+	_, err := r.writer.WriteIntegration(ctx, writeOf(req), withoutPasswords)
 	if refusal, ok := errors.AsType[*usererror.Error](err); ok && strings.Contains(refusal.Text, adviceToSkipLogin) {
 		reworded := *refusal
 		reworded.Text = strings.Replace(refusal.Text, adviceToSkipLogin, "Then retire it again.", 1)

@@ -78,7 +78,7 @@ func (b *backend) rotate(ctx context.Context, req request) (*logical.Response, e
 	if snapshot.Standby != nil {
 		ended--
 	}
-	servedUntil := b.engine.Store().ServedUntil(req.name, ended)
+	servedUntil := b.store.ServedUntil(req.name, ended)
 	outcome, err := b.engine.RotateNow(ctx, owner, rotation.RotateOptions{
 		By: account.ByPerson, Actor: req.actor, Permitted: func(c account.Credential) error {
 			if cas, sent := req.fields["cas"].(int); sent && cas != c.Integration.CredentialVersion {

@@ -49,7 +49,7 @@ func (b *backend) signerCheck(ctx context.Context, req request) (*logical.Respon
 	if _, err := b.signerOf(req.name); err != nil {
 		return nil, err
 	}
-	trial, err := b.engine.Tokens().TrySigner(ctx, req.name)
+	trial, err := b.tokens.TrySigner(ctx, req.name)
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +65,7 @@ func (b *backend) signerRotate(ctx context.Context, req request) (*logical.Respo
 	if _, err := b.signerOf(req.name); err != nil {
 		return nil, err
 	}
-	discarded, err := b.engine.Tokens().RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))
+	discarded, err := b.tokens.RenewSigner(ctx, req.name, get(req.fields, "discard_next", false))
 	if err != nil {
 		return nil, err
 	}

@@ -102,7 +102,7 @@ func (b *backend) signerWrite(ctx context.Context, req request) (*logical.Respon
 		delete(sent, field)
 	}
 	var warnings []string
-	err := b.engine.Tokens().WriteSigner(ctx, req.name, func(old store.SignerEntry, found bool) (next store.SignerEntry, err error) {
+	err := b.tokens.WriteSigner(ctx, req.name, func(old store.SignerEntry, found bool) (next store.SignerEntry, err error) {
 		if !found && req.Operation == logical.PatchOperation {
 			return store.SignerEntry{}, usererror.UnknownSigner(req.name)
 		}
@@ -158,7 +158,7 @@ func readableSigner(name string, e store.SignerEntry, now time.Time) map[string]
 }
 
 func (b *backend) signerDelete(ctx context.Context, req request) (*logical.Response, error) {
-	distrust, err := b.engine.Tokens().DeleteSigner(ctx, req.name)
+	distrust, err := b.tokens.DeleteSigner(ctx, req.name)
 	if err != nil || len(distrust.Left) == 0 {
 		return nil, err
 	}

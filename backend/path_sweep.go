@@ -61,7 +61,7 @@ func (b *backend) sweep(ctx context.Context, req request) (*logical.Response, er
 	if get(req.fields, "dry_run", false) {
 		return sweepAnswer(planned(plan, limit)), nil
 	}
-	running := b.engine.Sweeper().Begin(plan, limit)
+	running := b.sweeper.Begin(plan, limit)
 	select {
 	case <-running.Done():
 	case <-time.After(wait):

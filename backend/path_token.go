@@ -70,7 +70,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, usererror.New(usererror.NoSigner, "this integration has no access tokens: add a signer (vault patch integrations/%s signer=…), or read creds/%s",
 			req.name, req.name)
 	}
-	b.engine.Store().RecordTokenRead(req.name)
+	b.store.RecordTokenRead(req.name)
 	if err := checkTokensEnabled(b.cache, req.name); err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func (b *backend) tokenRead(ctx context.Context, req request) (*logical.Response
 		return nil, err
 	}
 	left := token.Left(time.Now())
-	life, warnings := tokenLifetime(entry.Signer, b.engine.Tokens().TokenLife(entry), token.Life)
+	life, warnings := tokenLifetime(entry.Signer, b.tokens.TokenLife(entry), token.Life)
 	if left < atLeast {
 		advice := "read again later, because the engine has no newer one now"
 		if atLeast >= life {

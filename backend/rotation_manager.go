@@ -116,7 +116,7 @@ func (b *backend) rotateForManager(ctx context.Context, req *logical.Request) er
 		return r.Action != account.ActionRotate || !found || entry.Policy != policy
 	})
 	if len(due) > 0 {
-		b.engine.Sweeper().Begin(due, 0)
+		b.sweeper.Begin(due, 0)
 	}
 	return nil
 }

@@ -1,7 +1,8 @@
 // Package rotation checks and rotates the credentials of one mount. It is the only package that starts a login to Oracle. It relies on
 // package account for decisions, and on package oracle to send requests.
 //
-// Engine is the entry point. Each layer calls the layers listed below it. Only the scheduler (package sweep) calls back into the Engine:
+// NewMount builds the parts, and package backend calls those that Mount lists. Each layer calls the layers listed below it. Only the
+// scheduler (package sweep) calls back into the Engine:
 //
 //	Engine                      engine.go; schedule.go runs due work, and start.go the lookups after a start
 //	Checker, Writer, Rotator    check.go, write.go, rotate.go; settle.go continues an interrupted rotation

@@ -37,7 +37,7 @@ type Host interface {
 	WriteSafeReplicationState() bool
 }
 
-// Engine offers the operations of one mount.
+// Engine checks and rotates the credentials of one mount, on request and on schedule.
 type Engine struct {
 	vault        Host
 	store        *store.Store
@@ -49,7 +49,6 @@ type Engine struct {
 	checker      *Checker
 	tokenChecker *tokenChecker
 	rotator      *Rotator
-	writer       *Writer
 	sweeper      *sweep.Sweeper
 	locks        keylock.Locks[string] // serializes calls to recheck and calls to Vault's rotation manager
 	close        func()
@@ -58,8 +57,17 @@ type Engine struct {
 	scheduledLoad int64 // the cache's load count when all entries were last scheduled
 }
 
-// NewEngine returns an Engine that is idle until Start. If client or jitter is nil, it uses a real client or random jitter.
-func NewEngine(vault Host, storage logical.Storage, client Oracle, jitter func() float64) *Engine {
+// A Mount holds the parts of one mount that Vault's paths call.
+type Mount struct {
+	Engine  *Engine
+	Store   *store.Store
+	Writer  *Writer
+	Tokens  *tokens.Manager
+	Sweeper *sweep.Sweeper
+}
+
+// NewMount returns a Mount that is idle until its Engine is started. If client or jitter is nil, it uses a real client or random jitter.
+func NewMount(vault Host, storage logical.Storage, client Oracle, jitter func() float64) Mount {
 	e := &Engine{vault: vault, jobs: jobs.NewGroup(), close: func() {}}
 	if jitter == nil {
 		jitter = randomJitter
@@ -79,8 +87,8 @@ func NewEngine(vault Host, storage logical.Storage, client Oracle, jitter func()
 	e.rotator = NewRotator(e.store, e.verifier, client, e.directories, client, &passwordSource{vault, e.cache, jitter})
 	shared := services{vault, e.store, e.cache, e.jobs, client, e.verifier, e.directories, e.tokens}
 	e.tokenChecker = &tokenChecker{shared}
-	e.writer = &Writer{services: shared, tokenChecker: e.tokenChecker}
-	return e
+	writer := &Writer{services: shared, tokenChecker: e.tokenChecker}
+	return Mount{Engine: e, Store: e.store, Writer: writer, Tokens: e.tokens, Sweeper: sweeper}
 }
 
 // services holds the lower layers that Writer and tokenChecker call.
@@ -137,21 +145,6 @@ func (e *Engine) Stop(context.Context) {
 
 // Forget invalidates the cached copy of a storage key that another Vault node wrote.
 func (e *Engine) Forget(_ context.Context, key string) { e.store.Forget(key) }
-
-// Cache returns the in-memory copy of the mount.
-func (e *Engine) Cache() *store.Cache { return e.cache }
-
-// Writer returns the operations that write and delete integrations and directories.
-func (e *Engine) Writer() *Writer { return e.writer }
-
-// Tokens returns the operations on signers and tokens.
-func (e *Engine) Tokens() *tokens.Manager { return e.tokens }
-
-// Sweeper returns the scheduler.
-func (e *Engine) Sweeper() *sweep.Sweeper { return e.sweeper }
-
-// Store returns the stored entries of the mount.
-func (e *Engine) Store() *store.Store { return e.store }
 
 // CountReset records an operator's statement that Oracle has reset a user's count of failed logins.
 func (e *Engine) CountReset(ctx context.Context, user account.ID, policy account.Policy) error {
