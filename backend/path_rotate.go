@@ -115,8 +115,8 @@ func notRotated(i account.Integration, outcome rotation.Outcome) error {
 	if !outcome.Error.ChangedNothing() {
 		return nil
 	}
-	if store.StorageFailed(outcome.Fault) {
-		return fmt.Errorf("nothing was rotated: %w", outcome.Fault)
+	if store.StorageFailed(outcome.Err) {
+		return fmt.Errorf("nothing was rotated: %w", outcome.Err)
 	}
 	words := account.RefusedToRotate(i, outcome.Error)
 	if outcome.Detail != "" {

@@ -88,9 +88,9 @@ func (r *Rotator) draw(ctx context.Context, cred account.Credential) (secret.Val
 	return r.source.Draw(ctx, cred, username)
 }
 
-// redrawn returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
+// regenerateIfRulesChanged returns cred with a newly generated password if the directory's password rules have changed. If the rotation's password was
 // already sent, cred is returned unchanged, because Oracle may have set that password.
-func (r *Rotator) redrawn(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
+func (r *Rotator) regenerateIfRulesChanged(ctx context.Context, cred account.Credential, before account.Ledger, status oracle.UserStatus) (account.Credential, error) {
 	if !account.ChangedRules(before, status) || cred.Progress.Sends > 0 || cred.Rotating().IsOwn(cred.Progress.Password) {
 		return cred, nil
 	}

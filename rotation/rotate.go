@@ -117,7 +117,7 @@ func (r *Rotator) send(ctx context.Context, cred account.Credential) (Outcome, e
 			return r.fail(ctx, cred, cred.Settled(), outcome, result)
 		}
 	}
-	cred, err = r.redrawn(ctx, cred, before, seen.Status)
+	cred, err = r.regenerateIfRulesChanged(ctx, cred, before, seen.Status)
 	if err != nil {
 		return r.fail(ctx, cred, cred.Settled(), Outcome{Error: account.GeneratorFailed, Detail: err.Error()}, nil)
 	}
@@ -189,7 +189,7 @@ func (r *Rotator) sendOnce(ctx context.Context, cred account.Credential, status 
 		return r.notSet(ctx, sent, Outcome{Error: account.DirectoryForbids, Detail: err.Error()})
 	}
 	if err != nil {
-		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: err.Error(), Fault: err})
+		return r.notSet(ctx, sent, Outcome{Error: account.NotDone, Detail: err.Error(), Err: err})
 	}
 	outcome := Outcome{Detail: account.AnswerText(setting.Answer), Throttled: setting.Answer.Throttled()}
 	switch setting.Result {

@@ -55,7 +55,7 @@ type Outcome struct {
 	Detail string
 	// Throttled is set if Oracle answered 429.
 	Throttled bool
-	Fault     error // the Go error behind the failure; set only if the password change was not sent
+	Err       error // the Go error behind the failure; set only if the password change was not sent
 }
 
 // Running reports whether this process is rotating the given integration or directory.

@@ -40,7 +40,7 @@ func lookUpFailed(of account.Integration, err error) Outcome {
 	if errors.Is(err, errDirectoryHeld) && of.DirectoryState == account.DirectoryRejected {
 		return Outcome{Error: account.DirectoryRefused}
 	}
-	return Outcome{Error: directoryError(err), Detail: err.Error(), Fault: err}
+	return Outcome{Error: directoryError(err), Detail: err.Error(), Err: err}
 }
 
 func found(look timedLookUp) (Seen, Outcome, error) {
