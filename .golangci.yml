@@ -1,48 +1,53 @@
-# Run by `make lint` and `make fmt`, with the version that tools/lint/go.mod pins. Every linter says why it is here; what
-# is exempted below says why it is.
+# Used by `make lint` and `make fmt`, with the version that tools/lint/go.mod pins.
 version: "2"
+
+run:
+  build-tags: [sim, e2e]
 
 linters:
   default: none
   enable:
-    - errcheck      # an error nobody looked at
-    - govet         # what the Go team calls a mistake
-    - staticcheck   # the broadest set of real bugs, with few false alarms
-    - unused        # code that nothing reaches
-    - ineffassign   # a value assigned and never read
+    - errcheck      # unchecked errors
+    - govet         # the checks of go vet
+    - staticcheck   # many kinds of bugs, with few false alarms
+    - unused        # unreachable code
+    - ineffassign   # values that are assigned and never read
     - errorlint     # errors are compared with errors.Is and errors.As, and wrapped with %w
-    - errname       # errors are named ErrX and XError, as a reader expects
-    - bodyclose     # an unclosed body leaks a connection, and Oracle's are few
-    - noctx         # whatever waits can be cancelled
-    - contextcheck  # the context given is the one passed on
-    - nilerr        # an error turned into nil by accident
-    - exhaustive    # our lists of states, reasons and outcomes are closed: a switch covers all of one
-    - depguard      # the arrows between the packages, seen in the editor; internal/arch holds them
-    - forbidigo     # no printing and no sleeping in the source
-    - gosec         # we hold passwords
-    - loggercheck   # log keys come in pairs
-    - sloglint      # the same for slog, and one way to write keys
-    - promlinter    # metric names as Prometheus wants them
-    - revive        # every exported name documented, and names as Go writes them
-    - misspell      # comments are reviewed like code
-    - unparam       # a parameter that is always the same is not one
+    - errname       # errors are named ErrX and XError
+    - bodyclose     # an unclosed body leaks a connection
+    - noctx         # requests and commands can be cancelled
+    - contextcheck  # a function passes on the context that it was given
+    - nilerr        # an error that is turned into nil by accident
+    - exhaustive    # a switch covers every state, reason or outcome
+    - depguard      # which packages may import which
+    - forbidigo     # no printing or sleeping in the product, and no storage outside the store
+    - gosec         # common security mistakes
+    - loggercheck   # log keys and values come in pairs
+    - sloglint      # the same for slog, and one style of keys
+    - promlinter    # metric names follow Prometheus' conventions
+    - revive        # exported names are documented, and names follow Go's conventions
+    - misspell      # spelling in comments and strings
+    - unparam       # parameters that always have the same value
     - nolintlint    # an exemption names its linter and its reason
-    - funlen        # what does not fit a screen is two functions
+    - funlen        # functions have at most 80 lines
+    - lll           # lines have at most 160 columns
 
   settings:
     errcheck:
       exclude-functions:
-        - (io.ReadCloser).Close # a body that was read has nothing more to tell
-        - fmt.Fprint # a terminal or page that is gone can't be told so
+        - (io.ReadCloser).Close # closing a body that was read cannot lose data
+        - fmt.Fprint # there is nowhere to report that a terminal or page is gone
         - fmt.Fprintf
         - fmt.Fprintln
     exhaustive:
-      # A default says what becomes of the rest.
       default-signifies-exhaustive: true
     funlen:
       lines: 80
       statements: -1
       ignore-comments: false
+    lll:
+      line-length: 160
+      tab-width: 4
     nolintlint:
       require-explanation: true
       require-specific: true
@@ -66,6 +71,8 @@ linters:
           msg: the plugin's standard output belongs to Vault's handshake; log, or write to a writer that was passed in
         - pattern: ^time\.Sleep$
           msg: wait on a context, a timer or a condition, so that it can be cancelled and tested
+        - pattern: ^logical\.Storage\.(Get|Put|Delete|List)$
+          msg: only rotation/store uses storage
     revive:
       rules:
         - name: exported
@@ -88,95 +95,124 @@ linters:
         - name: dot-imports
         - name: blank-imports
     depguard:
-      # A rule here is what an editor can show early; internal/arch has the whole of it, indirect imports included.
+      # The compiler refuses import cycles, so a layer cannot import one above it. These rules add what cycles do not prevent.
       rules:
         vault-core:
           list-mode: lax
           deny:
-            - pkg: github.com/hashicorp/vault
-              desc: only Vault's API client and SDK are libraries; Vault itself is a program
+            - { pkg: github.com/hashicorp/vault, desc: "only Vault's API client and SDK are libraries" }
           allow:
             - github.com/hashicorp/vault/api
             - github.com/hashicorp/vault/sdk
-        nobody-imports-a-command:
+        no-test-support-in-the-product:
+          files:
+            - "${base-path}/cmd/vault-plugin-secrets-oracle-financials/*.go"
+            - "${base-path}/cmd/oracle-financials-agent/*.go"
+            - "${base-path}/agent/**"
+            - "${base-path}/plugin/*.go"
+            - "${base-path}/backend/*.go"
+            - "${base-path}/rotation/**"
+            - "${base-path}/account/*.go"
+            - "${base-path}/oracle/*.go"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials/cmd
-              desc: a command is wiring; what others need belongs in a package
-        not-in-the-product:
-          files: ["**/plugin/*.go", "**/backend/*.go", "**/rotation/*.go", "**/oracle/*.go", "**/internal/generator/*.go", "!$test"]
+            - { pkg: vault-plugin-secrets-oracle-financials/internal/oraclesim, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/internal/vaultdev, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/internal/memnet, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/e2e, desc: "it is for tests and the demo" }
+            - { pkg: vault-plugin-secrets-oracle-financials/scripts, desc: "it is for tests and the demo" }
+        engine-without-agent:
+          files:
+            - "${base-path}/plugin/*.go"
+            - "${base-path}/backend/*.go"
+            - "${base-path}/rotation/**"
+            - "${base-path}/account/*.go"
+            - "${base-path}/oracle/*.go"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials/internal/oraclesim
-              desc: the simulator is for tests and the demo
-            - pkg: vault-plugin-secrets-oracle-financials/internal/vaultdev
-              desc: a Vault of our own is for tests and the demo
-        below-plugin:
-          files: ["**/backend/*.go", "**/rotation/*.go", "**/oracle/*.go", "!$test"]
+            - { pkg: vault-plugin-secrets-oracle-financials/agent, desc: "the plugin and the agent are separate programs" }
+            - { pkg: vault-plugin-secrets-oracle-financials/client, desc: "it is for applications" }
+        agent-without-engine:
+          files:
+            - "${base-path}/cmd/oracle-financials-agent/*.go"
+            - "${base-path}/agent/**"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials/plugin
-              desc: calls go down, plugin -> backend -> rotation -> account -> oracle -> internal/secret
-        below-backend:
-          files: ["**/account/*.go", "**/rotation/sweep/*.go", "**/oracle/*.go", "**/internal/generator/*.go", "!$test"]
+            - { pkg: vault-plugin-secrets-oracle-financials/plugin, desc: "the agent reaches the engine through Vault's API" }
+            - { pkg: vault-plugin-secrets-oracle-financials/backend, desc: "the agent reaches the engine through Vault's API" }
+            - { pkg: vault-plugin-secrets-oracle-financials/rotation, desc: "the agent reaches the engine through Vault's API" }
+        without-vault:
+          files:
+            - "${base-path}/account/*.go"
+            - "${base-path}/oracle/*.go"
+            - "${base-path}/rotation/{sweep,jobs}/*.go"
+            - "${base-path}/internal/{clock,evidence,generator,secret}/*.go"
+            - "${base-path}/internal/oraclesim/**"
+            - "${base-path}/agent/{config,estate,metrics,notify,output,page,receiver,web}/*.go"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials/backend
-              desc: calls go down, plugin -> backend -> rotation -> account -> oracle -> internal/secret
-            - pkg: github.com/hashicorp/vault
-              desc: Vault ends at package rotation
-        rotation:
-          files: ["**/rotation/*.go", "!$test"]
+            - { pkg: github.com/hashicorp/vault, desc: "this package must work without Vault" }
+            - { pkg: vault-plugin-secrets-oracle-financials/agent/engine, desc: "it imports Vault" }
+            - { pkg: vault-plugin-secrets-oracle-financials/agent/login, desc: "it imports Vault" }
+            - { pkg: vault-plugin-secrets-oracle-financials/client, desc: "it imports Vault" }
+            - { pkg: vault-plugin-secrets-oracle-financials/rotation/store, desc: "it imports Vault" }
+        without-http:
+          files:
+            - "${base-path}/account/*.go"
+            - "${base-path}/rotation/**"
+            - "!$test"
           deny:
-            - pkg: net/http
-              desc: package oracle speaks HTTP
-        oracle:
-          files: ["**/oracle/*.go", "!$test"]
+            - { pkg: net/http, desc: "package oracle sends the requests" }
+        without-locks:
+          files:
+            - "${base-path}/account/*.go"
+            - "${base-path}/backend/*.go"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials/rotation
-              desc: calls go down, plugin -> backend -> rotation -> account -> oracle -> internal/secret
-        generator:
-          files: ["**/internal/generator/*.go", "!$test"]
-          deny:
-            - pkg: vault-plugin-secrets-oracle-financials/rotation
-              desc: it draws a password under the rules it is given; who knows them is not its business
-            - pkg: vault-plugin-secrets-oracle-financials/oracle
-              desc: it draws a password under the rules it is given; who knows them is not its business
-        imports-nothing-of-ours:
+            - { pkg: sync$, desc: "package rotation owns the locks" }
+        client:
           list-mode: lax
-          files: ["**/internal/secret/*.go", "**/internal/vaultdev/*.go", "!$test"]
+          files:
+            - "${base-path}/client/*.go"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials
-              desc: it stands alone
+            - { pkg: vault-plugin-secrets-oracle-financials/, desc: "applications should get few dependencies" }
           allow:
-            - vault-plugin-secrets-oracle-financials/internal/ports
+            - vault-plugin-secrets-oracle-financials/internal/evidence
         simulator:
           list-mode: lax
-          files: ["**/internal/oraclesim/*.go", "**/internal/oraclesim/*/*.go", "!$test"]
+          files:
+            - "${base-path}/internal/oraclesim/**"
+            - "!$test"
           deny:
-            - pkg: vault-plugin-secrets-oracle-financials
-              desc: the simulator shares no type with us, so that a wrong field can't be wrong twice
+            - { pkg: vault-plugin-secrets-oracle-financials/, desc: "with shared code, the simulator would repeat the mistakes of the product" }
           allow:
             - vault-plugin-secrets-oracle-financials/internal/oraclesim
             - vault-plugin-secrets-oracle-financials/internal/ports
 
   exclusions:
     rules:
-      # Printing and waiting are what a command on a terminal does.
+      # Commands print to the terminal.
       - path: ^(cmd|scripts)/
         linters: [forbidigo]
         text: fmt\.Print
-      # A test in a synctest bubble sleeps in no time.
-      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest|internal/commandtest)/.*)$
+      - path: ^rotation/store/
         linters: [forbidigo]
-        text: time\.Sleep
-      # A table of cases is long without being hard to read; a test's request is cancelled by its end; a test knows the
-      # files, commands and weak numbers it uses; a helper of one value today has two tomorrow.
-      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest|internal/commandtest)/.*)$
+        text: only rotation/store
+      # Tests sleep in fake time, and inspect storage.
+      - path: &tests (_test\.go|^(backend/mounttest|e2e/e2etest|internal/commandtest)/.*)$
+        linters: [forbidigo]
+        text: time\.Sleep|only rotation/store
+      # Tests have long tables, requests that end with the test, and files, commands and random numbers of their own.
+      - path: *tests
         linters: [funlen, noctx, gosec, unparam]
-      # Fakes inspect the storage with the test's context, because the request's may have ended.
-      - path: ^(rotation/tests|e2e/guides)/
-        linters: [contextcheck]
-      # What a test closes at its end it has checked before.
-      - path: (_test\.go|^(backend/mounttest|rotation/rotationtest|e2e/e2etest|internal/commandtest)/.*)$
+      # Tests check results before they close anything.
+      - path: *tests
         linters: [errcheck]
         text: Close
+      # These tests use the test's context, because the request's may have ended.
+      - path: ^e2e/guides/
+        linters: [contextcheck]
       # These start programs and open files whose paths come from the developer who runs them.
       - path: ^(internal/vaultdev|scripts|tools/bench)/
         linters: [gosec]
@@ -188,8 +224,8 @@ issues:
 
 formatters:
   enable:
-    - gofumpt   # gofmt, and fewer choices
-    - goimports # standard library, others, ours
+    - gofumpt   # a stricter gofmt
+    - goimports # imports in three groups: standard library, other modules, this module
   settings:
     goimports:
       local-prefixes: [vault-plugin-secrets-oracle-financials]
