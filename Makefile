@@ -34,58 +34,70 @@ build: ## Build the plugin, the agent and the simulator into bin/
 vault: ## Find a Vault to test with, or get one, once: from conda-forge with micromamba, else from source (about five minutes)
 	@scripts/tool.sh vault
 
-# Modules of our own beside the main one. Their tests need no race detector: they wait for a browser, or compile Kubernetes.
+# Modules beside the main one. Their tests need no race detector.
 MODULES = tools/chart tools/openapi tools/release tools/bench tools/browser
+TIERS = test test-all test-slow test-unit test-smoke test-sim test-e2e test-browser
 
-# As the plugin is released, so that each package is compiled once for all, Vault included, and no C compiler is needed.
-test demo dev consumers: export CGO_ENABLED = 0
-test demo dev consumers: export GOFLAGS += -trimpath -buildvcs=false
-# Thousands of short connections, whose keys against quantum computers take a seventh of the time that the tests need.
-test race: export GODEBUG = tlsmlkem=0
+# These are the flags of a release, so each package is compiled once for all these targets, and no C compiler is needed.
+$(TIERS) demo dev consumers vet chart-check: export CGO_ENABLED = 0
+$(TIERS) demo dev consumers vet chart-check: export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false
+# Tests open thousands of short connections, and post-quantum key exchanges would take a seventh of their time.
+$(TIERS) race: export GODEBUG = tlsmlkem=0
+# Compilers and tests are short-lived. Collecting their garbage less often saves an eighth of the processor time.
+$(TIERS) race: export GOGC = 400
 
-# Compilers and tests live for seconds: collecting their garbage less often takes more memory, and an eighth less processor time.
-test race: export GOGC = 400
+# The tiers skip go test's own vet, because make vet runs all of it. Tests that build or start programs need -count=1, because the
+# test cache does not see those programs.
+.PHONY: $(TIERS)
+test: ## Run the unit tests, a short simulation, and the main job on a real Vault
+	$(MAKE) --no-print-directory -j2 test-smoke test-unit
 
-# The longest tests that start no other program. The go command repeats their results for as long as nothing changed that they
-# are made of. They run while Vault is built and the others wait, and give way to those.
-INSIDE = ./account ./backend/... ./rotation/... ./oracle ./agent/notify ./internal/generator ./internal/oraclesim/... ./scripts/podtest
+test-all: test ## Run the tests of every tier
+	$(MAKE) --no-print-directory test-slow
 
-.PHONY: test
-test: ## Run every test, those against a real Vault, Prometheus and Chromium included
-	$(MAKE) --no-print-directory -j2 test-inside test-outside
+test-slow: ## Run what test-all adds to test: test-sim, test-e2e and test-browser
+	scripts/tool.sh vault promtool prometheus chromium axe -- $(MAKE) --no-print-directory -j3 test-browser test-e2e test-sim
 
-# Without go test's own vet, which every package's tests would wait for: make vet runs all of it, once.
-.PHONY: test-inside test-outside test-started test-browser test-modules
-test-inside:
-	nice go test -vet=off -timeout 30m $(INSIDE)
+test-unit:
+	go test -vet=off ./...
 
-test-outside:
-	scripts/tool.sh vault promtool prometheus chromium axe -- $(MAKE) --no-print-directory -j3 test-browser test-started test-modules
+test-smoke:
+	scripts/tool.sh vault -- go test -vet=off -tags e2e -count=1 -run '^TestSmoke' ./e2e/engine ./e2e/agent
+	go test -vet=off -tags sim -run '^TestSmoke' ./backend/tests/installation
 
-# -count=1, because the go command does not see what these tests build and start. Four packages at a time, because most wait.
-test-started:
-	go test -vet=off -p 4 -count=1 -timeout 30m $$(go list ./... | grep -vxF "$$(go list $(INSIDE))")
+# These run in fake time, so they can give way to tests that have deadlines.
+test-sim: ## Run the tests with the tag sim: seeded searches, crash points, years of fake time
+	nice scripts/test-tag.sh sim -vet=off -skip '^TestSmoke' -timeout 30m
 
-# The longest of all begins first. The go command repeats its result for as long as the pages, their tests and Chromium are the same.
-test-browser:
-	CHROMIUM_VERSION="$$("$$CHROMIUM_BIN" --version 2>/dev/null)" go test -C tools/browser -vet=off -timeout 20m ./...
-
-test-modules:
+# Four packages at a time, because they mostly wait.
+test-e2e: ## Run the tests with the tag e2e, which start Vault, Prometheus or a build, and those of the tools
+	scripts/tool.sh vault promtool prometheus -- scripts/test-tag.sh e2e -vet=off -skip '^TestSmoke' -p 4 -count=1 -timeout 30m
 	for dir in $(filter-out tools/chart tools/browser,$(MODULES)); do go test -C "$$dir" -vet=off -count=1 -timeout 20m ./...; done
 
-# Apart, because it compiles Kubernetes' own types: two minutes the first time.
+# CHROMIUM_VERSION makes the test cache notice another browser.
+test-browser: ## Test the status page in Chromium
+	scripts/tool.sh chromium axe -- bash -c \
+		'CHROMIUM_VERSION="$$("$$CHROMIUM_BIN" --version 2>/dev/null)" go test -C tools/browser -vet=off -timeout 20m ./...'
+
+# This is no tier, because it compiles Kubernetes' types, which takes two minutes the first time.
 .PHONY: chart-check
-chart-check: ## Hold the Helm chart and the image against what Kubernetes takes
-	CGO_ENABLED=0 go test -C tools/chart -timeout 20m ./...
+chart-check: ## Validate the Helm chart and the image against Kubernetes' types
+	go test -C tools/chart -timeout 20m ./...
 
-# With -short, seeded searches play fewer cases. They take ten times as long here, and make test plays them all.
+# The packages that start goroutines or share state between them.
+CONCURRENT = ./backend/... ./rotation/... ./oracle ./client ./cmd/... ./internal/memnet ./internal/ports \
+	./agent ./agent/engine ./agent/fleet ./agent/importer ./agent/login ./agent/notify ./agent/once ./agent/proxy ./agent/receiver ./agent/web
+
+# With -short, the searches play fewer cases, because each takes ten times as long here. In the smoke tests, the plugin and the agent
+# are built with the race detector too.
 .PHONY: race
-race: ## Run the main module's tests with the race detector, in the plugin and the agent too
-	scripts/tool.sh cc vault promtool prometheus -- go test -race -short -count=1 -timeout 45m ./...
+race: ## Run the concurrent packages and the main job on a real Vault with the race detector
+	scripts/tool.sh cc -- go test -vet=off -race -tags sim -short -timeout 30m $(CONCURRENT)
+	scripts/tool.sh vault -- go test -vet=off -race -tags e2e -count=1 -run '^TestSmoke' ./e2e/engine ./e2e/agent
 
-# Three of them stand in docs/agent.md.
+# docs/agent.md shows three of them.
 .PHONY: screenshots
-screenshots: ## Leave pictures of the status page, on screen, phone and paper, in bin/screenshots
+screenshots: ## Save screenshots of the status page, for desktop, phone and paper, in bin/screenshots
 	SCREENSHOTS="$(CURDIR)/bin/screenshots" scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -run '^(TestPictures|TestPaper)$$' ./...
 	cp bin/screenshots/fleet-desktop-light-first.png docs/images/estate.png
 	cp bin/screenshots/one-desktop-dark-first.png docs/images/integration.png
@@ -102,7 +114,7 @@ lint: ## Run golangci-lint (built once, about three minutes)
 
 .PHONY: vet
 vet: ## Run go vet
-	go vet ./...
+	go vet -tags sim,e2e ./...
 	for dir in $(MODULES); do go vet -C "$$dir" ./...; done
 
 .PHONY: fmt
@@ -110,16 +122,16 @@ fmt: ## Format the Go files
 	scripts/lint.sh fmt
 
 .PHONY: fmt-check
-fmt-check: ## Say which Go files are not formatted
+fmt-check: ## List the Go files that are not formatted
 	scripts/lint.sh fmt --diff
 
 .PHONY: tidy-check
-tidy-check: ## Say whether a go.mod or go.sum is out of date
+tidy-check: ## Check that every go.mod and go.sum is up to date
 	for dir in . tools/vault tools/lint $(MODULES); do echo "go mod tidy -diff in $$dir"; go mod tidy -C "$$dir" -diff; done
 
-# Where there is micromamba, nothing else builds it.
+# With micromamba, the tests download a Vault, so only this target would notice that the build from source is broken.
 .PHONY: vault-check
-vault-check: ## Build the Vault that tests use where there is no other
+vault-check: ## Build Vault from source, as the tests do without micromamba
 	scripts/tool.sh tools/vault
 
 .PHONY: shell-check
@@ -147,24 +159,22 @@ fuzz: ## Run each fuzz target for FUZZTIME (20s)
 pod-test: ## Ask a real Oracle pod, read-only, what docs/oracle.md assumes (ARGS=-h tells how)
 	go run ./scripts/podtest $(ARGS)
 
-# Each Vault is got once, an older one by building it for some ten minutes; then the tests take some four on each. The modules
-# are held tidy here and not by tidy-check, which would have to download them all.
+# Building an older Vault takes about ten minutes, once, and the tests take about four on each. The modules are checked here and not by
+# tidy-check, which would have to download them all.
 .PHONY: compat
 compat: ## Run the tests that need a Vault on each version that tools/vault and tools/compat pin (COMPAT=2.0,1.18 for some)
 	for module in tools/compat/*/go.mod; do dir=$$(dirname "$$module"); echo "go mod tidy -diff in $$dir"; go mod tidy -C "$$dir" -diff; done
 	scripts/tool.sh promtool prometheus -- go run ./scripts/compat -only '$(COMPAT)'
 
-# The guard's sequences first; then a mishap at every instant of everything that changes a password, and SOAK_MISHAPS
-# pairs of mishaps of each way of setting one; then rotations on a real Vault. Each prints the seed of what it left to
-# chance.
+# Each test prints its seed. The SOAK variables at the top set the sizes.
 .PHONY: soak
-soak: ## Play five years of each installation, SOAK (10,000) sequences, every crash point, SOAK_MISHAPS (60) pairs of them, SOAK_SEEDS (20) of the commands, SOAK_STORIES (20,000) of the proxy; on a real Vault SOAK_KILLS (200), SOAK_LEADERS (50), SOAK_ROTATIONS (100), SOAK_USERS (100) under a quota
+soak: export GOFLAGS := $(GOFLAGS) -tags=sim,e2e
+soak: ## Run the simulations and the crash tests at full length, and the tag e2e with the race detector (takes hours)
 	RAPID_CHECKS=$$(( ($(SOAK) + 4) / 5 )) go test -count=1 -timeout 3h -v -run '^TestTheGuardInAnyOrder$$' ./backend/tests/sequences
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoPasswordIsLostAtAnyCrashPoint|TestNoPasswordIsLostByTwoMishaps)$$' ./backend/tests/crashes
 	RAPID_CHECKS=$(SOAK_MISHAPS) go test -count=1 -timeout 3h -v -run '^(TestNoKeyIsLostAtAnyCrashPoint|TestTokensInAnyOrder)$$' ./backend/tests/tokens
 	SOAK=$(SOAK) scripts/tool.sh promtool -- go test -count=1 -timeout 1h ./deploy/prometheus
 	SOAK=$(SOAK) scripts/tool.sh chromium axe -- go test -C tools/browser -count=1 -timeout 1h ./...
-	SOAK=$(SOAK) go test -count=1 -timeout 3h -run '^TestSearchForALostPassword$$' ./rotation/tests/rotations
 	YEARS=5 go test -count=1 -timeout 3h -v ./backend/tests/installation
 	SEED=$$RANDOM$$RANDOM SEEDS=$(SOAK_STORIES) go test -count=1 -timeout 3h ./backend/tests/proxies
 	SEEDS=$(SOAK_SEEDS) go test -count=1 -timeout 3h -run '^TestCommandsKeepPromises$$' ./cmd/oracle-financials-agent
@@ -172,6 +182,7 @@ soak: ## Play five years of each installation, SOAK (10,000) sequences, every cr
 	SOAK_KILLS=$(SOAK_KILLS) SOAK_LEADERS=$(SOAK_LEADERS) SOAK_ROTATIONS=$(SOAK_ROTATIONS) \
 		scripts/tool.sh vault -- go test -count=1 -timeout 3h -v -run '^(TestKillsDuringRotations|TestLostLeadersDuringRotations|TestApplicationOf)' ./e2e/crashes ./e2e/consumers
 	SOAK_USERS=$(SOAK_USERS) scripts/tool.sh vault -- go test -count=1 -timeout 1h -v -run '^TestBulkCommandsFinishUnderAQuota$$' ./e2e/fleet
+	scripts/tool.sh cc vault promtool prometheus -- scripts/test-tag.sh e2e -race -short -count=1 -timeout 1h
 
 # Not part of check, because it needs the network and its result changes without a commit.
 .PHONY: vuln
@@ -183,13 +194,13 @@ vuln: ## Look for known vulnerabilities in the programs (VULNDB=URL names a mirr
 release: ## Build what is published into bin/release: five platforms, each twice and compared, with checksums, SBOM and licences
 	go run -C tools/release . -version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out '$(CURDIR)/bin/release'
 
-# For another machine: make package GOOS=linux GOARCH=arm64. What makes the archive runs here, whatever they say.
+# For another machine: make package GOOS=linux GOARCH=arm64. The packaging tool itself is built for this machine.
 .PHONY: package
 package: ## Build one archive for one machine into bin/: plugin, agent, checksums, and REGISTER.md, which says how to register
 	platform="$$(go env GOOS)_$$(go env GOARCH)"; GOOS='' GOARCH='' go run -C tools/release . -once -only "$$platform" \
 		-version '$(VERSION)' -commit '$(COMMIT)' -time '$(BUILD_TIME)' -out '$(CURDIR)/bin'
 
-# Started from here, because the plugin that it measures is built of this module, as it is released.
+# The benchmark runs in this folder, because it builds the plugin from this module.
 .PHONY: bench
 bench: ## Compare the engine with an empty plugin and others, and write docs/performance.md (BENCH=reads,sweep measures parts and writes nothing)
 	go build -C tools/bench -o "$(CURDIR)/bin/bench" .
