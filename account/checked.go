@@ -116,10 +116,10 @@ func Checked(s Snapshot, verification Verification, leastPrivilege bool, now tim
 	case oracle.LoginAccepted:
 		r.Login, r.LastSuccess, r.Modules, r.Interrupted = LoginAccepted, now, selected, false
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
-		r.Excess, r.ExcessAsked = accessibleModules(excess), leastPrivilege
+		r.Excess, r.ExcessProbed = accessibleModules(excess), leastPrivilege
 	case oracle.LoginRefused:
 		r.Login, r.Modules, r.UserRefused = LoginRefused, nil, s.userRefused()
-		r.Excess, r.ExcessAsked = nil, false
+		r.Excess, r.ExcessProbed = nil, false
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
 	case oracle.LoginUnanswered, oracle.LoginUnproved:
 		r = r.withoutContradicted(verification.Ledger)

@@ -139,10 +139,10 @@ type Record struct {
 	LastCheck   time.Time        `json:"last_check,omitzero"`   // the last check that ended, whatever it found
 	LastSuccess time.Time        `json:"last_success,omitzero"` // the last accepted login
 	Modules     []oracle.Finding `json:"modules,omitempty"`
-	// Excess lists the modules that the user can access although they are not selected. It is meaningful only if ExcessAsked is set,
+	// Excess lists the modules that the user can access although they are not selected. It is meaningful only if ExcessProbed is set,
 	// which means that a least-privilege check probed those modules.
-	Excess      []oracle.Module `json:"excess,omitempty"`
-	ExcessAsked bool            `json:"excess_asked,omitempty"`
+	Excess       []oracle.Module `json:"excess,omitempty"`
+	ExcessProbed bool            `json:"excess_asked,omitempty"`
 	// UserRefused is set if the user's tokens were refused along with the password, which points to a problem with the account.
 	UserRefused bool `json:"user_refused,omitempty"`
 	// ForeignFailures is the directory's count of failed logins by other clients at the last check, or nil if it has no count.

@@ -85,7 +85,7 @@ func TokenChecked(s Snapshot, f oracle.Findings, refusal oracle.Refusal, leastPr
 	case f.Login == oracle.LoginAccepted:
 		r.Login, r.LastSuccess, r.Modules = LoginAccepted, now, selected
 		r.Failures, r.Cause, r.CauseDetail = 0, "", ""
-		r.Excess, r.ExcessAsked = accessibleModules(excess), leastPrivilege
+		r.Excess, r.ExcessProbed = accessibleModules(excess), leastPrivilege
 	case f.Login == oracle.LoginRefused:
 		r.Login, r.Modules, r.Failures, r.Cause, r.CauseDetail = LoginRefused, nil, 0, "", ""
 	default:

@@ -159,7 +159,7 @@ func accountStatus(snapshot account.Snapshot, verdict account.Verdict, source st
 	if !expiry.IsZero() {
 		data["days_until_expiry"] = account.DaysUntil(expiry, now)
 	}
-	if record.ExcessAsked {
+	if record.ExcessProbed {
 		data["excess_modules"] = moduleCodes(record.Excess)
 	}
 	addTimes(data, map[string]time.Time{
