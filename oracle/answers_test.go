@@ -12,8 +12,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What a pod, or what stands before it, can say over HTTP. Each row is played to a client that may try once
-// more; logins is how many requests with the password that came to.
+// Each case is an HTTP response from a pod or its gateway. The client may retry once, and logins is the number of requests with
+// the password that must arrive.
 func TestAnswers(t *testing.T) {
 	t.Parallel()
 	const (
@@ -30,7 +30,7 @@ func TestAnswers(t *testing.T) {
 	tests := map[string]struct {
 		pod     source
 		timeout time.Duration
-		want    oracle.Answer // of the detail, some words
+		want    oracle.Answer // Detail is a substring
 		logins  int
 	}{
 		"200 with rows":  {pod: simulated(), want: answer(oracle.OK, 200, ""), logins: 1},
@@ -82,7 +82,7 @@ func TestAnswers(t *testing.T) {
 		"302 without an address": {
 			pod: status(oraclesim.Fault{Status: 302}), want: answer(oracle.UnexpectedContent, 302, "redirect"), logins: 1,
 		},
-		"302 to what is no address": {
+		"302 to a malformed address": {
 			pod:  simulated(oraclesim.Fault{Kind: oraclesim.FaultRedirect, Location: "https://[::1"}),
 			want: answer(oracle.UnexpectedContent, 302, "redirect"), logins: 1,
 		},
@@ -120,10 +120,10 @@ func TestAnswers(t *testing.T) {
 		"503 with a page":                  {pod: status(oraclesim.Fault{Status: 503, Body: "html", RetryAfter: "0"}), want: answer(oracle.Unavailable, 503, "503 Service Unavailable"), logins: 2},
 		"503 with Retry-After too late":    {pod: status(oraclesim.Fault{Status: 503, RetryAfter: "300"}), want: answer(oracle.Unavailable, 503, ""), logins: 1},
 		"503 with Retry-After past a date": {pod: status(oraclesim.Fault{Status: 503, RetryAfter: "Fri, 31 Dec 9999 23:59:59 GMT"}), want: answer(oracle.Unavailable, 503, ""), logins: 1},
-		"503 with a Retry-After that no duration holds": {
+		"503 with a Retry-After that overflows a Duration": {
 			pod: status(oraclesim.Fault{Status: 503, RetryAfter: "9223372037"}), want: answer(oracle.Unavailable, 503, ""), logins: 1,
 		},
-		"503 with a Retry-After that the jitter breaks": {
+		"503 with a Retry-After that overflows with jitter": {
 			pod: status(oraclesim.Fault{Status: 503, RetryAfter: "9223372036"}), want: answer(oracle.Unavailable, 503, ""), logins: 1,
 		},
 
@@ -164,7 +164,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// source starts the pod of a row.
+// A source starts the pod for a test case.
 type source func(*testing.T) pod
 
 func simulated(faults ...oraclesim.Fault) source {
@@ -175,7 +175,7 @@ func serving(handler http.HandlerFunc) source {
 	return func(t *testing.T) pod { return startServer(t, handler) }
 }
 
-// prepared is a simulated pod in which something is set up first.
+// prepared returns a source of a simulated pod that setUp has modified.
 func prepared(setUp func(*oraclesim.Pod) error) source {
 	return func(t *testing.T) pod {
 		p := startSim(t)
@@ -203,7 +203,7 @@ func breakInBody(status int) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) { startBody(w, status) }
 }
 
-// startBody announces more than it sends.
+// startBody sends the headers and the start of a body that is shorter than its Content-Length.
 func startBody(w http.ResponseWriter, status int) {
 	w.Header().Set("Content-Type", "application/json")
 	w.Header().Set("Content-Length", "4096")
@@ -212,7 +212,7 @@ func startBody(w http.ResponseWriter, status int) {
 	_ = http.NewResponseController(w).Flush()
 }
 
-// padded is an envelope of exactly so many bytes.
+// padded returns a collection of exactly size bytes.
 func padded(size int) string {
 	const form = `{"items":["%s"],"count":1}`
 	return fmt.Sprintf(form, strings.Repeat("x", size-len(form)+len("%s")))

@@ -48,8 +48,8 @@ func TestParseCACert(t *testing.T) {
 	}
 }
 
-// ca_cert adds to the system's roots, so that a pod that moves to a public authority goes on working.
-func TestCACertAddsToTheSystemsRoots(t *testing.T) {
+// ca_cert adds to the system's roots, so that a pod that moves to a public CA keeps working.
+func TestCACertAddsToSystemRoots(t *testing.T) {
 	t.Parallel()
 	ca := startSim(t).sim.CACertPEM()
 	pool, err := oracle.ParseCACert(string(ca))
@@ -65,12 +65,12 @@ func TestCACertAddsToTheSystemsRoots(t *testing.T) {
 	}
 }
 
-// An authority is trusted by the endpoint that names it, and by no other of the same client.
+// A CA is trusted only for the endpoint that names it, not for the client's other endpoints.
 func TestRootsAreNotShared(t *testing.T) {
 	t.Parallel()
 	a, b := startSim(t), startSim(t)
 	client := newClient(t)
-	for range 2 { // the second time from the transports that are kept
+	for range 2 { // the second round uses cached transports
 		for _, p := range []pod{a, b} {
 			if got := ask(within(t, patience), client, p.endpoint, login()); got.Outcome != oracle.OK {
 				t.Fatalf("answer = %+v", got)

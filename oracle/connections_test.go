@@ -22,9 +22,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What happens to a request without an HTTP answer. A request that carried the password and may have arrived is
-// never sent again; one that cannot have arrived is, unless TLS failed.
-func TestConnections(t *testing.T) {
+// Each case ends without an HTTP response. A request with the password is never retried if it may have arrived. One that cannot
+// have arrived is retried, unless TLS failed.
+func TestConnectionFailures(t *testing.T) {
 	t.Parallel()
 	fault := func(f oraclesim.Fault) source { return simulated(f) }
 	notSent := func(outcome oracle.Outcome, words string) oracle.Answer {
@@ -33,13 +33,13 @@ func TestConnections(t *testing.T) {
 	unanswered := func(outcome oracle.Outcome, words string) oracle.Answer {
 		return oracle.Answer{Outcome: outcome, Delivery: oracle.Unanswered, Detail: words}
 	}
-	const again = 2 // the first attempt and the one more that the endpoint allows
+	const again = 2 // the first attempt and one retry
 	tests := map[string]struct {
 		pod     source
 		timeout time.Duration
-		want    oracle.Answer // of the detail, some words
+		want    oracle.Answer // Detail is a substring
 		logins  int
-		dialled int // connections, where the pod counts them
+		dialled int // expected connections, if the pod counts them
 	}{
 		"a request that is never answered": {
 			pod: fault(oraclesim.Fault{Kind: "hang"}), timeout: 2 * time.Second,
@@ -68,7 +68,7 @@ func TestConnections(t *testing.T) {
 			pod: tlsServer(&tls.Config{MinVersion: tls.VersionTLS13, ClientAuth: tls.RequireAnyClientCert}), want: unanswered(oracle.NoConnection, anything),
 		},
 
-		"a port that nobody listens on": {pod: nobody, want: notSent(oracle.NoConnection, "refused")},
+		"a port that nobody listens on": {pod: closedPort, want: notSent(oracle.NoConnection, "refused")},
 		"a connection dropped before TLS, once": {
 			pod:  fault(oraclesim.Fault{Kind: "drop", Count: again - 1}),
 			want: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, logins: 1,
@@ -77,25 +77,25 @@ func TestConnections(t *testing.T) {
 			pod: fault(oraclesim.Fault{Kind: "drop", Count: again}), want: notSent(oracle.NoConnection, anything),
 		},
 		"a host that is not allowed": {
-			pod: but(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = []string{"*.oraclecloud.com"} }), want: notSent(oracle.HostNotAllowed, "allowed_hosts"),
+			pod: withEndpoint(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = []string{"*.oraclecloud.com"} }), want: notSent(oracle.HostNotAllowed, "allowed_hosts"),
 		},
 		"no host allowed": {
-			pod: but(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = nil }), want: notSent(oracle.HostNotAllowed, "allowed_hosts"),
+			pod: withEndpoint(simulated(), func(e *oracle.Endpoint) { e.AllowedHosts = nil }), want: notSent(oracle.HostNotAllowed, "allowed_hosts"),
 		},
 
 		"an unknown authority": {
-			pod: but(simulated(), func(e *oracle.Endpoint) { e.CACert = "" }), want: notSent(oracle.TLSFailure, "authority"),
+			pod: withEndpoint(simulated(), func(e *oracle.Endpoint) { e.CACert = "" }), want: notSent(oracle.TLSFailure, "authority"),
 		},
-		"a ca_cert that is none": {
-			pod: but(simulated(), func(e *oracle.Endpoint) { e.CACert = "PEM" }), want: notSent(oracle.TLSFailure, "ca_cert"),
+		"an invalid ca_cert": {
+			pod: withEndpoint(simulated(), func(e *oracle.Endpoint) { e.CACert = "PEM" }), want: notSent(oracle.TLSFailure, "ca_cert"),
 		},
 		"a certificate for another host": {
-			pod: but(serving(body(200, "application/json", envelope)), func(e *oracle.Endpoint) {
+			pod: withEndpoint(serving(body(200, "application/json", envelope)), func(e *oracle.Endpoint) {
 				e.ServerURL = strings.Replace(e.ServerURL, "127.0.0.1", "localhost", 1)
 			}),
 			want: notSent(oracle.TLSFailure, "localhost"),
 		},
-		"a certificate that has ended": {pod: tlsServer(expiredCertificate(t)), want: notSent(oracle.TLSFailure, "expired")},
+		"an expired certificate": {pod: tlsServer(expiredCertificate(t)), want: notSent(oracle.TLSFailure, "expired")},
 		"TLS 1.1 at most": {
 			pod: tlsServer(&tls.Config{MinVersion: tls.VersionTLS10, MaxVersion: tls.VersionTLS11}), want: notSent(oracle.TLSFailure, "version"),
 		},
@@ -161,8 +161,8 @@ func TestSilenceLeavesNoConnection(t *testing.T) {
 	}
 }
 
-// but is a pod whose endpoint is changed.
-func but(from source, change func(*oracle.Endpoint)) source {
+// withEndpoint returns a source like from, whose endpoint change has modified.
+func withEndpoint(from source, change func(*oracle.Endpoint)) source {
 	return func(t *testing.T) pod {
 		p := from(t)
 		change(&p.endpoint)
@@ -170,10 +170,10 @@ func but(from source, change func(*oracle.Endpoint)) source {
 	}
 }
 
-// nobody is a port that nobody listens on: one that was listened on before would soon be another test's.
-func nobody(*testing.T) pod { return pod{endpoint: endpointAt("https://127.0.0.1:1", "")} }
+// closedPort returns a pod whose port is closed. It uses port 1, because another test could be given a port that was just freed.
+func closedPort(*testing.T) pod { return pod{endpoint: endpointAt("https://127.0.0.1:1", "")} }
 
-// hijacked answers with bytes and closes.
+// hijacked returns a handler that writes reply as raw bytes and closes the connection.
 func hijacked(reply string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		conn, _, err := http.NewResponseController(w).Hijack()
@@ -185,22 +185,22 @@ func hijacked(reply string) http.HandlerFunc {
 	}
 }
 
-// tlsServer answers with rows to whoever gets through its handshake.
+// tlsServer returns a source of a server with the given TLS configuration, which answers with rows.
 func tlsServer(config *tls.Config) source {
 	return func(t *testing.T) pod {
 		return startServer(t, body(200, "application/json", envelope), func(s *httptest.Server) { s.TLS = config })
 	}
 }
 
-// plainHTTP is a server that forgot TLS: what it reads, everybody on the way reads.
+// plainHTTP starts a server without TLS behind an https URL.
 func plainHTTP(t *testing.T) pod {
 	server := httptest.NewServer(body(200, "application/json", envelope))
 	t.Cleanup(server.Close)
 	return pod{endpoint: endpointAt(strings.Replace(server.URL, "http://", "https://", 1), "")}
 }
 
-// raw answers the first bytes of each connection with other bytes, without reading them, and waits for the
-// client to go.
+// raw returns a source of a TCP server that answers the first byte of each connection with reply, and then waits for the client
+// to disconnect.
 func raw(reply string) source {
 	return func(t *testing.T) pod {
 		accepted := make(chan struct{}, 100)
@@ -255,7 +255,7 @@ func listen(t *testing.T, serve func(net.Conn)) string {
 	return listener.Addr().String()
 }
 
-// serverHelloTLS11 is a server's first message as one writes it that knows nothing newer (RFC 4346, 7.4.1.3).
+// serverHelloTLS11 is the ServerHello of a server that supports only TLS 1.1 (RFC 4346, 7.4.1.3).
 var serverHelloTLS11 = "\x16\x03\x02\x00\x2a" + "\x02\x00\x00\x26" + "\x03\x02" + strings.Repeat("\x01", 32) +
 	"\x00" + "\x00\x2f" + "\x00"
 
@@ -273,8 +273,8 @@ func expiredCertificate(t *testing.T) *tls.Config {
 	return &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{der}, PrivateKey: key}}}
 }
 
-// Every request has a connection of its own; only the first to a host costs its pod a signature.
-func TestALaterConnectionResumesTheSessionOfAnEarlierOne(t *testing.T) {
+// Every request has its own connection, but only the first to a host needs a full handshake.
+func TestTLSSessionsAreResumed(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -298,7 +298,7 @@ func TestALaterConnectionResumesTheSessionOfAnEarlierOne(t *testing.T) {
 	if len(addresses) != 3 {
 		t.Errorf("three requests came over %d connections", len(addresses))
 	}
-	// Who trusts somebody else verifies the pod anew.
+	// An endpoint with another CA must not resume the session.
 	stranger := p.endpoint
 	stranger.CACert = string(startSim(t).sim.CACertPEM())
 	if answer := ask(t.Context(), client, stranger, login()); answer.Outcome != oracle.TLSFailure {

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	someone      = "int_gl@example.com" // who is looked up
+	someone      = "int_gl@example.com" // the user who is looked up
 	clientID     = "0123456789abcdef"
-	clientSecret = "Canary-Secret-4Hd!" // leak tests look for these two as well
+	clientSecret = "Canary-Secret-4Hd!" // leak tests search for this value and the next
 	accessToken  = "eyJ.Canary-Token-2Qw.sig"
 
 	usersPlace  = "/hcmRestApi/scim/Users"
@@ -27,7 +27,7 @@ const (
 
 const tokenAnswer = `{"access_token":"` + accessToken + `","token_type":"Bearer","expires_in":3600}`
 
-// fusionAt is a directory of users at a pod, asked as the pod's own user.
+// fusionAt returns the Fusion directory of p, with the login of the test's user.
 func fusionAt(p pod) oracle.Directory {
 	return oracle.Directory{Kind: oracle.FusionDirectory, Endpoint: p.endpoint, Login: login()}
 }
@@ -39,7 +39,7 @@ func domainAt(p pod) oracle.Directory {
 	}
 }
 
-// domain plays an identity domain for what the simulator cannot do. What is nil is not there.
+// A domain is a fake identity domain for responses that the simulator cannot give. A nil handler answers 404.
 type domain struct{ token, users, policy http.HandlerFunc }
 
 // start serves the domain until the test ends.
@@ -59,7 +59,7 @@ func (d domain) start(t *testing.T) pod {
 	})
 }
 
-// asked is the requests that reached a server: what was asked, and with which kind of credential.
+// asked returns the requests that reached a server, each as the last path segment and the authorization scheme.
 func asked(p pod) string {
 	var all []string
 	for _, r := range p.requests() {
@@ -70,18 +70,18 @@ func asked(p pod) string {
 	return strings.Join(all, ", ")
 }
 
-// list is a SCIM list of these resources, in the form of Fusion: without totalResults.
+// list returns a SCIM list in Fusion's format, which has no totalResults.
 func list(resources ...string) string {
 	return fmt.Sprintf(`{"itemsPerPage":%d,"startIndex":1,"Resources":[%s]}`, len(resources), strings.Join(resources, ","))
 }
 
-// counted is a SCIM list of these resources, in the form of an identity domain.
+// counted returns a SCIM list in an identity domain's format, which has totalResults.
 func counted(resources ...string) string {
 	return fmt.Sprintf(`{"schemas":["urn:ietf:params:scim:api:messages:2.0:ListResponse"],"totalResults":%d,"Resources":[%s],"startIndex":1,"itemsPerPage":2}`,
 		len(resources), strings.Join(resources, ","))
 }
 
-// wantLookUp compares a look-up, of the detail only some words.
+// wantLookUp compares two lookups. The wanted Detail is a substring.
 func wantLookUp(t *testing.T, got, want oracle.LookUp) {
 	t.Helper()
 	wantAnswer(t, got.Answer, want.Answer)
@@ -92,7 +92,7 @@ func wantLookUp(t *testing.T, got, want oracle.LookUp) {
 	wantNoCanary(t, "look-up", fmt.Sprintf("%+v", got))
 }
 
-// wantNoCanary looks for every secret of the tests in a text.
+// wantNoCanary checks that text contains none of the tests' secrets.
 func wantNoCanary(t *testing.T, name, text string) {
 	t.Helper()
 	for _, canary := range []string{password, clientSecret, accessToken} {
@@ -110,8 +110,8 @@ func notSent(outcome oracle.Outcome, words string) oracle.Answer {
 	return oracle.Answer{Outcome: outcome, Delivery: oracle.NotSent, Detail: words}
 }
 
-// A name that could end the quotes of a filter is refused before anything leaves, a login least of all.
-func TestNamesThatAreNotAsked(t *testing.T) {
+// A name that could break out of the filter's quotes is rejected before any request, including the login.
+func TestUnsafeUserNameIsNotSent(t *testing.T) {
 	t.Parallel()
 	p := domain{token: body(200, "application/json", tokenAnswer), users: body(200, "application/json", counted())}.start(t)
 	client := newClient(t)
@@ -146,8 +146,8 @@ func TestNamesThatAreNotAsked(t *testing.T) {
 	}
 }
 
-// What may be asked for arrives as it was meant, in one filter that ends where it should.
-func TestNamesAsSent(t *testing.T) {
+// A valid name arrives unchanged, inside exactly one filter.
+func TestUserNameIsEscapedInFilter(t *testing.T) {
 	t.Parallel()
 	for name, username := range map[string]string{
 		"plain":           "INT_GL",
@@ -192,8 +192,8 @@ func TestNamesAsSent(t *testing.T) {
 	}
 }
 
-// A directory obeys allowed_hosts, and a kind that is none is not guessed.
-func TestDirectoriesThatAreNotAsked(t *testing.T) {
+// Nothing is sent to a directory whose host is not allowed, whose certificate is not trusted, or whose kind is unknown.
+func TestInvalidDirectoryIsNotQueried(t *testing.T) {
 	t.Parallel()
 	p := domain{token: body(200, "application/json", tokenAnswer)}.start(t)
 	client := newClient(t)
@@ -219,7 +219,7 @@ func TestDirectoriesThatAreNotAsked(t *testing.T) {
 	}
 }
 
-// A host that is not allowed any more gets no token either, however it was come by.
+// Even a cached token is not sent to a host that has been removed from allowed_hosts.
 func TestHostIsCheckedBeforeEveryRequest(t *testing.T) {
 	t.Parallel()
 	p := domain{token: body(200, "application/json", tokenAnswer), users: body(200, "application/json", counted())}.start(t)

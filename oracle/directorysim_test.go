@@ -14,12 +14,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-const rotator = "ROTATOR" // who may use Fusion SCIM
+const rotator = "ROTATOR" // the user who may use Fusion SCIM
 
-// began is when the simulated accounts were set up: an instant that is no round second.
+// began is when the simulated accounts were created. It has a fraction of a second on purpose.
 var began = time.Date(2026, 11, 22, 10, 11, 12, 345_000_000, time.UTC)
 
-// startDirectories serves a pod with its identity domain. The clock stands still but for AdvanceClock.
+// startDirectories starts a pod with its identity domain. Only AdvanceClock moves its clock.
 func startDirectories(t *testing.T, switches oraclesim.Switches, faults ...oraclesim.Fault) (p pod, fusion, domain oracle.Directory) {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{
@@ -41,8 +41,8 @@ func startDirectories(t *testing.T, switches oraclesim.Switches, faults ...oracl
 	return p, fusion, domain
 }
 
-// asks is what reached the pod and its domain, by the last word of the path.
-func asks(p pod) string {
+// simRequests returns the requests that reached the simulated pod and its domain, each as the last path segment.
+func simRequests(p pod) string {
 	var all []string
 	for _, r := range p.sim.Pod().Requests() {
 		name := r.Path[strings.LastIndexByte(r.Path, '/')+1:]
@@ -54,9 +54,9 @@ func asks(p pod) string {
 	return strings.Join(all, " ")
 }
 
-// A directory that does not answer, or not for us: what each failure says about its own login, and how many logins it
-// cost. A client may try once more.
-func TestSimulatedFailures(t *testing.T) {
+// For each failure of a directory, the test checks the result of the directory's own login and the requests sent. The client may
+// retry once.
+func TestLookUpFailuresOnSimulator(t *testing.T) {
 	t.Parallel()
 	type fault = oraclesim.Fault
 	scim, users, token := "/hcmRestApi/scim", domainPlace, tokenPlace
@@ -68,53 +68,53 @@ func TestSimulatedFailures(t *testing.T) {
 		login    oracle.LoginResult
 		outcome  oracle.Outcome
 		delivery oracle.Delivery
-		asks     string
+		requests string
 	}{
 		"fusion, wrong password": {
 			kind: "fusion", setUp: func(p *oraclesim.Pod) error { return p.SetPassword(rotator, "Other-1234!") },
-			login: "refused", outcome: "refused", delivery: "answered", asks: "Users",
+			login: "refused", outcome: "refused", delivery: "answered", requests: "Users",
 		},
 		"fusion, locked": {
 			kind: "fusion", setUp: func(p *oraclesim.Pod) error { return p.Lock(rotator) },
-			login: "refused", outcome: "refused", delivery: "answered", asks: "Users",
+			login: "refused", outcome: "refused", delivery: "answered", requests: "Users",
 		},
 		"fusion, no privilege": {
 			kind: "fusion", setUp: func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(rotator, false) },
-			login: "accepted", outcome: "forbidden", delivery: "answered", asks: "Users",
+			login: "accepted", outcome: "forbidden", delivery: "answered", requests: "Users",
 		},
 		"fusion, no privilege, said by 401": {
 			kind: "fusion", switches: oraclesim.Switches{ScimWithoutPrivilege401: true},
 			setUp: func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(rotator, false) },
-			login: "refused", outcome: "refused", delivery: "answered", asks: "Users",
+			login: "refused", outcome: "refused", delivery: "answered", requests: "Users",
 		},
 		"fusion, no privilege, said by a page": {
 			kind: "fusion", switches: oraclesim.Switches{ForbiddenBody: oraclesim.BodyHTML},
 			setUp: func(p *oraclesim.Pod) error { return p.SetIdentityAdmin(rotator, false) },
-			login: "unproved", outcome: "unexpected_content", delivery: "answered", asks: "Users",
+			login: "unproved", outcome: "unexpected_content", delivery: "answered", requests: "Users",
 		},
 		"fusion in maintenance": {
 			kind: "fusion", switches: oraclesim.Switches{Maintenance: oraclesim.MaintenancePage},
-			login: "unproved", outcome: "unexpected_content", delivery: "answered", asks: "Users",
+			login: "unproved", outcome: "unexpected_content", delivery: "answered", requests: "Users",
 		},
 		"fusion that redirects": {
 			kind: "fusion", switches: oraclesim.Switches{Maintenance: oraclesim.MaintenanceRedirect},
-			login: "unproved", outcome: "unexpected_content", delivery: "answered", asks: "Users",
+			login: "unproved", outcome: "unexpected_content", delivery: "answered", requests: "Users",
 		},
 		"fusion, throttled": {
 			kind: "fusion", switches: oraclesim.Switches{RateLimitEvery: 1, RetryAfter: "0"},
-			login: "unproved", outcome: "throttled", delivery: "answered", asks: "Users Users",
+			login: "unproved", outcome: "throttled", delivery: "answered", requests: "Users Users",
 		},
 		"fusion, throttled once": {
 			kind: "fusion", faults: []fault{{Kind: "status", Status: 429, RetryAfter: "0", Count: 1, Path: scim}},
-			login: "accepted", outcome: "rows", delivery: "answered", asks: "Users Users",
+			login: "accepted", outcome: "rows", delivery: "answered", requests: "Users Users",
 		},
 		"fusion, a lost reply": {
 			kind: "fusion", faults: []fault{{Kind: "lost_reply", Path: scim}},
-			login: "unanswered", outcome: "no_connection", delivery: "unanswered", asks: "Users",
+			login: "unanswered", outcome: "no_connection", delivery: "unanswered", requests: "Users",
 		},
 		"fusion, late": {
 			kind: "fusion", faults: []fault{{Kind: "late", Path: scim}},
-			login: "unanswered", outcome: "no_connection", delivery: "unanswered", asks: "Users",
+			login: "unanswered", outcome: "no_connection", delivery: "unanswered", requests: "Users",
 		},
 		"fusion, nothing sent": {
 			kind: "fusion", faults: []fault{{Kind: "drop"}}, login: "unproved", outcome: "no_connection", delivery: "not_sent",
@@ -122,11 +122,11 @@ func TestSimulatedFailures(t *testing.T) {
 
 		"domain, wrong secret": {
 			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") },
-			login: "refused", outcome: "refused", delivery: "answered", asks: "token",
+			login: "refused", outcome: "refused", delivery: "answered", requests: "token",
 		},
 		"domain, no such client": {
 			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) },
-			login: "refused", outcome: "refused", delivery: "answered", asks: "token",
+			login: "refused", outcome: "refused", delivery: "answered", requests: "token",
 		},
 		"domain, no right": {
 			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error {
@@ -135,7 +135,7 @@ func TestSimulatedFailures(t *testing.T) {
 				}
 				return p.Domain.AddClient(oraclesim.Client{ID: clientID, Secret: clientSecret, Rights: []oraclesim.Right{oraclesim.RightChangeState}})
 			},
-			login: "accepted", outcome: "forbidden", delivery: "answered", asks: "token Users",
+			login: "accepted", outcome: "forbidden", delivery: "answered", requests: "token Users",
 		},
 		"domain down": {
 			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.SetDomainDown(true) },
@@ -143,43 +143,43 @@ func TestSimulatedFailures(t *testing.T) {
 		},
 		"domain, the pod down": {
 			kind: "identity_domain", setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) },
-			login: "accepted", outcome: "rows", delivery: "answered", asks: "token Users policy",
+			login: "accepted", outcome: "rows", delivery: "answered", requests: "token Users policy",
 		},
 		"domain, a lost token": {
 			kind: "identity_domain", faults: []fault{{Kind: "lost_reply", Domain: true, Path: token}},
-			login: "unanswered", outcome: "no_connection", delivery: "unanswered", asks: "token",
+			login: "unanswered", outcome: "no_connection", delivery: "unanswered", requests: "token",
 		},
 		"domain, a token that hangs once": {
 			kind: "identity_domain", faults: []fault{{Kind: "reset", Domain: true, Path: token, Count: 1}},
-			login: "unanswered", outcome: "no_connection", delivery: "unanswered", asks: "token",
+			login: "unanswered", outcome: "no_connection", delivery: "unanswered", requests: "token",
 		},
 		"domain, a token throttled once": {
 			kind: "identity_domain", faults: []fault{{Kind: "status", Status: 429, RetryAfter: "0", Domain: true, Path: token, Count: 1}},
-			login: "accepted", outcome: "rows", delivery: "answered", asks: "token token Users policy",
+			login: "accepted", outcome: "rows", delivery: "answered", requests: "token token Users policy",
 		},
 		"domain, a look-up lost once": {
 			kind: "identity_domain", faults: []fault{{Kind: "lost_reply", Domain: true, Path: users, Count: 1}},
-			login: "accepted", outcome: "rows", delivery: "answered", asks: "token Users Users policy",
+			login: "accepted", outcome: "rows", delivery: "answered", requests: "token Users Users policy",
 		},
 		"domain, a look-up lost": {
 			kind: "identity_domain", faults: []fault{{Kind: "lost_reply", Domain: true, Path: users}},
-			login: "accepted", outcome: "no_connection", delivery: "unanswered", asks: "token Users Users",
+			login: "accepted", outcome: "no_connection", delivery: "unanswered", requests: "token Users Users",
 		},
 		"domain, throttled": {
 			kind: "identity_domain", switches: oraclesim.Switches{DomainRateLimit: 1, RetryAfter: "0"},
-			login: "accepted", outcome: "throttled", delivery: "answered", asks: "token Users Users",
+			login: "accepted", outcome: "throttled", delivery: "answered", requests: "token Users Users",
 		},
 		"domain, a policy that breaks": {
 			kind: "identity_domain", faults: []fault{{Kind: "truncated", Domain: true, Path: policyPlace}},
-			login: "accepted", outcome: "rows", delivery: "answered", asks: "token Users policy",
+			login: "accepted", outcome: "rows", delivery: "answered", requests: "token Users policy",
 		},
 		"domain, a page for a token": {
 			kind: "identity_domain", faults: []fault{{Kind: "sso_page", Domain: true, Path: token}},
-			login: "unproved", outcome: "unexpected_content", delivery: "answered", asks: "token",
+			login: "unproved", outcome: "unexpected_content", delivery: "answered", requests: "token",
 		},
 		"domain, a page for a user": {
 			kind: "identity_domain", faults: []fault{{Kind: "sso_page", Domain: true, Path: users}},
-			login: "accepted", outcome: "unexpected_content", delivery: "answered", asks: "token Users",
+			login: "accepted", outcome: "unexpected_content", delivery: "answered", requests: "token Users",
 		},
 	}
 	for name, test := range tests {
@@ -191,8 +191,8 @@ func TestSimulatedFailures(t *testing.T) {
 			}
 			directory := map[oracle.DirectoryKind]oracle.Directory{"fusion": fusion, "identity_domain": domain}[test.kind]
 			look := newClient(t).LookUp(within(t, patience), directory, user)
-			if look.Login != test.login || look.Answer.Outcome != test.outcome || look.Answer.Delivery != test.delivery || asks(p) != test.asks {
-				t.Errorf("%s, %+v after %q", look.Login, look.Answer, asks(p))
+			if look.Login != test.login || look.Answer.Outcome != test.outcome || look.Answer.Delivery != test.delivery || simRequests(p) != test.requests {
+				t.Errorf("%s, %+v after %q", look.Login, look.Answer, simRequests(p))
 			}
 			if found := look.Status.Found == oracle.Yes; found != (test.outcome == oracle.OK) || (!found && !cmp.Equal(look.Status, oracle.UserStatus{})) {
 				t.Errorf("view = %+v", look.Status)
@@ -201,8 +201,8 @@ func TestSimulatedFailures(t *testing.T) {
 	}
 }
 
-// A token of the simulator lives and ends as it says, and the client's own end comes first.
-func TestSimulatedTokens(t *testing.T) {
+// A token is reused until the domain refuses it. One whose lifetime is shorter than the margin is never reused.
+func TestTokenReuseOnSimulator(t *testing.T) {
 	t.Parallel()
 	p, _, domain := startDirectories(t, oraclesim.Switches{})
 	client := newClient(t)
@@ -210,21 +210,21 @@ func TestSimulatedTokens(t *testing.T) {
 		t.Helper()
 		p.sim.Pod().ResetLogs()
 		got := client.LookUp(within(t, patience), domain, user)
-		if got.Login != want || !got.Answered() || asks(p) != asked {
-			t.Errorf("%s, %+v after %q, want %s after %q", got.Login, got.Answer, asks(p), want, asked)
+		if got.Login != want || !got.Answered() || simRequests(p) != asked {
+			t.Errorf("%s, %+v after %q, want %s after %q", got.Login, got.Answer, simRequests(p), want, asked)
 		}
 	}
 	look(oracle.LoginAccepted, "token Users policy")
 	look(oracle.LoginUnproved, "Users policy")
 	p.sim.Pod().Domain.RevokeTokens()
 	look(oracle.LoginAccepted, "Users token Users policy")
-	p.sim.Pod().AdvanceClock(2 * time.Hour) // the domain's clock alone
+	p.sim.Pod().AdvanceClock(2 * time.Hour) // moves only the domain's clock
 	look(oracle.LoginAccepted, "Users token Users policy")
 
 	p.sim.Pod().Domain.RevokeTokens()
 	p.sim.Pod().ResetLogs()
-	if got, ok := client.LookUpByToken(within(t, patience), domain, user); ok || asks(p) != "Users" {
-		t.Errorf("by a token that was revoked: %+v, %v after %q", got, ok, asks(p))
+	if got, ok := client.LookUpByToken(within(t, patience), domain, user); ok || simRequests(p) != "Users" {
+		t.Errorf("by a token that was revoked: %+v, %v after %q", got, ok, simRequests(p))
 	}
 	if slices.ContainsFunc(p.sim.Pod().Requests(), func(r oraclesim.Request) bool { return r.HadPassword }) {
 		t.Error("a look-up by token sent the secret")
@@ -235,8 +235,8 @@ func TestSimulatedTokens(t *testing.T) {
 	look(oracle.LoginAccepted, "token Users policy")
 }
 
-// What the two directories show of an account in each of its states.
-func TestSimulatedViews(t *testing.T) {
+// For each state of an account, the test checks what both directories report.
+func TestUserStatusOnSimulator(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	simple := &oracle.PasswordRules{MinLength: 8, MaxLength: 500, MinDigits: 1}
@@ -403,7 +403,7 @@ func TestSimulatedViews(t *testing.T) {
 			if test.fusion.Found == oracle.No {
 				want = "Users token Users"
 			}
-			if got := asks(p); got != want {
+			if got := simRequests(p); got != want {
 				t.Errorf("asked %s, want %s", got, want)
 			}
 			if logins := p.sim.Pod().Logins(user); len(logins) != 0 {

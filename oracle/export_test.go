@@ -10,8 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// What only tests of this folder may reach: the bound of a detail, the reading of one answer without a
-// network, and the connection that is never late.
+// This file exports what the tests need: limits, the parsing of a response without a network, and deadlineConn.
 
 const (
 	MaxAnswer     = maxAnswer
@@ -30,29 +29,29 @@ func Read(response *http.Response, login Login) Answer {
 	return probe(credential{login: login}, "").read(response)
 }
 
-// Said is what a server answered.
-type Said struct {
+// A Response is a server's response.
+type Response struct {
 	Status      int
 	ContentType string
 	Body        []byte
 }
 
-func (s Said) readBy(ask request) Answer {
+func (s Response) readBy(ask request) Answer {
 	return ask.read(&http.Response{
 		StatusCode: s.Status, Header: http.Header{"Content-Type": {s.ContentType}}, Body: io.NopCloser(bytes.NewReader(s.Body)),
 	})
 }
 
-// ReadFusionUsers and ReadDomainUsers read one answer about a user without a network; the policy is not asked for.
+// ReadFusionUsers and ReadDomainUsers parse the response to a user query. They do not request the password policy.
 
-func ReadFusionUsers(value Said, login Login, username string) LookUp {
+func ReadFusionUsers(value Response, login Login, username string) LookUp {
 	var list userList
 	auth := credential{login: login}
 	answer := value.readBy(request{auth: auth, parse: parseUsers(username, false, &list)})
 	return list.fromFusion(answer, auth)
 }
 
-func ReadDomainUsers(value Said, login Login, token, username string) (Answer, UserStatus) {
+func ReadDomainUsers(value Response, login Login, token, username string) (Answer, UserStatus) {
 	var list userList
 	auth := credential{login: login, token: secret.New(token)}
 	answer := value.readBy(request{auth: auth, parse: parseUsers(username, true, &list)})
@@ -62,13 +61,13 @@ func ReadDomainUsers(value Said, login Login, token, username string) (Answer, U
 	return answer, statusFromDomain(list.user, auth)
 }
 
-// UserQuery gives the query for a user, and whether it may be asked for.
+// UserQuery returns the query for a user, and reports whether the name is safe to send.
 func UserQuery(username string) (string, bool) {
 	return userQuery(username), filterProblem(username) == ""
 }
 
-// ReadToken reads the answer to a request for a token; without one it is empty.
-func ReadToken(value Said, login Login) (token string, life time.Duration, answer Answer) {
+// ReadToken parses the response to a token request. The token is empty if the response has none.
+func ReadToken(value Response, login Login) (token string, life time.Duration, answer Answer) {
 	var grant issuedToken
 	answer = value.readBy(tokenRequest(login, &grant))
 	return grant.token.Reveal(), grant.life, answer
@@ -76,7 +75,7 @@ func ReadToken(value Said, login Login) (token string, life time.Duration, answe
 
 func RulesFrom(body []byte) Rules { return rulesFrom(objectFrom(body)) }
 
-// KeepToken, DropToken and TokenInHand reach the tokens as a look-up does.
+// KeepToken, DropToken and CachedToken access the token cache as a lookup does.
 
 func (c *Client) KeepToken(directory Directory, token string, life time.Duration) {
 	c.tokens.keep(directory, issuedToken{token: secret.New(token), life: life})
@@ -86,39 +85,39 @@ func (c *Client) DropToken(directory Directory, token string) {
 	c.tokens.drop(directory, secret.New(token))
 }
 
-func (c *Client) TokenInHand(directory Directory) string {
+func (c *Client) CachedToken(directory Directory) string {
 	token, _ := c.tokens.find(directory)
 	return token.Reveal()
 }
 
 func (c *Client) TokensKept() int { return len(c.tokens.slots) }
 
-func PunctualConn(conn net.Conn, deadline time.Time) net.Conn {
+func DeadlineConn(conn net.Conn, deadline time.Time) net.Conn {
 	return &deadlineConn{Conn: conn, deadline: deadline}
 }
 
 func IsOver(deadline, now time.Time) bool { return isOver(deadline, now) }
 
-// ReadFusionSetting and ReadDomainSetting read one answer to a request to set, without a network.
+// ReadFusionSetting and ReadDomainSetting parse the response to a password change.
 
-func ReadFusionSetting(value Said, login Login, userID, password string) Setting {
+func ReadFusionSetting(value Response, login Login, userID, password string) Setting {
 	setting := value.set(fusionSetting(login, userID, secret.New(password)), userID)
 	setting.Login = loginResultOf(setting.Answer, false)
 	return setting
 }
 
-func ReadDomainSetting(value Said, login Login, token, userID, password string) Setting {
+func ReadDomainSetting(value Response, login Login, token, userID, password string) Setting {
 	return value.set(domainSetting(login, secret.New(token), userID, secret.New(password)), userID)
 }
 
-func (s Said) set(ask request, userID string) Setting {
+func (s Response) set(ask request, userID string) Setting {
 	var setting Setting
 	setting.Answer = s.readBy(ask.withSetResult(userID, &setting.Result))
 	return setting
 }
 
-// HandOver sends one attempt of a request through what every attempt passes, with next in the place of the transport.
-func HandOver(request *http.Request, next func(*http.Request) (*http.Response, error)) (*http.Response, error) {
+// RoundTrip sends one attempt of a request through roundTrip, with next as the transport.
+func RoundTrip(request *http.Request, next func(*http.Request) (*http.Response, error)) (*http.Response, error) {
 	return (&roundTrip{next: roundTripper(next)}).RoundTrip(request)
 }
 

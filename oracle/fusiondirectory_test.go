@@ -14,8 +14,8 @@ import (
 
 const guid = "0A1B2C3D4E5F60718293A4B5C6D7E8F9"
 
-// What Fusion SCIM, or what stands before it, can say about a user. Each row is played to a client that may try once
-// more; logins is how many requests with the password that came to.
+// Each case is a response from Fusion SCIM or its gateway to a user query. The client may retry once, and logins is the number of
+// requests with the password that must arrive.
 func TestFusionAnswers(t *testing.T) {
 	t.Parallel()
 	const (
@@ -69,15 +69,15 @@ func TestFusionAnswers(t *testing.T) {
 		"a user, counted": {json(200, counted(whole[:len(whole)-1]+`}`)), as(accepted, rows, found(func(v *oracle.UserStatus) {
 			v.Roles, v.RolesKnown = []string{"Financial Integration Specialist", "ORA_X"}, true
 		})), 1},
-		"two users":        {json(200, list(whole, whole)), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
-		"another user":     {json(200, list(`{"userName":"ADMIN","active":true}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"a user more":      {json(200, list(`{"userName":"`+someone+`x"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"a user in signs":  {json(200, list(`{"userName":"int_gl@example\u00b7com"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"no name":          {json(200, list(`{"id":"`+guid+`"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"no user":          {json(200, list(`null`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
-		"a user uncounted": {json(200, `{"Resources":[`+whole+`],"totalResults":0}`), as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1},
-		"a user unshown":   {json(200, `{"Resources":[],"totalResults":1}`), as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1},
-		"more than shown":  {json(200, `{"Resources":[`+whole+`],"totalResults":2}`), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
+		"two users":                       {json(200, list(whole, whole)), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
+		"another user":                    {json(200, list(`{"userName":"ADMIN","active":true}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"a longer name":                   {json(200, list(`{"userName":"`+someone+`x"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"a name with a similar character": {json(200, list(`{"userName":"int_gl@example\u00b7com"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"no name":                         {json(200, list(`{"id":"`+guid+`"}`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"no user":                         {json(200, list(`null`)), as(accepted, odd("another user"), oracle.UserStatus{}), 1},
+		"a user uncounted":                {json(200, `{"Resources":[`+whole+`],"totalResults":0}`), as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1},
+		"a user unshown":                  {json(200, `{"Resources":[],"totalResults":1}`), as(accepted, odd("another number of users than it counted"), oracle.UserStatus{}), 1},
+		"more than shown":                 {json(200, `{"Resources":[`+whole+`],"totalResults":2}`), as(accepted, odd("more than one user"), oracle.UserStatus{}), 1},
 
 		"no list":                   {json(200, `{"id":"x","userName":"`+someone+`"}`), as(unproved, odd(""), oracle.UserStatus{}), 1},
 		"a list of another product": {json(200, `{"resources":[],"Items":[]}`), as(unproved, odd(""), oracle.UserStatus{}), 1},
@@ -105,9 +105,9 @@ func TestFusionAnswers(t *testing.T) {
 		"403 with a list": {json(403, list(whole)), as(oracle.LoginUnproved, answered(oracle.Blocked, 403, ""), oracle.UserStatus{}), 1},
 		"403 with a page": {body(403, "text/html", "<p>"), as(unproved, answered(oracle.UnexpectedContent, 403, "HTML"), oracle.UserStatus{}), 1},
 		"404":             {http.NotFound, as(unproved, answered(oracle.NotFound, 404, "not found"), oracle.UserStatus{}), 1},
-		"429":             {after("0", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 2},
-		"429, much later": {after("300", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 1},
-		"503":             {after("0", 503), as(unproved, answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}), 2},
+		"429":             {retryAfter("0", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 2},
+		"429, much later": {retryAfter("300", 429), as(unproved, answered(oracle.Throttled, 429, ""), oracle.UserStatus{}), 1},
+		"503":             {retryAfter("0", 503), as(unproved, answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}), 2},
 		"no answer": {hijacked(""), as(oracle.LoginUnanswered, oracle.Answer{
 			Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF",
 		}, oracle.UserStatus{}), 1},
@@ -129,16 +129,16 @@ func redirectTo(place string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, place, http.StatusFound) }
 }
 
-// after answers with a status and the time after which to come again.
-func after(seconds string, status int) http.HandlerFunc {
+// retryAfter returns a handler that answers with the given status and Retry-After header.
+func retryAfter(seconds string, status int) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Retry-After", seconds)
 		w.WriteHeader(status)
 	}
 }
 
-// K is the sign for kelvin, which case folding makes a k of: another account all the same.
-func TestNamesOfOtherAlphabets(t *testing.T) {
+// Case folding maps the Kelvin sign to k, but a name that contains it belongs to another account.
+func TestUserNameMatchRejectsUnicodeLookalike(t *testing.T) {
 	t.Parallel()
 	for answer, want := range map[string]oracle.Outcome{
 		"kim": oracle.OK, "KIM": oracle.OK, "\u212aim": oracle.UnexpectedContent, "kim ": oracle.UnexpectedContent, "": oracle.UnexpectedContent,
@@ -154,7 +154,7 @@ func TestNamesOfOtherAlphabets(t *testing.T) {
 	}
 }
 
-// What is kept of roles is bounded and for people.
+// The roles are limited in number and length, printable, and free of secrets.
 func TestRolesAreBounded(t *testing.T) {
 	t.Parallel()
 	var roles []string
@@ -173,8 +173,8 @@ func TestRolesAreBounded(t *testing.T) {
 	}
 }
 
-// What a look-up at Fusion looks like: one GET, one login.
-func TestFusionRequestAsSent(t *testing.T) {
+// A lookup at Fusion is one GET with one login.
+func TestFusionLookUpRequestFormat(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, body(200, "application/json", list()))
 	client := newClient(t)
@@ -195,8 +195,7 @@ func TestFusionRequestAsSent(t *testing.T) {
 	}
 }
 
-// A login whose time is over is not sent.
-func TestFusionAfterTheDeadline(t *testing.T) {
+func TestFusionLookUpIsNotSentAfterDeadline(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, body(200, "application/json", list()))
 	look := newClient(t).LookUp(within(t, -time.Second), fusionAt(p), someone)

@@ -17,8 +17,8 @@ import (
 
 var pathSegment = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]*$`)
 
-// FuzzUsers: whatever a directory sends about a user, it is found only where exactly one was shown under exactly this
-// name, it is missing only where none was, and each fact is one that stands in the answer, in its place and its type.
+// FuzzUsers checks that a user is found only if the response has exactly one user of that name, and is missing only if it has
+// none. Each reported fact must be in the response, at the right place and with the right type.
 func FuzzUsers(f *testing.F) {
 	whole := domainUser(`,"id":"a1b2","active":true,"roles":[{"value":"X","displayName":"Y"}]`,
 		`"locked":{"on":true,"expired":false,"reason":0,"lockDate":"2026-11-22T10:00:00.5Z"},"loginAttempts":5,"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`,
@@ -35,10 +35,10 @@ func FuzzUsers(f *testing.F) {
 		f.Add(200, "text/html", []byte(text), strings.ToUpper(someone))
 	}
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte, username string) {
-		said := oracle.Said{Status: status, ContentType: contentType, Body: body}
+		said := oracle.Response{Status: status, ContentType: contentType, Body: body}
 		fusion := oracle.ReadFusionUsers(said, login(), username)
 		answer, view := oracle.ReadDomainUsers(said, domainAt(pod{}).Login, accessToken, username)
-		wantTrue(t, status, contentType, body, username, fusion.Answer, fusion.Status, password)
+		wantStatusInBody(t, status, contentType, body, username, fusion.Answer, fusion.Status, password)
 		if fusion.Login == oracle.LoginAccepted && status != 200 && status != 403 {
 			t.Errorf("login accepted by %d", status)
 		}
@@ -48,13 +48,13 @@ func FuzzUsers(f *testing.F) {
 				t.Error("a user for the one and none for the other")
 			}
 		case oracle.Yes, oracle.NotKnown:
-			wantTrue(t, status, contentType, body, username, answer, view, clientSecret, accessToken)
+			wantStatusInBody(t, status, contentType, body, username, answer, view, clientSecret, accessToken)
 		}
 	})
 }
 
-// wantTrue reads an answer again, in another way, and wants each fact of the view in it.
-func wantTrue(t *testing.T, status int, contentType string, body []byte, username string, answer oracle.Answer, view oracle.UserStatus, canaries ...string) {
+// wantStatusInBody parses the response independently, and checks that it supports every fact of view.
+func wantStatusInBody(t *testing.T, status int, contentType string, body []byte, username string, answer oracle.Answer, view oracle.UserStatus, canaries ...string) {
 	t.Helper()
 	wantPresentable(t, "detail", answer.Detail)
 	stored, err := json.Marshal(view)
@@ -134,8 +134,8 @@ func wantFacts(t *testing.T, user map[string]any, view oracle.UserStatus) {
 	}
 }
 
-// FuzzToken: a token is had only where a 200 in JSON names one that can stand in a header, it lives no longer than was
-// said, and no answer shows it, or the secret.
+// FuzzToken checks that a token comes only from a 200 in JSON, is valid in a header, and lives no longer than the response says.
+// The answer's detail must contain neither the token nor the secret.
 func FuzzToken(f *testing.F) {
 	for _, text := range []string{
 		tokenAnswer, `{"access_token":"` + accessToken + `","expires_in":-1}`, `{"access_token":"x y"}`, `{"access_token":"x","token_type":"mac"}`, `{"error":"invalid_client"}`,
@@ -148,7 +148,7 @@ func FuzzToken(f *testing.F) {
 		f.Add(200, "text/plain", []byte(text))
 	}
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte) {
-		token, life, answer := oracle.ReadToken(oracle.Said{Status: status, ContentType: contentType, Body: body}, domainAt(pod{}).Login)
+		token, life, answer := oracle.ReadToken(oracle.Response{Status: status, ContentType: contentType, Body: body}, domainAt(pod{}).Login)
 		var said struct {
 			Token string  `json:"access_token"`
 			Life  float64 `json:"expires_in"`
@@ -177,7 +177,7 @@ func FuzzToken(f *testing.F) {
 	})
 }
 
-// FuzzRules: a rule is known only where a whole number of its bounds stands in the policy.
+// FuzzRules checks that a rule is known only if the policy has a whole number within the rule's bounds.
 func FuzzRules(f *testing.F) {
 	for _, text := range []string{
 		`{"passwordExpiresAfter":120,"passwordExpireWarning":7,"maxIncorrectAttempts":5,"lockoutDuration":30}`, `{"passwordExpiresAfter":0}`, "null", "[]", "",
@@ -204,11 +204,11 @@ func FuzzRules(f *testing.F) {
 		if n, ok := said["maxIncorrectAttempts"].(float64); rules.LockAfter != nil && (!ok || float64(*rules.LockAfter) != n || n < 0 || n > 1e6) {
 			t.Errorf("lock after %d of %v", *rules.LockAfter, said["maxIncorrectAttempts"])
 		}
-		wantSaidOfPasswords(t, rules.Password, said)
+		wantRulesInPolicy(t, rules.Password, said)
 	})
 }
 
-// FuzzNames: a user name that may be asked for arrives as one filter for exactly this name.
+// FuzzNames checks that a name that is safe to send arrives as one filter for exactly that name.
 func FuzzNames(f *testing.F) {
 	for _, name := range []string{someone, `x" or "y`, `x\`, "x\n", "a&count=9", "100%22", "Zoë", "x＂", "\u0085", " ", "'", "a#b?c=d;e"} {
 		f.Add(name)
@@ -231,9 +231,8 @@ func FuzzNames(f *testing.F) {
 	})
 }
 
-// FuzzAnswer: whatever a server sends is one of the closed outcomes, in keeping with its status; a login is
-// verified only by Oracle's envelope or by a 403 that is no page; and a detail is short, printable, one line and
-// without the password.
+// FuzzAnswer checks that every response has a known outcome that matches its status, and that only Oracle's collection format or
+// a 403 that is not HTML verifies a login. The detail must be one short, printable line without the password.
 func FuzzAnswer(f *testing.F) {
 	const adf = "application/vnd.oracle.adf.resourcecollection+json"
 	for _, text := range []string{
@@ -275,7 +274,7 @@ func FuzzAnswer(f *testing.F) {
 	})
 }
 
-// outcomeOf is what a status means whatever comes with it.
+// outcomeOf returns the outcome of a status, and reports whether it is independent of the body.
 func outcomeOf(status int) (oracle.Outcome, bool) {
 	switch {
 	case status == 401:
@@ -292,7 +291,7 @@ func outcomeOf(status int) (oracle.Outcome, bool) {
 	return oracle.UnexpectedContent, true
 }
 
-// itemsOf reads an envelope as the REST guides describe it: an object with the array items and the number count.
+// itemsOf parses a collection as the REST guides describe it: an object with the array items and the number count.
 func itemsOf(contentType string, body []byte) (count int, envelope bool) {
 	media, _, err := mime.ParseMediaType(contentType)
 	if err != nil || (media != "application/json" && !strings.HasSuffix(media, "+json")) {
@@ -307,9 +306,9 @@ func itemsOf(contentType string, body []byte) (count int, envelope bool) {
 	return len(items), isArray && isNumber
 }
 
-// FuzzSetting: whatever a directory answers, a password counts as set only where a 200 or 201 in JSON names the user, or
-// by an empty 204; it counts as not set by a status from 400 to 499 alone, and as refused by a rule by 400 alone; and no
-// answer shows it, or what asked for it.
+// FuzzSetting checks that a password counts as set only after a 200 or 201 in JSON that names the user, or an empty 204. It
+// counts as not set only after a 4xx status, and as refused by a rule only after a 400. The detail must contain neither the new
+// password nor the request's credential.
 func FuzzSetting(f *testing.F) {
 	for _, text := range []string{
 		`{"id":"` + guid + `"}`, `{"id":"` + strings.ToLower(guid) + `","userName":"x"}`, `{"ID":"` + guid + `"}`, `{"id":"` + guid + `0"}`, `{"id":null}`, `[]`, "", " ",
@@ -325,7 +324,7 @@ func FuzzSetting(f *testing.F) {
 		f.Add(201, "application/scim+json; charset=utf-8", []byte(text))
 	}
 	f.Fuzz(func(t *testing.T, status int, contentType string, body []byte) {
-		said := oracle.Said{Status: status, ContentType: contentType, Body: body}
+		said := oracle.Response{Status: status, ContentType: contentType, Body: body}
 		fusion := oracle.ReadFusionSetting(said, login(), guid, fresh)
 		inDomain := oracle.ReadDomainSetting(said, domainAt(pod{}).Login, accessToken, guid, fresh)
 		if fusion.Result != inDomain.Result || fusion.Answer.Outcome != inDomain.Answer.Outcome {
@@ -340,15 +339,15 @@ func FuzzSetting(f *testing.F) {
 				}
 			}
 		}
-		wantNoCanary(t, "detail", strings.ReplaceAll(inDomain.Answer.Detail, password, "")) // the domain never saw that one
+		wantNoCanary(t, "detail", strings.ReplaceAll(inDomain.Answer.Detail, password, "")) // the domain never received that password
 		if strings.Contains(fusion.Answer.Detail, password) {
 			t.Errorf("detail %q holds the login's password", fusion.Answer.Detail)
 		}
 	})
 }
 
-// wantResult reads an answer again, in another way, and wants no other result than it allows.
-func wantResult(t *testing.T, said oracle.Said, got oracle.Setting) {
+// wantResult parses the response independently, and checks that it allows the result.
+func wantResult(t *testing.T, said oracle.Response, got oracle.Setting) {
 	t.Helper()
 	var named struct{ ID any }
 	var object map[string]any

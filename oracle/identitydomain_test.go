@@ -21,14 +21,14 @@ const (
 	inForce   = `"applicablePasswordPolicy":{"value":"` + policyID + `","$ref":"https://x/"}`
 )
 
-func granting(text string) http.HandlerFunc { return body(200, "application/json", text) }
+func okJSON(text string) http.HandlerFunc { return body(200, "application/json", text) }
 
-// domainUser is a user with these members besides its name, of userState and of passwordState.
+// domainUser returns a user as JSON, with the given members at the top level, in userState and in passwordState.
 func domainUser(members, state, password string) string {
 	return `{"userName":"` + someone + `"` + members + `,"` + extension + `userState:User":{` + state + `},"` + extension + `passwordState:User":{` + password + `}}`
 }
 
-// What an identity domain's user says, fact by fact. What is not said, or not in its type, is not known.
+// Each case covers one fact about a domain's user. A fact that is missing or has the wrong type is unknown.
 func TestDomainFacts(t *testing.T) {
 	t.Parallel()
 	type view = oracle.UserStatus
@@ -52,43 +52,43 @@ func TestDomainFacts(t *testing.T) {
 		"a last login": {
 			``, `"lastSuccessfulLoginDate":"2026-11-21T22:23:24.5-01:00"`, ``, view{LastLogin: at(t, "2026-11-21T23:23:24.5Z")},
 		},
-		"a last login in another place":  {`,"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`, ``, `"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`, view{}},
-		"an expired user":                {``, ``, `"expired":true,"mustChange":true`, view{Expired: oracle.Yes, MustChange: oracle.Yes}},
-		"expired by the lock's word":     {``, `"locked":{"on":false,"expired":true}`, `"expired":false`, view{Locked: oracle.No, Expired: oracle.Yes}},
-		"expired by one word":            {``, `"locked":{"expired":false}`, `"expired":true`, view{Expired: oracle.Yes}},
-		"not expired by the lock's word": {``, `"locked":{"expired":false}`, ``, view{}}, // Oracle judges it at the next login
-		"not expired by the other":       {``, ``, `"expired":false`, view{Expired: oracle.No}},
-		"a password without end":         {``, ``, `"cantExpire":true`, view{CannotExpire: oracle.Yes}},
-		"inactive":                       {`,"active":false`, ``, ``, view{Active: oracle.No}},
+		"a last login in another place": {`,"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`, ``, `"lastSuccessfulLoginDate":"2026-11-21T22:23:24Z"`, view{}},
+		"an expired user":               {``, ``, `"expired":true,"mustChange":true`, view{Expired: oracle.Yes, MustChange: oracle.Yes}},
+		"expired in userState":          {``, `"locked":{"on":false,"expired":true}`, `"expired":false`, view{Locked: oracle.No, Expired: oracle.Yes}},
+		"expired in passwordState":      {``, `"locked":{"expired":false}`, `"expired":true`, view{Expired: oracle.Yes}},
+		"not expired in userState":      {``, `"locked":{"expired":false}`, ``, view{}}, // Oracle evaluates this flag only at the next login
+		"not expired in passwordState":  {``, ``, `"expired":false`, view{Expired: oracle.No}},
+		"a password without end":        {``, ``, `"cantExpire":true`, view{CannotExpire: oracle.Yes}},
+		"inactive":                      {`,"active":false`, ``, ``, view{Active: oracle.No}},
 		"a lock that is over keeps no date": {
 			``, `"locked":{"on":false,"reason":1,"lockDate":"2026-11-22T10:00:00Z"}`, ``, view{Locked: oracle.No},
 		},
-		"a lock that nobody speaks of": {``, `"locked":{"reason":1,"lockDate":"2026-11-22T10:00:00Z"}`, ``, view{}},
-		"a lock of another type":       {``, `"locked":true`, ``, view{}},
-		"facts as texts":               {`,"active":"true"`, `"locked":{"on":"true","expired":"false"}`, `"expired":"true","mustChange":"false","cantExpire":1`, view{}},
-		"facts that are null":          {`,"active":null`, `"locked":{"on":null},"loginAttempts":null`, `"expired":null,"lastSuccessfulSetDate":null`, view{}},
-		"attempts as a text":           {``, `"loginAttempts":"3"`, ``, view{}},
-		"attempts below none":          {``, `"loginAttempts":-1`, ``, view{}},
-		"attempts in halves":           {``, `"loginAttempts":1.5`, ``, view{}},
-		"absurd attempts":              {``, `"loginAttempts":1000001`, ``, view{}},
-		"attempts that no number hold": {``, `"loginAttempts":1e400`, ``, view{}},
-		"as many as believed":          {``, `"loginAttempts":1000000`, ``, view{LoginAttempts: pointer(1_000_000)}},
-		"a time without a fraction":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSet: at(t, "2026-11-01T08:09:10Z")}},
-		"a time without a zone":        {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10"`, view{}},
-		"a time as Fusion writes it":   {``, ``, `"lastSuccessfulSetDate":"2026-11-01 08:09:10.000"`, view{}},
-		"a time as a number":           {``, ``, `"lastSuccessfulSetDate":1793520550`, view{}},
-		"a time before Fusion":         {``, ``, `"lastSuccessfulSetDate":"1970-01-01T00:00:00Z"`, view{}},
-		"a time that cannot be stored": {``, ``, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`, view{}},
-		"an id with a slash":           {`,"id":"a/../b"`, ``, ``, view{}},
-		"an id of dots":                {`,"id":".."`, ``, ``, view{}},
-		"an id that is too long":       {`,"id":"` + strings.Repeat("x", 129) + `"`, ``, ``, view{}},
-		"facts in other places":        {`,"locked":{"on":true},"expired":true,"loginAttempts":5`, `"active":false,"on":true`, `"locked":{"on":true},"loginAttempts":2`, view{}},
+		"lock details without the flag": {``, `"locked":{"reason":1,"lockDate":"2026-11-22T10:00:00Z"}`, ``, view{}},
+		"a lock of another type":        {``, `"locked":true`, ``, view{}},
+		"facts as texts":                {`,"active":"true"`, `"locked":{"on":"true","expired":"false"}`, `"expired":"true","mustChange":"false","cantExpire":1`, view{}},
+		"facts that are null":           {`,"active":null`, `"locked":{"on":null},"loginAttempts":null`, `"expired":null,"lastSuccessfulSetDate":null`, view{}},
+		"attempts as a text":            {``, `"loginAttempts":"3"`, ``, view{}},
+		"negative attempts":             {``, `"loginAttempts":-1`, ``, view{}},
+		"attempts in halves":            {``, `"loginAttempts":1.5`, ``, view{}},
+		"absurd attempts":               {``, `"loginAttempts":1000001`, ``, view{}},
+		"attempts that overflow":        {``, `"loginAttempts":1e400`, ``, view{}},
+		"the most attempts accepted":    {``, `"loginAttempts":1000000`, ``, view{LoginAttempts: pointer(1_000_000)}},
+		"a time without a fraction":     {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10Z"`, view{PasswordSet: at(t, "2026-11-01T08:09:10Z")}},
+		"a time without a zone":         {``, ``, `"lastSuccessfulSetDate":"2026-11-01T08:09:10"`, view{}},
+		"a time as Fusion writes it":    {``, ``, `"lastSuccessfulSetDate":"2026-11-01 08:09:10.000"`, view{}},
+		"a time as a number":            {``, ``, `"lastSuccessfulSetDate":1793520550`, view{}},
+		"a time before Fusion":          {``, ``, `"lastSuccessfulSetDate":"1970-01-01T00:00:00Z"`, view{}},
+		"a time that cannot be stored":  {``, ``, `"lastSuccessfulSetDate":"9999-12-31T23:59:59-23:59"`, view{}},
+		"an id with a slash":            {`,"id":"a/../b"`, ``, ``, view{}},
+		"an id of dots":                 {`,"id":".."`, ``, ``, view{}},
+		"an id that is too long":        {`,"id":"` + strings.Repeat("x", 129) + `"`, ``, ``, view{}},
+		"facts in other places":         {`,"locked":{"on":true},"expired":true,"loginAttempts":5`, `"active":false,"on":true`, `"locked":{"on":true},"loginAttempts":2`, view{}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			test.want.Found = oracle.Yes
-			p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser(test.members, test.state, test.password)))}.start(t)
+			p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser(test.members, test.state, test.password)))}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: test.want})
 			if got := asked(p); got != "token Basic, Users Bearer" {
@@ -105,7 +105,7 @@ func TestLockReasons(t *testing.T) {
 		"4": oracle.LockedByFederatedMFA, "5": oracle.LockedByDatabaseLogin, "6": oracle.LockReasonNotKnown, "-1": oracle.LockReasonNotKnown,
 		`"0"`: oracle.LockReasonNotKnown, "null": oracle.LockReasonNotKnown, "0.5": oracle.LockReasonNotKnown,
 	} {
-		p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser("", `"locked":{"on":true,"reason":`+reason+`}`, "")))}.start(t)
+		p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser("", `"locked":{"on":true,"reason":`+reason+`}`, "")))}.start(t)
 		view := newClient(t).LookUp(within(t, patience), domainAt(p), someone).Status
 		if view.Locked != oracle.Yes || view.LockReason != want {
 			t.Errorf("reason %s = %q, want %q", reason, view.LockReason, want)
@@ -113,11 +113,11 @@ func TestLockReasons(t *testing.T) {
 	}
 }
 
-// The policy in force is read besides; one that cannot be read costs only itself.
+// A lookup also reads the user's password policy. If that fails, only the rules are missing.
 func TestDomainPolicies(t *testing.T) {
 	t.Parallel()
 	const days = 24 * time.Hour
-	policy := func(members string) http.HandlerFunc { return granting(`{"id":"` + policyID + `"` + members + `}`) }
+	policy := func(members string) http.HandlerFunc { return okJSON(`{"id":"` + policyID + `"` + members + `}`) }
 	tests := map[string]struct {
 		state  string
 		policy http.HandlerFunc
@@ -137,34 +137,34 @@ func TestDomainPolicies(t *testing.T) {
 			oracle.Rules{MaxAge: pointer(time.Duration(0)), Warning: pointer(time.Duration(0)), LockAfter: pointer(0)},
 			policyID,
 		},
-		"of which nothing is said": {inForce, policy(``), oracle.Rules{Empty: true}, policyID},
-		"null and texts":           {inForce, policy(`,"passwordExpiresAfter":null,"passwordExpireWarning":"7","maxIncorrectAttempts":"5","lockoutDuration":true`), oracle.Rules{Empty: true}, policyID},
-		"below none":               {inForce, policy(`,"passwordExpiresAfter":-1,"passwordExpireWarning":-1,"maxIncorrectAttempts":-1,"lockoutDuration":-1`), oracle.Rules{Empty: true}, policyID},
-		"absurd":                   {inForce, policy(`,"passwordExpiresAfter":36501,"passwordExpireWarning":1e9,"maxIncorrectAttempts":1000001,"lockoutDuration":52560001`), oracle.Rules{Empty: true}, policyID},
-		"that no duration holds":   {inForce, policy(`,"passwordExpiresAfter":9223372036854775807,"lockoutDuration":9223372036854775807`), oracle.Rules{Empty: true}, policyID},
-		"as long as believed":      {inForce, policy(`,"passwordExpiresAfter":36500,"lockoutDuration":52560000`), oracle.Rules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)}, policyID},
-		"another policy":           {inForce, granting(`{"id":"Other","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a policy without an id":   {inForce, granting(`{"passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a list of policies":       {inForce, granting(counted(`{"id":"` + policyID + `","passwordExpiresAfter":120}`)), oracle.Rules{}, policyID},
-		"not permitted":            {inForce, body(403, "application/json", `{"detail":"no"}`), oracle.Rules{}, policyID},
-		"not accepted":             {inForce, body(401, "text/html", "<p>"), oracle.Rules{}, policyID},
-		"not there":                {inForce, nil, oracle.Rules{}, policyID},
-		"with another status":      {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"a page":                   {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
-		"too much":                 {inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`), oracle.Rules{}, policyID},
-		"no policy named":          {``, policy(`,"passwordExpiresAfter":120`), oracle.Rules{}, ""},
-		"a name that is null":      {`"applicablePasswordPolicy":null`, policy(``), oracle.Rules{}, ""},
-		"a name of another type":   {`"applicablePasswordPolicy":{"value":7}`, policy(``), oracle.Rules{}, ""},
-		"a name as a text":         {`"applicablePasswordPolicy":"` + policyID + `"`, policy(``), oracle.Rules{}, ""},
-		"a name that leads away":   {`"applicablePasswordPolicy":{"value":"../Users"}`, policy(``), oracle.Rules{}, ""},
-		"a name that leads up":     {`"applicablePasswordPolicy":{"value":".."}`, policy(``), oracle.Rules{}, ""},
-		"a name with a query":      {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.Rules{}, ""},
-		"a name that is too long":  {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.Rules{}, ""},
+		"of which nothing is said":       {inForce, policy(``), oracle.Rules{Empty: true}, policyID},
+		"null and texts":                 {inForce, policy(`,"passwordExpiresAfter":null,"passwordExpireWarning":"7","maxIncorrectAttempts":"5","lockoutDuration":true`), oracle.Rules{Empty: true}, policyID},
+		"negative":                       {inForce, policy(`,"passwordExpiresAfter":-1,"passwordExpireWarning":-1,"maxIncorrectAttempts":-1,"lockoutDuration":-1`), oracle.Rules{Empty: true}, policyID},
+		"absurd":                         {inForce, policy(`,"passwordExpiresAfter":36501,"passwordExpireWarning":1e9,"maxIncorrectAttempts":1000001,"lockoutDuration":52560001`), oracle.Rules{Empty: true}, policyID},
+		"durations that overflow":        {inForce, policy(`,"passwordExpiresAfter":9223372036854775807,"lockoutDuration":9223372036854775807`), oracle.Rules{Empty: true}, policyID},
+		"the longest durations accepted": {inForce, policy(`,"passwordExpiresAfter":36500,"lockoutDuration":52560000`), oracle.Rules{MaxAge: pointer(36500 * days), LockDuration: pointer(36500 * days)}, policyID},
+		"another policy":                 {inForce, okJSON(`{"id":"Other","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"a policy without an id":         {inForce, okJSON(`{"passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"a list of policies":             {inForce, okJSON(counted(`{"id":"` + policyID + `","passwordExpiresAfter":120}`)), oracle.Rules{}, policyID},
+		"not permitted":                  {inForce, body(403, "application/json", `{"detail":"no"}`), oracle.Rules{}, policyID},
+		"not accepted":                   {inForce, body(401, "text/html", "<p>"), oracle.Rules{}, policyID},
+		"not there":                      {inForce, nil, oracle.Rules{}, policyID},
+		"with another status":            {inForce, body(400, "application/json", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"a page":                         {inForce, body(200, "text/html", `{"id":"`+policyID+`","passwordExpiresAfter":120}`), oracle.Rules{}, policyID},
+		"too much":                       {inForce, policy(`,"passwordExpiresAfter":120,"x":"` + strings.Repeat("x", oracle.MaxAnswer) + `"`), oracle.Rules{}, policyID},
+		"no policy named":                {``, policy(`,"passwordExpiresAfter":120`), oracle.Rules{}, ""},
+		"a name that is null":            {`"applicablePasswordPolicy":null`, policy(``), oracle.Rules{}, ""},
+		"a name of another type":         {`"applicablePasswordPolicy":{"value":7}`, policy(``), oracle.Rules{}, ""},
+		"a name as a text":               {`"applicablePasswordPolicy":"` + policyID + `"`, policy(``), oracle.Rules{}, ""},
+		"a name that leads away":         {`"applicablePasswordPolicy":{"value":"../Users"}`, policy(``), oracle.Rules{}, ""},
+		"a name that leads up":           {`"applicablePasswordPolicy":{"value":".."}`, policy(``), oracle.Rules{}, ""},
+		"a name with a query":            {`"applicablePasswordPolicy":{"value":"x?y"}`, policy(``), oracle.Rules{}, ""},
+		"a name that is too long":        {`"applicablePasswordPolicy":{"value":"` + strings.Repeat("x", 129) + `"}`, policy(``), oracle.Rules{}, ""},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser("", "", test.state))), policy: test.policy}.start(t)
+			p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser("", "", test.state))), policy: test.policy}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 			wantLookUp(t, got, oracle.LookUp{
 				Login: oracle.LoginAccepted, Answer: answered(oracle.OK, 200, ""), Status: oracle.UserStatus{Found: oracle.Yes, Rules: test.want},
@@ -180,8 +180,8 @@ func TestDomainPolicies(t *testing.T) {
 	}
 }
 
-// What the domain can answer about a user when the token is good. The token was had, so that the login is accepted
-// whatever comes after; nothing but a bearer token is in these requests, so that they may be sent again.
+// Each case is the domain's response to a user query with a valid token. The login is always accepted, because a token was
+// issued. The query carries only that token, so it may be retried.
 func TestDomainAnswers(t *testing.T) {
 	t.Parallel()
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
@@ -220,15 +220,15 @@ func TestDomainAnswers(t *testing.T) {
 		"403":       {json(403, `{"detail":"Not authorized.","status":403}`), answered(oracle.Blocked, 403, "Not authorized."), oracle.UserStatus{}, 1},
 		"403 SCIM":  {json(403, `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"]}`), answered(oracle.Forbidden, 403, ""), oracle.UserStatus{}, 1},
 		"404":       {nil, answered(oracle.NotFound, 404, "not found"), oracle.UserStatus{}, 1},
-		"429":       {after("0", 429), answered(oracle.Throttled, 429, ""), oracle.UserStatus{}, 2},
-		"503":       {after("0", 503), answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}, 2},
+		"429":       {retryAfter("0", 429), answered(oracle.Throttled, 429, ""), oracle.UserStatus{}, 2},
+		"503":       {retryAfter("0", 503), answered(oracle.Unavailable, 503, ""), oracle.UserStatus{}, 2},
 		"no answer": {hijacked(""), oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, oracle.UserStatus{}, 2},
 		"broken":    {breakInBody(200), odd("broke during the answer"), oracle.UserStatus{}, 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := domain{token: granting(tokenAnswer), users: test.users}.start(t)
+			p := domain{token: okJSON(tokenAnswer), users: test.users}.start(t)
 			got := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 			wantLookUp(t, got, oracle.LookUp{Login: oracle.LoginAccepted, Answer: test.want, Status: test.view})
 			if want := "token Basic" + strings.Repeat(", Users Bearer", test.tries); asked(p) != want {
@@ -238,17 +238,17 @@ func TestDomainAnswers(t *testing.T) {
 	}
 }
 
-// What the requests to a domain look like, and that each attribute that is returned on request only is named.
-func TestDomainRequestsAsSent(t *testing.T) {
+// The test checks the format of the requests, and that they name every attribute that is returned only on request.
+func TestDomainRequestFormat(t *testing.T) {
 	t.Parallel()
 	forms := make(chan url.Values, 1)
 	p := domain{
 		token: func(w http.ResponseWriter, r *http.Request) {
 			_ = r.ParseForm()
 			forms <- r.PostForm
-			granting(tokenAnswer)(w, r)
+			okJSON(tokenAnswer)(w, r)
 		},
-		users: granting(counted(domainUser("", "", inForce))), policy: granting(`{}`),
+		users: okJSON(counted(domainUser("", "", inForce))), policy: okJSON(`{}`),
 	}.start(t)
 	newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 	requests := p.requests()
@@ -283,8 +283,8 @@ func TestDomainRequestsAsSent(t *testing.T) {
 	}
 }
 
-// A client's id and secret are encoded as a form before they go into the header, so that whatever stands in them arrives.
-func TestClientsOfAnyName(t *testing.T) {
+// A client's id and secret are form-encoded in the Basic header, so that any character arrives intact.
+func TestClientCredentialsAreFormEncoded(t *testing.T) {
 	t.Parallel()
 	for id, word := range map[string]string{
 		"vault+rotator 100%": "a+b c%20&=/?ä",
@@ -306,12 +306,12 @@ func TestClientsOfAnyName(t *testing.T) {
 	}
 }
 
-// What a client id of Oracle's own making looks like is sent as it is, for a domain that would not decode it; and so is what a
-// user logs in with, whatever it holds.
-func TestPlainLoginsAreSentAsTheyAre(t *testing.T) {
+// The encoding leaves the ids and secrets that Oracle generates unchanged, in case a domain does not decode them. A user's name
+// and password are never encoded.
+func TestPlainCredentialsAreSentUnchanged(t *testing.T) {
 	t.Parallel()
 	const id, word = "0123456789abcdef0123456789abcdef", "idcscs-01234567-89ab-cdef-0123-456789abcdef"
-	p := domain{token: granting(tokenAnswer), users: granting(counted())}.start(t)
+	p := domain{token: okJSON(tokenAnswer), users: okJSON(counted())}.start(t)
 	client, fusion := newClient(t), fusionAt(p)
 	own := domainAt(p)
 	own.Login = oracle.Login{Username: id, Password: secret.New(word)}

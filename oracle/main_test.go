@@ -7,8 +7,8 @@ import (
 	"go.uber.org/goleak"
 )
 
-// TestMain plays the part of a process with a proxy in its environment when a test asks it to, and otherwise
-// checks that no test leaves a connection behind.
+// TestMain acts as the child process of the proxy tests if askVariable is set. Otherwise it runs the tests, and checks that none
+// leaves a goroutine behind.
 func TestMain(m *testing.M) {
 	if place := os.Getenv(askVariable); place != "" {
 		askThroughProxy(place)

@@ -43,7 +43,7 @@ func TestParseModules(t *testing.T) {
 	for name, test := range map[string]struct {
 		texts []string
 		want  []oracle.Module
-		words string // of the error
+		words string // a substring of the error
 	}{
 		"one":                   {[]string{"gl"}, []oracle.Module{"GL"}, ""},
 		"in their own order":    {[]string{"PA", "Payables", "GL"}, []oracle.Module{"PA", "AP", "GL"}, ""},
@@ -66,7 +66,7 @@ func TestParseModules(t *testing.T) {
 	}
 }
 
-// Every module has a title, and every error names every code, so that a new module cannot be forgotten.
+// Every module has a title, and the errors list every code, so that a new module cannot be forgotten.
 func TestModulesAreNamed(t *testing.T) {
 	t.Parallel()
 	_, unknown := oracle.ParseModule("HR")

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What a policy says of new passwords, attribute by attribute. What is odd is not known, and costs nothing else.
+// Each case covers one attribute of a policy. An invalid value is unknown and does not affect the others.
 func TestPasswordRules(t *testing.T) {
 	t.Parallel()
 	type rules = oracle.PasswordRules
@@ -64,7 +64,7 @@ func TestPasswordRules(t *testing.T) {
 	}
 }
 
-// Each field of the rules can be known, and comes back from storage as it was; what is not known takes no room there.
+// Every field of the rules can be read from a policy and survives a JSON round trip. Unknown fields are omitted.
 func TestPasswordRulesInStorage(t *testing.T) {
 	t.Parallel()
 	whole := oracle.RulesFrom([]byte(`{"minLength":1,"maxLength":2,"minLowerCase":3,"minUpperCase":4,"minNumerals":5,"minSpecialChars":6,"maxSpecialChars":7,
@@ -89,7 +89,7 @@ func TestPasswordRulesInStorage(t *testing.T) {
 	}
 }
 
-// What a policy says is kept, and must not be a credential: its texts are kept as sets of characters.
+// The rules are stored, so they must not contain a credential. That is why strings are reduced to sets of characters.
 func TestPasswordRulesHoldNoCredential(t *testing.T) {
 	t.Parallel()
 	for _, word := range []string{clientSecret, accessToken, password} {
@@ -109,8 +109,8 @@ func TestPasswordRulesHoldNoCredential(t *testing.T) {
 	}
 }
 
-// wantSaidOfPasswords wants each rule for new passwords in the policy, in its place and its type.
-func wantSaidOfPasswords(t *testing.T, rules *oracle.PasswordRules, said map[string]any) {
+// wantRulesInPolicy checks that each password rule is in the policy, under the right name and with the right type.
+func wantRulesInPolicy(t *testing.T, rules *oracle.PasswordRules, said map[string]any) {
 	t.Helper()
 	if rules == nil {
 		return

@@ -40,7 +40,7 @@ func TestParseProbe(t *testing.T) {
 	}
 }
 
-func TestParseProbeRefuses(t *testing.T) {
+func TestParseProbeRejectsUnsafePath(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{
 		"nothing":                           "",
@@ -119,7 +119,7 @@ func TestParseProbeRefuses(t *testing.T) {
 	}
 }
 
-// What we ask by ourselves obeys the rules for what others ask, and asks for one row.
+// The built-in probes pass the same validation as an operator's, and request at most one row.
 func TestDocumentedProbes(t *testing.T) {
 	t.Parallel()
 	for _, m := range oracle.Modules() {
@@ -147,8 +147,8 @@ func TestDocumentedProbes(t *testing.T) {
 	}
 }
 
-// A pod was seen that answers 500 to a resource asked for with fields: its logins are good all the same.
-func TestAPodThatFailsOnFields(t *testing.T) {
+// A pod has been seen to answer 500 to requests with the parameter fields. The probes must verify a login on such a pod.
+func TestProbesWorkOnPodThatRejectsFields(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Has("fields") {
@@ -167,8 +167,8 @@ func TestAPodThatFailsOnFields(t *testing.T) {
 	}
 }
 
-// FuzzParseProbe: whatever is accepted stays on the pod and below the folder, also for a server that decodes
-// it more often than it should, takes \ for / and cuts parameters off.
+// FuzzParseProbe checks that an accepted probe stays on the pod and below the resources path, even if a server decodes it
+// repeatedly, treats \ as /, or strips path parameters.
 func FuzzParseProbe(f *testing.F) {
 	for _, m := range oracle.Modules() {
 		for _, candidate := range oracle.PlanFor(m, "").Candidates {

@@ -20,14 +20,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// net/http reads the proxy's variables once per process and never proxies localhost, so that a process of its own
-// asks here, for a name that only the proxy can resolve.
+// net/http reads the proxy variables once per process, and never uses a proxy for localhost. So a child process sends the
+// request, to a host name that only the proxy resolves.
 const (
 	askVariable = "ORACLE_TEST_ENDPOINT"
-	proxiedHost = "example.com" // stands in the certificate of net/http/httptest
+	proxiedHost = "example.com" // a name in the certificate of net/http/httptest
 )
 
-// askThroughProxy is the child process: it prints the answer of the endpoint in its environment.
+// askThroughProxy runs in the child process. It sends a login to the endpoint encoded as JSON, and prints the answer.
 func askThroughProxy(encoded string) {
 	var endpoint oracle.Endpoint
 	if err := json.Unmarshal([]byte(encoded), &endpoint); err != nil {
@@ -41,11 +41,11 @@ func askThroughProxy(encoded string) {
 	_ = json.NewEncoder(os.Stdout).Encode(ask(ctx, client, endpoint, login()))
 }
 
-func TestProxyFromTheEnvironment(t *testing.T) {
+func TestProxyFromEnvironment(t *testing.T) {
 	t.Parallel()
 	const proxyLogin = "Basic ZWdyZXNzOnByb3h5LXNlY3JldA==" // egress:proxy-secret
 	tests := map[string]struct {
-		reply   string // of the proxy to CONNECT; empty: it connects
+		reply   string // the proxy's response to CONNECT; empty if it connects
 		noProxy string
 		host    string
 		want    oracle.Answer
@@ -63,7 +63,7 @@ func TestProxyFromTheEnvironment(t *testing.T) {
 			reply: "HTTP/1.1 502 Bad Gateway\r\n\r\n",
 			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "Bad Gateway"}, asked: 1,
 		},
-		"it answers 401 itself": { // not Oracle's 401: nothing of the user has left
+		"it answers 401 itself": { // not Oracle's 401: the user's password was not sent
 			reply: "HTTP/1.1 401 Unauthorized\r\n\r\n",
 			want:  oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.NotSent, Detail: "Unauthorized"}, asked: 1,
 		},
@@ -105,7 +105,7 @@ func TestProxyFromTheEnvironment(t *testing.T) {
 	}
 }
 
-// cmpEmpty makes no difference between no list and an empty one.
+// cmpEmpty treats nil and empty lists as equal.
 var cmpEmpty = cmp.Transformer("nonNil", func(list []connect) []connect {
 	if list == nil {
 		return []connect{}
@@ -113,7 +113,7 @@ var cmpEmpty = cmp.Transformer("nonNil", func(list []connect) []connect {
 	return list
 })
 
-// askInChild runs this test binary as the process that asks.
+// askInChild runs askThroughProxy in a copy of this test binary, with the given environment.
 func askInChild(t *testing.T, endpoint oracle.Endpoint, environment ...string) oracle.Answer {
 	t.Helper()
 	encoded, err := json.Marshal(endpoint)
@@ -139,7 +139,7 @@ func askInChild(t *testing.T, endpoint oracle.Endpoint, environment ...string) o
 type connect struct {
 	Target     string
 	ProxyLogin string
-	Login      string // of the pod's user, which is none of the proxy's business
+	Login      string // the pod user's Authorization header, which the proxy must not see
 }
 
 // proxy is an HTTP proxy that connects everything to one address, or answers every CONNECT with a reply.

@@ -17,9 +17,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// net/http repeats a GET by itself when a connection that was used before breaks without an answer. It would be
-// a second login that nobody counted, so that no connection may be used twice. The server keeps its connections
-// open as long as the client lets it.
+// If a reused connection breaks before the response, net/http repeats a GET by itself. That would be an uncounted second login,
+// so no connection may be reused. The server here keeps connections open as long as the client does.
 func TestNoHiddenResend(t *testing.T) {
 	t.Parallel()
 	var requests atomic.Int64
@@ -41,7 +40,7 @@ func TestNoHiddenResend(t *testing.T) {
 	}
 }
 
-// HTTP/2 has its own rules about repeating, and keeps connections: it must not be spoken even where it is offered.
+// HTTP/2 reuses connections and has its own retry rules, so the client must not use it even if the server offers it.
 func TestEachRequestHasItsOwnConnection(t *testing.T) {
 	t.Parallel()
 	var connections atomic.Int64
@@ -70,7 +69,7 @@ func TestEachRequestHasItsOwnConnection(t *testing.T) {
 	}
 }
 
-// A redirect is an answer. Nothing goes where it points, the password least of all.
+// A redirect is returned as the answer. Following it could send the password elsewhere.
 func TestRedirectsAreNotFollowed(t *testing.T) {
 	t.Parallel()
 	for _, status := range []int{300, 301, 302, 303, 307, 308} {
@@ -85,7 +84,7 @@ func TestRedirectsAreNotFollowed(t *testing.T) {
 					}
 					http.Redirect(w, r, target, status)
 				})
-				p.endpoint.CACert += other.endpoint.CACert // a client that followed would be trusted there
+				p.endpoint.CACert += other.endpoint.CACert // so that following the redirect would succeed
 				wantAnswer(t, ask(within(t, patience), newClient(t), p.endpoint, login()), oracle.Answer{
 					Outcome: oracle.UnexpectedContent, Delivery: oracle.Answered, HTTPStatus: status, Detail: "redirect, which the engine does not follow",
 				})
@@ -100,11 +99,10 @@ func TestRedirectsAreNotFollowed(t *testing.T) {
 	}
 }
 
-// What a request looks like: one place, one login, no more.
-func TestRequestAsSent(t *testing.T) {
+func TestProbeRequestFormat(t *testing.T) {
 	t.Parallel()
 	p := startServer(t, body(200, "application/json", envelope))
-	// A wrapped Basic header is answered with 401, and so is one in the alphabet for URLs.
+	// Oracle answers 401 to a Basic header that is wrapped or uses the URL alphabet of base64.
 	long := oracle.Login{Username: strings.Repeat("u", 200), Password: secret.New(awkward)}
 	ask(within(t, patience), newClient(t), p.endpoint, long)
 	newClient(t).Ping(within(t, patience), p.endpoint)
@@ -127,9 +125,9 @@ func TestRequestAsSent(t *testing.T) {
 	}
 }
 
-// A process that is stopped and continued finds its deadline passed and its timers late. The hooks stand for the
-// stop: they hold the request up at the last place before a write until its time is over.
-func TestNothingIsWrittenAfterTheDeadline(t *testing.T) {
+// A process that is suspended and resumed finds its deadline passed before its timers fire. The hooks simulate that: they block
+// the request just before a write until the deadline has passed.
+func TestNothingIsWrittenAfterDeadline(t *testing.T) {
 	t.Parallel()
 	beforeTLS := func(stop func()) *httptrace.ClientTrace { return &httptrace.ClientTrace{TLSHandshakeStart: stop} }
 	beforeRequest := func(stop func()) *httptrace.ClientTrace {
@@ -163,8 +161,8 @@ func TestNothingIsWrittenAfterTheDeadline(t *testing.T) {
 			if !stopped {
 				t.Fatal("the request was not held up, so nothing was tried")
 			}
-			// What was stopped after TLS may be called unanswered, too: net/http reports the write or the closed
-			// connection, whichever it sees first.
+			// After the handshake, the request may also count as unanswered: net/http reports either the failed write or the
+			// closed connection, whichever it sees first.
 			if got.Delivery == oracle.Answered || (strings.HasSuffix(name, "TLS") && got.Delivery != oracle.NotSent) {
 				t.Errorf("answer = %+v", got)
 			}
@@ -175,7 +173,7 @@ func TestNothingIsWrittenAfterTheDeadline(t *testing.T) {
 	}
 }
 
-// lateContext has a deadline and a timer that does not fire.
+// A lateContext has a deadline, but is not cancelled when it passes.
 type lateContext struct {
 	context.Context
 	deadline time.Time
@@ -183,12 +181,12 @@ type lateContext struct {
 
 func (c lateContext) Deadline() (time.Time, bool) { return c.deadline, true }
 
-func TestPunctualConn(t *testing.T) {
+func TestDeadlineConnRefusesLateWrites(t *testing.T) {
 	t.Parallel()
 	near, far := net.Pipe()
 	defer near.Close()
 	defer far.Close()
-	must(t, near.SetDeadline(time.Now().Add(patience/10))) // or a late write would wait for ever for its reader
+	must(t, near.SetDeadline(time.Now().Add(patience/10))) // otherwise a write without a reader would block forever
 	lines := make(chan string, 1)
 	go func() {
 		line, _ := bufio.NewReader(far).ReadString('\n')
@@ -197,14 +195,14 @@ func TestPunctualConn(t *testing.T) {
 	for name, deadline := range map[string]time.Time{
 		"past": time.Now().Add(-time.Nanosecond), "past, without a monotonic clock": time.Now().Round(0).Add(-time.Second),
 	} {
-		if n, err := oracle.PunctualConn(near, deadline).Write([]byte("late\n")); n != 0 || err != oracle.ErrTooLate { //nolint:errorlint // a net.Conn hands it out as it is
+		if n, err := oracle.DeadlineConn(near, deadline).Write([]byte("late\n")); n != 0 || err != oracle.ErrTooLate { //nolint:errorlint // Write does not wrap it
 			t.Errorf("%s: wrote %d bytes with %v", name, n, err)
 		}
 	}
-	if _, err := oracle.PunctualConn(near, time.Now().Add(time.Hour)).Write([]byte("in ")); err != nil {
+	if _, err := oracle.DeadlineConn(near, time.Now().Add(time.Hour)).Write([]byte("in ")); err != nil {
 		t.Error(err)
 	}
-	if _, err := oracle.PunctualConn(near, time.Time{}).Write([]byte("time\n")); err != nil {
+	if _, err := oracle.DeadlineConn(near, time.Time{}).Write([]byte("time\n")); err != nil {
 		t.Error(err)
 	}
 	if line := <-lines; line != "in time\n" {
@@ -212,7 +210,7 @@ func TestPunctualConn(t *testing.T) {
 	}
 }
 
-// Either clock is enough: the monotonic one stands still while a machine sleeps, the wall clock can be set back.
+// Either clock can end a deadline, because the monotonic clock stops while a machine sleeps and the wall clock can be set back.
 func TestIsOver(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
@@ -221,12 +219,12 @@ func TestIsOver(t *testing.T) {
 		deadline, now time.Time
 		want          bool
 	}{
-		"before":                       {now.Add(time.Nanosecond), now, false},
-		"at the instant":               {now, now, true},
-		"after":                        {now.Add(-time.Nanosecond), now, true},
-		"wall clocks only, before":     {wall.Add(time.Nanosecond), wall, false},
-		"wall clocks only, after":      {wall, wall.Add(time.Second), true},
-		"one of them without monotony": {wall.Add(-time.Second), now, true},
+		"before":                          {now.Add(time.Nanosecond), now, false},
+		"at the instant":                  {now, now, true},
+		"after":                           {now.Add(-time.Nanosecond), now, true},
+		"wall clocks only, before":        {wall.Add(time.Nanosecond), wall, false},
+		"wall clocks only, after":         {wall, wall.Add(time.Second), true},
+		"one without a monotonic reading": {wall.Add(-time.Second), now, true},
 	}
 	for name, test := range tests {
 		if got := oracle.IsOver(test.deadline, test.now); got != test.want {

@@ -13,8 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What a sequence of answers makes of one request: transient ones are tried again up to retry_attempts and the
-// deadline; the first that is not transient ends it.
+// Transient failures are retried up to retry_attempts times within the deadline. Any other result ends the request.
 func TestRetries(t *testing.T) {
 	t.Parallel()
 	throttled := oraclesim.Fault{Kind: "status", Status: 429, RetryAfter: "0", Count: 1}
@@ -34,21 +33,21 @@ func TestRetries(t *testing.T) {
 		want     oracle.Answer
 		logins   int
 	}{
-		"none allowed":                 {[]oraclesim.Fault{unavailable}, 0, patience, answered(oracle.Unavailable, 503), 1},
-		"one allowed, one needed":      {[]oraclesim.Fault{unavailable}, 1, patience, answered(oracle.OK, 200), 2},
-		"one allowed, two needed":      {[]oraclesim.Fault{unavailable, throttled}, 1, patience, answered(oracle.Throttled, 429), 2},
-		"ten allowed, all needed":      {[]oraclesim.Fault{always}, 10, patience, answered(oracle.Unavailable, 503), 11},
-		"a refusal ends it":            {[]oraclesim.Fault{unavailable, refused}, 10, patience, answered(oracle.Refused, 401), 2},
-		"a refusal is never repeated":  {[]oraclesim.Fault{refused}, 10, patience, answered(oracle.Refused, 401), 1},
-		"a 403 is never repeated":      {[]oraclesim.Fault{{Kind: "status", Status: 403, Count: 1}}, 10, patience, answered(oracle.Blocked, 403), 1},
-		"a page is never repeated":     {[]oraclesim.Fault{{Kind: "sso_page", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
-		"a lost reply ends it":         {[]oraclesim.Fault{throttled, {Kind: "lost_reply", Count: 1}}, 10, patience, unanswered, 2},
-		"a reset ends it":              {[]oraclesim.Fault{unavailable, {Kind: "reset", Count: 1}}, 10, patience, unanswered, 2},
-		"a broken body is an answer":   {[]oraclesim.Fault{{Kind: "truncated", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
-		"a drop before TLS, then 429":  {[]oraclesim.Fault{{Kind: "drop", Count: 1}, throttled}, 2, patience, answered(oracle.OK, 200), 2},
-		"a drop after an answer":       {[]oraclesim.Fault{throttled, {Kind: "drop", Skip: 1}}, 2, patience, notSent, 1},
-		"no room for Oracle's pause":   {[]oraclesim.Fault{{Kind: "status", Status: 429, RetryAfter: "300"}}, 10, patience, answered(oracle.Throttled, 429), 1},
-		"a Retry-After that is a word": {[]oraclesim.Fault{{Kind: "status", Status: 503, RetryAfter: "soon", Count: 1}}, 1, patience, answered(oracle.OK, 200), 2},
+		"none allowed":                    {[]oraclesim.Fault{unavailable}, 0, patience, answered(oracle.Unavailable, 503), 1},
+		"one allowed, one needed":         {[]oraclesim.Fault{unavailable}, 1, patience, answered(oracle.OK, 200), 2},
+		"one allowed, two needed":         {[]oraclesim.Fault{unavailable, throttled}, 1, patience, answered(oracle.Throttled, 429), 2},
+		"ten allowed, all needed":         {[]oraclesim.Fault{always}, 10, patience, answered(oracle.Unavailable, 503), 11},
+		"a refusal ends it":               {[]oraclesim.Fault{unavailable, refused}, 10, patience, answered(oracle.Refused, 401), 2},
+		"a refusal is never repeated":     {[]oraclesim.Fault{refused}, 10, patience, answered(oracle.Refused, 401), 1},
+		"a 403 is never repeated":         {[]oraclesim.Fault{{Kind: "status", Status: 403, Count: 1}}, 10, patience, answered(oracle.Blocked, 403), 1},
+		"a page is never repeated":        {[]oraclesim.Fault{{Kind: "sso_page", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
+		"a lost reply ends it":            {[]oraclesim.Fault{throttled, {Kind: "lost_reply", Count: 1}}, 10, patience, unanswered, 2},
+		"a reset ends it":                 {[]oraclesim.Fault{unavailable, {Kind: "reset", Count: 1}}, 10, patience, unanswered, 2},
+		"a broken body is an answer":      {[]oraclesim.Fault{{Kind: "truncated", Count: 1}}, 10, patience, answered(oracle.UnexpectedContent, 200), 1},
+		"a drop before TLS, then 429":     {[]oraclesim.Fault{{Kind: "drop", Count: 1}, throttled}, 2, patience, answered(oracle.OK, 200), 2},
+		"a drop after an answer":          {[]oraclesim.Fault{throttled, {Kind: "drop", Skip: 1}}, 2, patience, notSent, 1},
+		"Retry-After beyond the deadline": {[]oraclesim.Fault{{Kind: "status", Status: 429, RetryAfter: "300"}}, 10, patience, answered(oracle.Throttled, 429), 1},
+		"a Retry-After that is a word":    {[]oraclesim.Fault{{Kind: "status", Status: 503, RetryAfter: "soon", Count: 1}}, 1, patience, answered(oracle.OK, 200), 2},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -123,8 +122,8 @@ func TestCalledOffInAPause(t *testing.T) {
 	}
 }
 
-// Called off while it waits for an answer, a request may have been a refused login.
-func TestCalledOffInFlight(t *testing.T) {
+// A request that is cancelled while it waits for the response may have been a refused login, so it counts as unanswered.
+func TestCancelInFlightIsUnanswered(t *testing.T) {
 	t.Parallel()
 	p := startSim(t, oraclesim.Fault{Kind: "hang"})
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -140,8 +139,8 @@ func TestCalledOffInFlight(t *testing.T) {
 	}
 }
 
-// A ping carries no password, so that it may be tried again whatever became of it.
-func TestKnock(t *testing.T) {
+// A ping carries no password, so it may be retried after any connection failure.
+func TestPing(t *testing.T) {
 	t.Parallel()
 	type digest struct {
 		Outcome  oracle.Outcome

@@ -19,11 +19,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// awkward changes under every escaping that a server may do to what it repeats, and between the two alphabets of
-// base64.
+// awkward is a password that changes under every escaping that a server may apply, and differs between the two base64 alphabets.
 const awkward = `Ca"na'ry&<7Z>>>>>q%2\F+é /!x?????x`
 
-// echoes are the forms in which a server may repeat a request's password.
+// echoes returns the forms in which a server may repeat a request's password.
 func echoes(r *http.Request) map[string]string {
 	name, word, _ := r.BasicAuth()
 	header := r.Header.Get("Authorization")
@@ -68,7 +67,7 @@ func echoes(r *http.Request) map[string]string {
 	}
 }
 
-// carriers put a text where we look for a sentence for people.
+// carriers returns functions that write a text into each part of a response from which an answer's detail is taken.
 func carriers() map[string]func(w http.ResponseWriter, text string) {
 	answer := func(status int, contentType, form string, escape func(string) string) func(http.ResponseWriter, string) {
 		return func(w http.ResponseWriter, text string) {
@@ -105,7 +104,7 @@ func carriers() map[string]func(w http.ResponseWriter, text string) {
 	}
 }
 
-// No answer repeats a password, in whatever form the server sends it back.
+// No answer contains the password, in whatever form the server repeats it.
 func TestDetailsHoldNoPassword(t *testing.T) {
 	t.Parallel()
 	login := oracle.Login{Username: user, Password: secret.New(awkward)}
@@ -133,7 +132,7 @@ func TestDetailsHoldNoPassword(t *testing.T) {
 	}
 }
 
-// What holds no password is kept, as far as it is for people.
+// Text without a password is kept, as one printable line of limited length.
 func TestDetails(t *testing.T) {
 	t.Parallel()
 	const adf = "application/vnd.oracle.adf.error+json"
@@ -152,23 +151,23 @@ func TestDetails(t *testing.T) {
 		"SCIM of a domain": {
 			"application/scim+json", `{"schemas":["urn:ietf:params:scim:api:messages:2.0:Error"],"detail":"Missing.","status":"400","` + extension[:39] + `":{"messageId":"x"}}`, "Missing.",
 		},
-		"OAuth":                         {"application/json", `{"error":"invalid_client","error_description":"Client authentication failed."}`, "Client authentication failed."},
-		"OAuth with a code only":        {"application/json", `{"error":"invalid_client"}`, "invalid_client"},
-		"OAuth with a description only": {"application/json", `{"error":{"x":1},"error_description":"D"}`, "D"},
-		"an array":                      {"application/json", `[{"detail":"D"}]`, ""},
-		"JSON without words":            {"application/json", `{"status":"400"}`, ""},
-		"broken JSON":                   {"application/json", `{"title":"T"`, ""},
-		"a title over lines":            {"text/html", "<HTML><TITLE lang=en>\n Sign\n In </TITLE>", `an HTML page with the title "Sign In"`},
-		"a page without title":          {"text/html", "<p>", "an HTML page"},
-		"a page without a type":         {"", "  <!doctype html><title>Proxy</title>", `an HTML page with the title "Proxy"`},
-		"control characters":            {"text/plain", "a\x00b\x1b[31mc\u202ed\u200be", "ab[31mcde"},
-		"white space of all sorts":      {"text/plain", "\t a\r\n\u2028b\u00a0 c ", "a b c"},
-		"text that is not UTF-8":        {"text/plain", "a\xff\xfeb", "a\ufffd\ufffdb"},
-		"exactly as long as kept":       {"text/plain", strings.Repeat("é", oracle.MaxDetail), strings.Repeat("é", oracle.MaxDetail)},
-		"one longer":                    {"text/plain", strings.Repeat("é", oracle.MaxDetail+1), strings.Repeat("é", oracle.MaxDetail) + "…"},
-		"with a space at the end":       {"text/plain", strings.Repeat("é", oracle.MaxDetail-1) + " éé", strings.Repeat("é", oracle.MaxDetail-1) + "…"},
-		"spaces after what is kept":     {"text/plain", strings.Repeat("é", oracle.MaxDetail) + " \n ", strings.Repeat("é", oracle.MaxDetail)},
-		"what only begins like the key": {"text/plain", "Canary-7Zq? is not it", "Canary-7Zq? is not it"},
+		"OAuth":                                   {"application/json", `{"error":"invalid_client","error_description":"Client authentication failed."}`, "Client authentication failed."},
+		"OAuth with a code only":                  {"application/json", `{"error":"invalid_client"}`, "invalid_client"},
+		"OAuth with a description only":           {"application/json", `{"error":{"x":1},"error_description":"D"}`, "D"},
+		"an array":                                {"application/json", `[{"detail":"D"}]`, ""},
+		"JSON without words":                      {"application/json", `{"status":"400"}`, ""},
+		"broken JSON":                             {"application/json", `{"title":"T"`, ""},
+		"a title over lines":                      {"text/html", "<HTML><TITLE lang=en>\n Sign\n In </TITLE>", `an HTML page with the title "Sign In"`},
+		"a page without title":                    {"text/html", "<p>", "an HTML page"},
+		"a page without a type":                   {"", "  <!doctype html><title>Proxy</title>", `an HTML page with the title "Proxy"`},
+		"control characters":                      {"text/plain", "a\x00b\x1b[31mc\u202ed\u200be", "ab[31mcde"},
+		"white space of all sorts":                {"text/plain", "\t a\r\n\u2028b\u00a0 c ", "a b c"},
+		"text that is not UTF-8":                  {"text/plain", "a\xff\xfeb", "a\ufffd\ufffdb"},
+		"exactly as long as kept":                 {"text/plain", strings.Repeat("é", oracle.MaxDetail), strings.Repeat("é", oracle.MaxDetail)},
+		"one longer":                              {"text/plain", strings.Repeat("é", oracle.MaxDetail+1), strings.Repeat("é", oracle.MaxDetail) + "…"},
+		"with a space at the end":                 {"text/plain", strings.Repeat("é", oracle.MaxDetail-1) + " éé", strings.Repeat("é", oracle.MaxDetail-1) + "…"},
+		"spaces after what is kept":               {"text/plain", strings.Repeat("é", oracle.MaxDetail) + " \n ", strings.Repeat("é", oracle.MaxDetail)},
+		"text that only begins like the password": {"text/plain", "Canary-7Zq? is not it", "Canary-7Zq? is not it"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -182,7 +181,7 @@ func TestDetails(t *testing.T) {
 	}
 }
 
-// wantPresentable wants one line of printable characters that ends where we promise.
+// wantPresentable checks that detail is one line of printable characters within the length limit.
 func wantPresentable(t *testing.T, name, detail string) {
 	t.Helper()
 	if n := len([]rune(strings.TrimSuffix(detail, "…"))); n > oracle.MaxDetail {
@@ -193,8 +192,7 @@ func wantPresentable(t *testing.T, name, detail string) {
 	}
 }
 
-// revealed reads a text in every way that an echo could have been written in, two of them over one another, and
-// gives the credential that it finds.
+// revealed returns the credential that text contains under up to two layers of escaping, or "".
 func revealed(text string, login oracle.Login) string {
 	word := login.Password.Reveal()
 	both := []byte(login.Username + ":" + word)
@@ -232,7 +230,7 @@ func readings(texts []string) []string {
 	return all
 }
 
-// squeezed leaves out what a reader could leave out.
+// squeezed removes white space and unprintable characters.
 func squeezed(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsSpace(r) || !unicode.IsPrint(r) {
@@ -258,11 +256,10 @@ func everyRune(form, text string) string {
 	return b.String()
 }
 
-// awkwardToken is as awkward as a token can be: it stands in a header.
+// awkwardToken is like awkward, but valid in a header.
 const awkwardToken = `Ca"na'ry&<7Z>>>>>q%2\F+/!x?????x`
 
-// No look-up repeats a credential of its own, in whatever form a server sends it back: not the password of Fusion's
-// user, not the client's secret, and not the token.
+// No lookup's answer contains the Fusion user's password, the client's secret or the token, in whatever form a server repeats it.
 func TestLookUpsHoldNoCredential(t *testing.T) {
 	t.Parallel()
 	quotedToken, err := json.Marshal(awkwardToken)
@@ -272,12 +269,12 @@ func TestLookUpsHoldNoCredential(t *testing.T) {
 			t.Parallel()
 			var form string
 			echo := func(w http.ResponseWriter, r *http.Request) { carry(w, echoes(r)[form]) }
-			token := granting(`{"access_token":` + string(quotedToken) + `}`)
+			token := okJSON(`{"access_token":` + string(quotedToken) + `}`)
 			whole := domain{token: echo}.start(t)
 			giving := domain{token: token, users: echo}.start(t)
 			fusion := startServer(t, echo)
 			client := newClient(t)
-			for form = range echoes(credentialled(t, awkward)) {
+			for form = range echoes(basicRequest(t, awkward)) {
 				for _, test := range []struct {
 					directory oracle.Directory
 					word      string
@@ -300,8 +297,8 @@ func TestLookUpsHoldNoCredential(t *testing.T) {
 	}
 }
 
-// credentialled is a request with a password, for the names of its echoes.
-func credentialled(t *testing.T, word string) *http.Request {
+// basicRequest returns a request with the given password, as input for echoes.
+func basicRequest(t *testing.T, word string) *http.Request {
 	t.Helper()
 	request, err := http.NewRequest(http.MethodGet, "https://localhost", nil)
 	must(t, err)
@@ -309,10 +306,10 @@ func credentialled(t *testing.T, word string) *http.Request {
 	return request
 }
 
-// What a directory says of a user is kept, and must not be the directory's own credential.
-func TestViewsHoldNoCredential(t *testing.T) {
+// A user's status is stored, so it must not contain the directory's own credential.
+func TestUserStatusHoldsNoCredential(t *testing.T) {
 	t.Parallel()
-	const word = "Canary-0123456789" // could be an id
+	const word = "Canary-0123456789" // also valid as an id
 	directory := func(p pod, d oracle.Directory) oracle.Directory {
 		d.Endpoint, d.Login.Password = p.endpoint, secret.New(word)
 		return d
@@ -320,8 +317,8 @@ func TestViewsHoldNoCredential(t *testing.T) {
 	user := `{"userName":"` + someone + `","id":"` + word + `","roles":[{"displayName":"` + word + `"},{"value":"x ` + word + `"}],"` +
 		extension + `passwordState:User":{"applicablePasswordPolicy":{"value":"` + word + `"}}}`
 	fusion := startServer(t, body(200, "application/json", list(user)))
-	own := domain{token: granting(tokenAnswer), users: granting(counted(user)), policy: granting(`{}`)}.start(t)
-	tokens := domain{token: granting(`{"access_token":"` + word + `"}`), users: granting(counted(user)), policy: granting(`{}`)}.start(t)
+	own := domain{token: okJSON(tokenAnswer), users: okJSON(counted(user)), policy: okJSON(`{}`)}.start(t)
+	tokens := domain{token: okJSON(`{"access_token":"` + word + `"}`), users: okJSON(counted(user)), policy: okJSON(`{}`)}.start(t)
 	for name, d := range map[string]oracle.Directory{
 		"the password": directory(fusion, fusionAt(fusion)), "the secret": directory(own, domainAt(own)), "the token": domainAt(tokens),
 	} {
@@ -337,15 +334,15 @@ func TestViewsHoldNoCredential(t *testing.T) {
 	}
 }
 
-// However a value of this package is printed or stored, no secret comes out.
-func TestNothingPrintsASecret(t *testing.T) {
+// No value of this package reveals a secret when it is printed or marshalled.
+func TestNoValuePrintsSecret(t *testing.T) {
 	t.Parallel()
-	p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser(`,"id":"a1"`, "", "")))}.start(t)
+	p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser(`,"id":"a1"`, "", "")))}.start(t)
 	client, directory := newClient(t), domainAt(p)
 	look := client.LookUp(within(t, patience), directory, someone)
-	idle := newClient(t) // of the other, a transport may still be at work
-	idle.KeepToken(directory, client.TokenInHand(directory), time.Hour)
-	if idle.TokenInHand(directory) != accessToken {
+	idle := newClient(t) // printing the other client could race with its transport
+	idle.KeepToken(directory, client.CachedToken(directory), time.Hour)
+	if idle.CachedToken(directory) != accessToken {
 		t.Fatal("no token is kept, so nothing is tried")
 	}
 	fusion := fusionAt(startServer(t, body(200, "application/json", list())))
@@ -365,10 +362,10 @@ func TestNothingPrintsASecret(t *testing.T) {
 	}
 }
 
-// A token leaves in the header of its own domain's requests and nowhere else; the secret, in the request for a token.
-func TestSecretsTravelAlone(t *testing.T) {
+// The token is sent only in the header of requests to its domain, and the secret only in the token request.
+func TestSecretAndTokenAreSentOnlyWhereNeeded(t *testing.T) {
 	t.Parallel()
-	p := domain{token: granting(tokenAnswer), users: granting(counted(domainUser("", "", inForce))), policy: granting(`{}`)}.start(t)
+	p := domain{token: okJSON(tokenAnswer), users: okJSON(counted(domainUser("", "", inForce))), policy: okJSON(`{}`)}.start(t)
 	client, directory := newClient(t), domainAt(p)
 	client.LookUp(within(t, patience), directory, someone)
 	before := len(p.requests())

@@ -53,8 +53,8 @@ func TestParseServerURL(t *testing.T) {
 	}
 }
 
-// Each refused text holds the canary somewhere: a password pasted into the wrong field must not come back.
-func TestParseServerURLRefuses(t *testing.T) {
+// Several inputs contain the password, because an error must not repeat a password that was pasted into the wrong field.
+func TestParseServerURLRejectsInvalidURL(t *testing.T) {
 	t.Parallel()
 	const pod = "abcd.oraclecloud.com"
 	for name, test := range map[string]struct {
@@ -209,7 +209,7 @@ func TestParseHostPattern(t *testing.T) {
 	}
 }
 
-// FuzzParseServerURL: what is accepted is one https host, the one that net/url sees, in one form.
+// FuzzParseServerURL checks that an accepted URL is a single https host in canonical form, and the same host that net/url sees.
 func FuzzParseServerURL(f *testing.F) {
 	for _, seed := range []string{
 		"https://abcd.fa.us2.oraclecloud.com", "HTTPS://A.B:443/", "https://[::1]:8443", "https://[::ffff:192.0.2.1]", "https://[::ffff:0:0]",
@@ -252,7 +252,7 @@ func FuzzParseServerURL(f *testing.F) {
 	})
 }
 
-// sameHost compares names as DNS does and addresses as numbers.
+// sameHost compares host names as DNS does, and IP addresses by value.
 func sameHost(a, b string) bool {
 	if x, err := netip.ParseAddr(a); err == nil {
 		y, err := netip.ParseAddr(b)

@@ -12,15 +12,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// setterAt plays a directory of either kind that answers a request to set as told. Tokens it gives.
+// setterAt starts a fake directory of the given kind. It issues tokens, and answers password changes with handler.
 func setterAt(t *testing.T, kind oracle.DirectoryKind, handler http.HandlerFunc) (pod, oracle.Directory) {
 	t.Helper()
 	p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == tokenPlace {
-			granting(tokenAnswer)(w, r)
+			okJSON(tokenAnswer)(w, r)
 			return
 		}
-		_, _ = io.Copy(io.Discard, r.Body) // until then, net/http does not notice that a client goes away
+		_, _ = io.Copy(io.Discard, r.Body) // until the body is read, net/http does not notice that the client has gone
 		handler(w, r)
 	})
 	if kind == oracle.IdentityDomain {
@@ -29,8 +29,8 @@ func setterAt(t *testing.T, kind oracle.DirectoryKind, handler http.HandlerFunc)
 	return p, fusionAt(p)
 }
 
-// raised counts the requests to set that reached a server.
-func raised(p pod) int {
+// changeRequests counts the password changes that reached a fake directory.
+func changeRequests(p pod) int {
 	n := 0
 	for _, r := range p.requests() {
 		if r.URL.Path != tokenPlace {
@@ -44,10 +44,10 @@ func bothKinds() []oracle.DirectoryKind {
 	return []oracle.DirectoryKind{oracle.FusionDirectory, oracle.IdentityDomain}
 }
 
-// What a directory, or what stands before it, can say to a request to set. Each row is played by both directories to a
-// client that may try twice more, and each time exactly one request goes out. login is what Fusion's answer says of the
-// login; the domain's is accepted, because a token came.
-func TestSettingAnswers(t *testing.T) {
+// Each case is a response from a directory or its gateway to a password change, for both kinds of directory. The client may retry
+// twice, but must send exactly one request. login is the result for Fusion; for the domain it is always accepted, because a token
+// was issued.
+func TestSetPasswordAnswers(t *testing.T) {
 	t.Parallel()
 	const (
 		accepted, refused, unproved      = oracle.LoginAccepted, oracle.LoginRefused, oracle.LoginUnproved
@@ -92,7 +92,7 @@ func TestSettingAnswers(t *testing.T) {
 		"200 with the user as a page": {body(200, "text/html", whole), unsure, unproved, answered(odd, 200, "HTML")},
 		"200 with the user as a text": {body(200, "text/plain", whole), unsure, unproved, answered(odd, 200, guid)},
 		"200 with a body that breaks": {breakInBody(200), unsure, unproved, answered(odd, 200, "broke during the answer")},
-		"202 with the user":           {json(202, whole), unsure, unproved, answered(odd, 202, "Clerk")}, // for later, it says
+		"202 with the user":           {json(202, whole), unsure, unproved, answered(odd, 202, "Clerk")}, // 202 means that it is not done yet
 		"205":                         {body(205, "", ""), unsure, unproved, answered(odd, 205, "")},
 		"206 with the user":           {json(206, whole), unsure, unproved, answered(odd, 206, "Clerk")},
 		"302":                         {redirectTo("/sso"), unsure, unproved, answered(odd, 302, "redirect")},
@@ -129,13 +129,13 @@ func TestSettingAnswers(t *testing.T) {
 		"409":                        {json(409, `{"detail":"Busy."}`), not, unproved, answered(odd, 409, "Busy.")},
 		"413":                        {body(413, "text/html", page), not, unproved, answered(odd, 413, "Blocked")},
 		"422":                        {json(422, `{"detail":"No."}`), not, unproved, answered(odd, 422, "No.")},
-		"429, to come again":         {after("0", 429), not, unproved, answered(oracle.Throttled, 429, "")},
+		"429 with Retry-After":       {retryAfter("0", 429), not, unproved, answered(oracle.Throttled, 429, "")},
 		"429 with a page":            {body(429, "text/html", page), not, unproved, answered(oracle.Throttled, 429, "Blocked")},
 		"499":                        {body(499, "", ""), not, unproved, answered(odd, 499, "")},
 		"500":                        {json(500, `{"detail":"Internal."}`), unsure, unproved, answered(oracle.Unavailable, 500, "Internal.")},
 		"501":                        {body(501, "", ""), unsure, unproved, answered(oracle.Unavailable, 501, "")},
 		"502 with the user":          {json(502, whole), unsure, unproved, answered(oracle.Unavailable, 502, "Clerk")},
-		"503, to come again":         {after("0", 503), unsure, unproved, answered(oracle.Unavailable, 503, "")},
+		"503 with Retry-After":       {retryAfter("0", 503), unsure, unproved, answered(oracle.Unavailable, 503, "")},
 		"504 with a page":            {body(504, "text/html", page), unsure, unproved, answered(oracle.Unavailable, 504, "Blocked")},
 		"no answer":                  {hijacked(""), unsure, oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}},
 		"no HTTP":                    {hijacked("SSH-2.0\r\n\r\n"), unsure, oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "malformed"}},
@@ -158,7 +158,7 @@ func TestSettingAnswers(t *testing.T) {
 					t.Errorf("setting = %+v, want %s, login %s", got, test.result, login)
 				}
 				wantAnswer(t, got.Answer, answer)
-				if n := raised(p); n != 1 {
+				if n := changeRequests(p); n != 1 {
 					t.Errorf("%d requests to set: %s", n, asked(p))
 				}
 			})
@@ -183,20 +183,20 @@ func TestSettingBodiesThatHang(t *testing.T) {
 			directory.Endpoint.Timeout = 2 * time.Second
 			got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
 			wantAnswer(t, got.Answer, want.Answer)
-			if got.Result != want.Result || got.Login != want.Login || raised(p) != 1 {
-				t.Errorf("%+v after %d requests", got, raised(p))
+			if got.Result != want.Result || got.Login != want.Login || changeRequests(p) != 1 {
+				t.Errorf("%+v after %d requests", got, changeRequests(p))
 			}
 		})
 	}
 }
 
-// Letters of other alphabets fold to those of an id (the long s, the sign for kelvin), and are another user's all the same.
-func TestSettingOfOtherAlphabets(t *testing.T) {
+// Case folding maps the long s and the Kelvin sign to ASCII letters, but an id that contains them belongs to another user.
+func TestSetPasswordRejectsUnicodeLookalikeID(t *testing.T) {
 	t.Parallel()
 	for id, want := range map[string]oracle.SetResult{
 		"desk_1": oracle.SetAccepted, "DESK_1": oracle.SetAccepted, "de\u017fk_1": oracle.SetUnknown, "des\u212a_1": oracle.SetUnknown, "desk_1 ": oracle.SetUnknown,
 	} {
-		said := oracle.Said{Status: 200, ContentType: "application/json", Body: []byte(`{"id":"` + id + `"}`)}
+		said := oracle.Response{Status: 200, ContentType: "application/json", Body: []byte(`{"id":"` + id + `"}`)}
 		if got := oracle.ReadFusionSetting(said, login(), "desk_1", fresh); got.Result != want {
 			t.Errorf("%q: %+v, want %s", id, got, want)
 		}

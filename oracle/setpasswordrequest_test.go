@@ -20,8 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What the two requests look like: their place, their body, and who asks.
-func TestSettingsAsSent(t *testing.T) {
+func TestSetPasswordRequestFormat(t *testing.T) {
 	t.Parallel()
 	for kind, want := range map[oracle.DirectoryKind][]string{
 		oracle.FusionDirectory: {
@@ -38,12 +37,12 @@ func TestSettingsAsSent(t *testing.T) {
 			var text string
 			p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 				if r.URL.Path == tokenPlace {
-					granting(tokenAnswer)(w, r)
+					okJSON(tokenAnswer)(w, r)
 					return
 				}
 				sent, _ := io.ReadAll(r.Body)
 				text = string(sent)
-				granting(`{"id":"`+guid+`"}`)(w, r)
+				okJSON(`{"id":"`+guid+`"}`)(w, r)
 			})
 			directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
 			got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
@@ -59,7 +58,7 @@ func TestSettingsAsSent(t *testing.T) {
 			if r.ContentLength != int64(len(text)) || !r.Close || r.ProtoMajor != 1 {
 				t.Errorf("%d bytes of %d, close %v, %s", r.ContentLength, len(text), r.Close, r.Proto)
 			}
-			for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} { // net/http sends again what has one
+			for _, name := range []string{"Idempotency-Key", "X-Idempotency-Key"} { // net/http retries requests with these headers
 				if _, found := r.Header[name]; found {
 					t.Errorf("header %s", name)
 				}
@@ -68,8 +67,8 @@ func TestSettingsAsSent(t *testing.T) {
 	}
 }
 
-// A password arrives character by character, whatever JSON makes of it on its way, and logs in.
-func TestSettingsThatLogIn(t *testing.T) {
+// A password arrives intact, whatever escaping JSON needs, and then logs in.
+func TestSetPasswordPreservesSpecialCharacters(t *testing.T) {
 	t.Parallel()
 	for name, odd := range map[string]string{
 		"nothing odd": "", "awkward": awkward, "quotes": `"'\"\\/` + "`", "HTML": "<script>&amp;</script>", "controls": "\t\r\n\x00\x1f\x7f\u0085",
@@ -94,11 +93,11 @@ func TestSettingsThatLogIn(t *testing.T) {
 	}
 }
 
-// What could be a question about somebody else, leave the path, or set another password than was meant is not sent.
-func TestSettingsThatAreNotSent(t *testing.T) {
+// A request is not sent if it could refer to another user, leave the path, or set a different password.
+func TestInvalidPasswordChangeIsNotSent(t *testing.T) {
 	t.Parallel()
 	for _, kind := range bothKinds() {
-		p, directory := setterAt(t, kind, granting(`{"id":"`+guid+`"}`))
+		p, directory := setterAt(t, kind, okJSON(`{"id":"`+guid+`"}`))
 		client := newClient(t)
 		client.KeepToken(directory, accessToken, time.Hour)
 		elsewhere, untrusted, other, repeating := directory, directory, directory, directory
@@ -147,15 +146,15 @@ func TestSettingsThatAreNotSent(t *testing.T) {
 			t.Errorf("asked %s", got)
 		}
 	}
-	p, directory := setterAt(t, oracle.FusionDirectory, granting(`{"id":"`+guid+`"}`))
+	p, directory := setterAt(t, oracle.FusionDirectory, okJSON(`{"id":"`+guid+`"}`))
 	if got, done := newClient(t).SetPasswordByToken(within(t, patience), directory, guid, someone, secret.New(fresh)); done || asked(p) != "" {
 		t.Errorf("Fusion by token: %+v, %v after %s", got, done, asked(p))
 	}
 }
 
-// net/http sends some requests again by itself when a connection that was used before breaks without an answer. The
-// server keeps its connections open as long as it is let, and breaks the second request after it has read it.
-func TestSettingsAreNotSentAgain(t *testing.T) {
+// If a reused connection breaks before the response, net/http repeats some requests by itself. The server here keeps connections
+// open, and breaks the second request after reading it.
+func TestPasswordChangeIsNeverResent(t *testing.T) {
 	t.Parallel()
 	for _, kind := range bothKinds() {
 		t.Run(string(kind), func(t *testing.T) {
@@ -165,11 +164,11 @@ func TestSettingsAreNotSentAgain(t *testing.T) {
 				_, _ = io.Copy(io.Discard, r.Body)
 				switch {
 				case r.URL.Path == tokenPlace:
-					granting(tokenAnswer)(w, r)
+					okJSON(tokenAnswer)(w, r)
 				case set.Add(1) > 1:
 					hijacked("")(w, r)
 				default:
-					granting(`{"id":"`+guid+`"}`)(w, r)
+					okJSON(`{"id":"`+guid+`"}`)(w, r)
 				}
 			}, func(s *httptest.Server) {
 				s.EnableHTTP2 = true
@@ -197,9 +196,9 @@ func TestSettingsAreNotSentAgain(t *testing.T) {
 	}
 }
 
-// A process that was stopped, and continued after the deadline, sends nothing, wherever it was stopped: before TLS, or before
-// the request is written. Of the latter, net/http may report the closed connection first, so that it counts as unknown.
-func TestNothingIsSetAfterTheDeadline(t *testing.T) {
+// A process that is suspended until after the deadline sends nothing, whether it stops before the handshake or before the request
+// is written. In the second case net/http may report the closed connection first, so the result can be unknown.
+func TestNoPasswordIsSetAfterDeadline(t *testing.T) {
 	t.Parallel()
 	hooks := map[string]func(stop func()) *httptrace.ClientTrace{
 		"before TLS": func(stop func()) *httptrace.ClientTrace { return &httptrace.ClientTrace{TLSHandshakeStart: stop} },
@@ -211,7 +210,7 @@ func TestNothingIsSetAfterTheDeadline(t *testing.T) {
 		for name, hook := range hooks {
 			t.Run(name+" at "+string(kind), func(t *testing.T) {
 				t.Parallel()
-				p, directory := setterAt(t, kind, granting(`{"id":"`+guid+`"}`))
+				p, directory := setterAt(t, kind, okJSON(`{"id":"`+guid+`"}`))
 				client := newClient(t)
 				client.KeepToken(directory, accessToken, time.Hour)
 				deadline := time.Now().Add(2 * time.Second)
@@ -235,11 +234,11 @@ func TestNothingIsSetAfterTheDeadline(t *testing.T) {
 	}
 }
 
-// Once the time is over not even a connection is begun, for any request, whether the context knows it or not.
-func TestNothingIsBegunAfterTheDeadline(t *testing.T) {
+// After the deadline no request even opens a connection, whether or not its context has been cancelled yet.
+func TestNoConnectionIsOpenedAfterDeadline(t *testing.T) {
 	t.Parallel()
 	var connections atomic.Int64
-	p := startServer(t, granting(tokenAnswer), func(s *httptest.Server) {
+	p := startServer(t, okJSON(tokenAnswer), func(s *httptest.Server) {
 		s.Config.ConnState = func(_ net.Conn, state http.ConnState) {
 			if state == http.StateNew {
 				connections.Add(1)
@@ -274,8 +273,7 @@ func TestNothingIsBegunAfterTheDeadline(t *testing.T) {
 	}
 }
 
-// What is over or called off is not even handed to the transport, whatever that would make of it.
-func TestNothingIsHandedOver(t *testing.T) {
+func TestEndedRequestDoesNotReachTransport(t *testing.T) {
 	t.Parallel()
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -290,11 +288,11 @@ func TestNothingIsHandedOver(t *testing.T) {
 		"over":                  {within(t, -time.Second), context.DeadlineExceeded, false},
 		"over, and not told so": {lateContext{Context: t.Context(), deadline: time.Now()}, oracle.ErrTooLate, false},
 	} {
-		sent := &closing{Reader: strings.NewReader("{}")}
+		sent := &closeRecorder{Reader: strings.NewReader("{}")}
 		request, err := http.NewRequestWithContext(test.ctx, http.MethodPut, "https://localhost", sent)
 		must(t, err)
 		handed := false
-		response, err := oracle.HandOver(request, func(*http.Request) (*http.Response, error) {
+		response, err := oracle.RoundTrip(request, func(*http.Request) (*http.Response, error) {
 			handed = true
 			return &http.Response{StatusCode: http.StatusNoContent, Header: http.Header{}, Body: http.NoBody}, nil
 		})
@@ -307,16 +305,16 @@ func TestNothingIsHandedOver(t *testing.T) {
 	}
 }
 
-// closing is a body that knows whether it was closed.
-type closing struct {
+// A closeRecorder is a request body that records whether it was closed.
+type closeRecorder struct {
 	io.Reader
 	closed bool
 }
 
-func (c *closing) Close() error { c.closed = true; return nil }
+func (c *closeRecorder) Close() error { c.closed = true; return nil }
 
-// A setting that is called off while it waits for its answer may have been done; one called off before was not.
-func TestSettingCalledOff(t *testing.T) {
+// A change that is cancelled while it waits for the response may have taken effect. One that is cancelled earlier has not.
+func TestCancelledPasswordChange(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
@@ -331,7 +329,7 @@ func TestSettingCalledOff(t *testing.T) {
 	}
 	got = newClient(t).SetPassword(ctx, directory, guid, someone, secret.New(fresh))
 	wantAnswer(t, got.Answer, notSent(oracle.NoConnection, "cancelled"))
-	if got.Result != oracle.SetNotDone || raised(p) != 1 {
+	if got.Result != oracle.SetNotDone || changeRequests(p) != 1 {
 		t.Errorf("setting = %+v after %s", got, asked(p))
 	}
 }

@@ -14,18 +14,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// No setting repeats what it set, or what asked for it, in whatever form a server sends it back.
-func TestSettingsHoldNoSecret(t *testing.T) {
+// No answer contains the new password or the request's credential, in whatever form a server repeats it.
+func TestSetPasswordAnswerHoldsNoSecret(t *testing.T) {
 	t.Parallel()
 	quotedToken, err := json.Marshal(awkwardToken)
 	must(t, err)
 	for place, carry := range carriers() {
 		t.Run(place, func(t *testing.T) {
 			t.Parallel()
-			var said string // by whoever is asked
+			var said string // the text that the server sends next
 			p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 				if r.URL.Path == tokenPlace {
-					granting(`{"access_token":`+string(quotedToken)+`}`)(w, r)
+					okJSON(`{"access_token":`+string(quotedToken)+`}`)(w, r)
 					return
 				}
 				carry(w, said)
@@ -33,7 +33,7 @@ func TestSettingsHoldNoSecret(t *testing.T) {
 			client := newClient(t)
 			keyed := fusionAt(p)
 			keyed.Login.Password = secret.New(awkward)
-			for form := range echoes(credentialled(t, awkward)) {
+			for form := range echoes(basicRequest(t, awkward)) {
 				for name, test := range map[string]struct {
 					directory oracle.Directory
 					set, told string
@@ -43,7 +43,7 @@ func TestSettingsHoldNoSecret(t *testing.T) {
 					"the login's at Fusion":   {keyed, fresh, awkward},
 					"the token":               {domainAt(p), fresh, awkwardToken},
 				} {
-					request := credentialled(t, test.told)
+					request := basicRequest(t, test.told)
 					if request.SetBasicAuth(test.directory.Login.Username, test.told); name == "the token" {
 						request.Header.Set("Authorization", "Bearer "+test.told)
 					}
@@ -63,8 +63,8 @@ func TestSettingsHoldNoSecret(t *testing.T) {
 	}
 }
 
-// A server that sends the request itself back, as debugging ones do, makes us tell nothing of it.
-func TestSettingsThatAreEchoed(t *testing.T) {
+// Some debugging servers echo the request body. The answer must not reveal the password from it.
+func TestEchoedRequestDoesNotLeakPassword(t *testing.T) {
 	t.Parallel()
 	for place, carry := range carriers() {
 		for _, kind := range bothKinds() {
@@ -72,7 +72,7 @@ func TestSettingsThatAreEchoed(t *testing.T) {
 				t.Parallel()
 				p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
 					if r.URL.Path == tokenPlace {
-						granting(tokenAnswer)(w, r)
+						okJSON(tokenAnswer)(w, r)
 						return
 					}
 					sent, _ := io.ReadAll(r.Body)
@@ -93,8 +93,8 @@ func TestSettingsThatAreEchoed(t *testing.T) {
 	}
 }
 
-// What Oracle says of a refused password is told, as long as it does not repeat it.
-func TestSettingsTellOraclesText(t *testing.T) {
+// Oracle's reason for refusing a password is reported, unless it contains the password.
+func TestSetPasswordReportsOraclesReason(t *testing.T) {
 	t.Parallel()
 	for text, want := range map[string]string{
 		"must hold 2 digits":        "must hold 2 digits",
@@ -102,15 +102,15 @@ func TestSettingsTellOraclesText(t *testing.T) {
 		"must not begin with Can":   "must not begin with Can",
 		"must not be of " + user:    "must not be of " + user,
 	} {
-		said := oracle.Said{Status: 400, ContentType: "application/json", Body: []byte(`{"Errors":[{"description":"` + text + `"}]}`)}
+		said := oracle.Response{Status: 400, ContentType: "application/json", Body: []byte(`{"Errors":[{"description":"` + text + `"}]}`)}
 		if got := oracle.ReadFusionSetting(said, login(), guid, fresh); got.Answer.Detail != want || got.Result != oracle.SetPolicy {
 			t.Errorf("%q: %+v", text, got)
 		}
 	}
 }
 
-// The new password leaves in the body of the one request and nowhere else, and a setting prints nothing secret.
-func TestNewPasswordsTravelAlone(t *testing.T) {
+// The new password is sent only in the body of one request, and the result prints no secret.
+func TestNewPasswordIsSentOnlyInRequestBody(t *testing.T) {
 	t.Parallel()
 	for _, kind := range bothKinds() {
 		var mu sync.Mutex
@@ -121,10 +121,10 @@ func TestNewPasswordsTravelAlone(t *testing.T) {
 			bodies[r.URL.Path] += string(sent)
 			mu.Unlock()
 			if r.URL.Path == tokenPlace {
-				granting(tokenAnswer)(w, r)
+				okJSON(tokenAnswer)(w, r)
 				return
 			}
-			granting(`{"id":"`+guid+`"}`)(w, r)
+			okJSON(`{"id":"`+guid+`"}`)(w, r)
 		})
 		directory := map[oracle.DirectoryKind]oracle.Directory{oracle.FusionDirectory: fusionAt(p), oracle.IdentityDomain: domainAt(p)}[kind]
 		client := newClient(t)

@@ -12,35 +12,35 @@ import (
 )
 
 const (
-	fresh        = "Canary-New-9Kx!" // what is set; leak tests look for it as for the others
+	fresh        = "Canary-New-9Kx!" // the new password; leak tests search for it too
 	changerPlace = "/admin/v1/UserPasswordChanger/"
 )
 
-// end is what a setting came to.
-type end struct {
+// A setOutcome is the part of a Setting that the tests compare.
+type setOutcome struct {
 	result  oracle.SetResult
 	login   oracle.LoginResult
 	outcome oracle.Outcome
 	status  int
 }
 
-// settingRow is one way in which a simulated directory takes, or does not take, another password of the user.
+// A settingRow is a test case for a password change at a simulated directory.
 type settingRow struct {
 	switches oraclesim.Switches
 	faults   []oraclesim.Fault
 	setUp    func(*oraclesim.Pod) error
-	as       oracle.Login  // who asks, instead of the administrator
+	as       oracle.Login  // replaces the administrator's login
 	password string        // instead of fresh
 	timeout  time.Duration // instead of patience
 
-	want   end
+	want   setOutcome
 	words  string // in the detail
-	unsent bool   // no request to set reached the directory; else exactly one did
-	by     string // who changed the password; empty: nobody did
+	unsent bool   // no password change reached the directory; otherwise exactly one did
+	by     string // who changed the password; empty if nobody did
 }
 
-// play sets the user's password as the row says, through a client that may try everything else once more.
-func (row settingRow) play(t *testing.T, kind oracle.DirectoryKind) {
+// run changes the user's password and checks the result. The client may retry other requests once.
+func (row settingRow) run(t *testing.T, kind oracle.DirectoryKind) {
 	t.Helper()
 	p, directory, id := startSetting(t, kind, row.switches, row.faults...)
 	if row.setUp != nil {
@@ -57,7 +57,7 @@ func (row settingRow) play(t *testing.T, kind oracle.DirectoryKind) {
 		word = fresh
 	}
 	got := newClient(t).SetPassword(within(t, patience), directory, id, user, secret.New(word))
-	if came := (end{got.Result, got.Login, got.Answer.Outcome, got.Answer.HTTPStatus}); came != row.want {
+	if came := (setOutcome{got.Result, got.Login, got.Answer.Outcome, got.Answer.HTTPStatus}); came != row.want {
 		t.Errorf("setting = %+v, want %+v", got, row.want)
 	}
 	if !strings.Contains(got.Answer.Detail, row.words) || (got.Result == oracle.SetAccepted && got.Answer.Detail != "") {
@@ -65,14 +65,14 @@ func (row settingRow) play(t *testing.T, kind oracle.DirectoryKind) {
 	}
 	wantNoCanary(t, "detail", got.Answer.Detail)
 	if n := sets(p); (n != 1 || row.unsent) && (n != 0 || !row.unsent) {
-		t.Errorf("%d requests to set: %s", n, asks(p))
+		t.Errorf("%d requests to set: %s", n, simRequests(p))
 	}
 	if by := changedBy(p); by != row.by {
 		t.Errorf("password changed by %q, want %q", by, row.by)
 	}
 }
 
-// startSetting serves a pod and its domain, and gives one of the two directories and its own id of the user.
+// startSetting starts a pod and its domain. It returns the directory of the given kind, and the user's id in that directory.
 func startSetting(t *testing.T, kind oracle.DirectoryKind, switches oraclesim.Switches, faults ...oraclesim.Fault) (pod, oracle.Directory, string) {
 	t.Helper()
 	p, fusion, domain := startDirectories(t, switches, faults...)
@@ -84,7 +84,7 @@ func startSetting(t *testing.T, kind oracle.DirectoryKind, switches oraclesim.Sw
 	return p, fusion, state.ID
 }
 
-// sets counts the requests to set a password that reached the pod or its domain.
+// sets counts the password changes that reached the pod or its domain.
 func sets(p pod) int {
 	n := 0
 	for _, r := range p.sim.Pod().Requests() {
@@ -109,38 +109,37 @@ func privileged(p *oraclesim.Pod) error { return p.SetIdentityAdmin(user, true) 
 
 func unprivileged(p *oraclesim.Pod) error { return p.SetIdentityAdmin(rotator, false) }
 
-// formerly gives the user a password before he is given another.
+// formerly returns a setup function that sets the user's password as an administrator.
 func formerly(word string) func(*oraclesim.Pod) error {
 	return func(p *oraclesim.Pod) error { return p.SetPassword(user, word) }
 }
 
-// What a simulated Fusion SCIM, in each of its moods, makes of one request to set, and what we make of that.
 func TestSetOverSimulatedFusion(t *testing.T) {
 	t.Parallel()
 	type switches = oraclesim.Switches
 	at := func(f oraclesim.Fault) []oraclesim.Fault { f.Path = usersPlace + "/"; return []oraclesim.Fault{f} }
 	const rotated = "scim:" + rotator
 	var (
-		set       = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
-		policy    = end{oracle.SetPolicy, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
-		forbidden = end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}
-		blocked   = end{oracle.SetUnknown, oracle.LoginUnproved, oracle.Blocked, 403}
-		refused   = end{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
-		lost      = end{oracle.SetUnknown, oracle.LoginUnanswered, oracle.NoConnection, 0}
-		page      = end{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 200}
-		broken    = end{oracle.SetUnknown, oracle.LoginUnproved, oracle.Unavailable, 503}
-		notSent   = end{oracle.SetNotDone, oracle.LoginUnproved, oracle.NoConnection, 0}
+		set       = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
+		policy    = setOutcome{oracle.SetPolicy, oracle.LoginUnproved, oracle.UnexpectedContent, 400}
+		forbidden = setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}
+		blocked   = setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.Blocked, 403}
+		refused   = setOutcome{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
+		lost      = setOutcome{oracle.SetUnknown, oracle.LoginUnanswered, oracle.NoConnection, 0}
+		page      = setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 200}
+		broken    = setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.Unavailable, 503}
+		notSent   = setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.NoConnection, 0}
 	)
 	const rule = "Invalid Password: does not meet password policy"
 	tests := map[string]settingRow{
-		"a rotator":                           {want: set, by: rotated},
-		"the user himself, privileged":        {want: set, by: "self", as: login(), setUp: privileged},
-		"the user himself, where that is let": {want: set, by: "self", as: login(), switches: switches{SelfChangeWithoutPrivilege: true}},
-		"a user who is locked":                {want: set, by: rotated, setUp: func(p *oraclesim.Pod) error { return p.Lock(user) }},
-		"a user who is suspended":             {want: set, by: rotated, setUp: func(p *oraclesim.Pod) error { return p.Disable(user) }},
-		"a password to be changed at once":    {want: set, by: rotated, switches: switches{ResetForcesChange: true}},
-		"the same password, with no history":  {want: set, by: rotated, password: password},
-		// Oracle says that it set it, and no more can be known from the answer: a login has to show.
+		"a rotator":                               {want: set, by: rotated},
+		"the user himself, privileged":            {want: set, by: "self", as: login(), setUp: privileged},
+		"the user himself, where that is allowed": {want: set, by: "self", as: login(), switches: switches{SelfChangeWithoutPrivilege: true}},
+		"a user who is locked":                    {want: set, by: rotated, setUp: func(p *oraclesim.Pod) error { return p.Lock(user) }},
+		"a user who is suspended":                 {want: set, by: rotated, setUp: func(p *oraclesim.Pod) error { return p.Disable(user) }},
+		"a password to be changed at once":        {want: set, by: rotated, switches: switches{ResetForcesChange: true}},
+		"the same password, with no history":      {want: set, by: rotated, password: password},
+		// Oracle reports success, so only a login can show that nothing changed.
 		"200 without effect": {want: set, switches: switches{ScimPasswordIgnored: true}},
 
 		"no digit for Simple":                {want: policy, words: rule, password: "nodigits"},
@@ -158,7 +157,7 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"no privilege, in plain text":      {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "plain"}},
 		"no privilege, without a word":     {want: blocked, setUp: unprivileged, switches: switches{ForbiddenBody: "empty"}},
 		"no privilege, said by 401":        {want: refused, setUp: unprivileged, switches: switches{ScimWithoutPrivilege401: true}},
-		"no privilege, said by a page":     {want: end{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 403}, setUp: unprivileged, switches: switches{ForbiddenBody: "html"}},
+		"no privilege, said by a page":     {want: setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 403}, setUp: unprivileged, switches: switches{ForbiddenBody: "html"}},
 		"the user himself, unprivileged":   {want: forbidden, as: login()},
 		"the user himself, wrong password": {want: refused, as: login(), setUp: formerly("Other-1234!"), by: "admin"},
 		"a wrong password":                 {want: refused, setUp: func(p *oraclesim.Pod) error { return p.SetPassword(rotator, "Other-1234!") }},
@@ -166,31 +165,31 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"from another place, said by 401":  {want: refused, switches: switches{LocationAccess: "unauthorized"}},
 		"from another place, said by 403":  {want: blocked, switches: switches{LocationAccess: "forbidden"}},
 
-		"maintenance, 503":           {want: broken, switches: switches{Maintenance: "unavailable", RetryAfter: "0"}},
-		"maintenance, a page":        {want: page, words: "HTML", switches: switches{Maintenance: "page"}},
-		"maintenance, a redirect":    {want: end{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 302}, words: "redirect", switches: switches{Maintenance: "redirect"}},
-		"503 once, to come again":    {want: broken, faults: at(oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
-		"a sign-in page":             {want: page, words: "Sign In", faults: at(oraclesim.Fault{Kind: "sso_page"})},
-		"a body cut short":           {want: page, words: "broke during the answer", faults: at(oraclesim.Fault{Kind: "truncated"})},
-		"a body of two MiB":          {want: page, words: "1 MiB", faults: at(oraclesim.Fault{Kind: "huge", MiB: 2})},
-		"a lost reply":               {want: lost, by: rotated, faults: at(oraclesim.Fault{Kind: "lost_reply"})},
-		"a reset":                    {want: lost, faults: at(oraclesim.Fault{Kind: "reset"})},
-		"no answer in time":          {want: end{oracle.SetUnknown, oracle.LoginUnanswered, oracle.Timeout, 0}, timeout: 2 * time.Second, faults: at(oraclesim.Fault{Kind: "hang"})},
-		"throttled, to come again":   {want: end{oracle.SetNotDone, oracle.LoginUnproved, oracle.Throttled, 429}, switches: switches{RateLimitEvery: 1, RetryAfter: "0"}},
-		"a user who is gone":         {want: end{oracle.SetNotDone, oracle.LoginUnproved, oracle.NotFound, 404}, words: "not found", setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
-		"a connection that is ended": {want: notSent, unsent: true, faults: []oraclesim.Fault{{Kind: "drop"}}},
-		"a pod that is down":         {want: notSent, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) }},
+		"maintenance, 503":            {want: broken, switches: switches{Maintenance: "unavailable", RetryAfter: "0"}},
+		"maintenance, a page":         {want: page, words: "HTML", switches: switches{Maintenance: "page"}},
+		"maintenance, a redirect":     {want: setOutcome{oracle.SetUnknown, oracle.LoginUnproved, oracle.UnexpectedContent, 302}, words: "redirect", switches: switches{Maintenance: "redirect"}},
+		"503 once, with Retry-After":  {want: broken, faults: at(oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
+		"a sign-in page":              {want: page, words: "Sign In", faults: at(oraclesim.Fault{Kind: "sso_page"})},
+		"a body cut short":            {want: page, words: "broke during the answer", faults: at(oraclesim.Fault{Kind: "truncated"})},
+		"a body of two MiB":           {want: page, words: "1 MiB", faults: at(oraclesim.Fault{Kind: "huge", MiB: 2})},
+		"a lost reply":                {want: lost, by: rotated, faults: at(oraclesim.Fault{Kind: "lost_reply"})},
+		"a reset":                     {want: lost, faults: at(oraclesim.Fault{Kind: "reset"})},
+		"no answer in time":           {want: setOutcome{oracle.SetUnknown, oracle.LoginUnanswered, oracle.Timeout, 0}, timeout: 2 * time.Second, faults: at(oraclesim.Fault{Kind: "hang"})},
+		"throttled, with Retry-After": {want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.Throttled, 429}, switches: switches{RateLimitEvery: 1, RetryAfter: "0"}},
+		"a user who is gone":          {want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.NotFound, 404}, words: "not found", setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
+		"a connection that is ended":  {want: notSent, unsent: true, faults: []oraclesim.Fault{{Kind: "drop"}}},
+		"a pod that is down":          {want: notSent, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) }},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test.play(t, oracle.FusionDirectory)
+			test.run(t, oracle.FusionDirectory)
 		})
 	}
 }
 
-// The answer to a request that is applied later says nothing, and rightly so.
-func TestSetLate(t *testing.T) {
+// A change that Oracle applies after the connection broke has an unknown result.
+func TestLatePasswordChangeIsUnknown(t *testing.T) {
 	t.Parallel()
 	for kind, path := range map[oracle.DirectoryKind]string{oracle.FusionDirectory: usersPlace, oracle.IdentityDomain: changerPlace} {
 		t.Run(string(kind), func(t *testing.T) {
@@ -208,7 +207,7 @@ func TestSetLate(t *testing.T) {
 	}
 }
 
-// rights leaves the domain's client with these rights only.
+// rights returns a setup function that gives the domain's client only the given rights.
 func rights(all ...oraclesim.Right) func(*oraclesim.Pod) error {
 	return func(p *oraclesim.Pod) error {
 		if err := p.Domain.RemoveClient(clientID); err != nil {
@@ -218,7 +217,6 @@ func rights(all ...oraclesim.Right) func(*oraclesim.Pod) error {
 	}
 }
 
-// What a simulated identity domain makes of a request for a token and of one to set, and what we make of that.
 func TestSetOverSimulatedDomain(t *testing.T) {
 	t.Parallel()
 	type switches = oraclesim.Switches
@@ -228,14 +226,14 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 	}
 	const changed = "domain:" + clientID
 	var (
-		set    = end{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
-		policy = end{oracle.SetPolicy, oracle.LoginAccepted, oracle.UnexpectedContent, 400}
-		lost   = end{oracle.SetUnknown, oracle.LoginAccepted, oracle.NoConnection, 0}
-		page   = end{oracle.SetUnknown, oracle.LoginAccepted, oracle.UnexpectedContent, 200}
-		// Without a token nothing was set, whatever became of the token.
-		refused = end{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
-		token   = func(login oracle.LoginResult, outcome oracle.Outcome, status int) end {
-			return end{oracle.SetNotDone, login, outcome, status}
+		set    = setOutcome{oracle.SetAccepted, oracle.LoginAccepted, oracle.OK, 200}
+		policy = setOutcome{oracle.SetPolicy, oracle.LoginAccepted, oracle.UnexpectedContent, 400}
+		lost   = setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.NoConnection, 0}
+		page   = setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.UnexpectedContent, 200}
+		// Without a token no password is set, whatever happened to the token request.
+		refused = setOutcome{oracle.SetDenied, oracle.LoginRefused, oracle.Refused, 401}
+		token   = func(login oracle.LoginResult, outcome oracle.Outcome, status int) setOutcome {
+			return setOutcome{oracle.SetNotDone, login, outcome, status}
 		}
 	)
 	tests := map[string]settingRow{
@@ -245,7 +243,7 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"a password to be changed at once":   {want: set, by: changed, switches: switches{ResetForcesChange: true}},
 		"a pod that is down":                 {want: set, by: changed, setUp: func(p *oraclesim.Pod) error { return p.SetDown(true) }},
 		"the same password, with no history": {want: set, by: changed, password: password},
-		// The domain set it, and nobody logs in with it: a login has to show.
+		// The domain sets the password, but the pod does not use it. Only a login can show that.
 		"a domain that is not the login store": {want: set, switches: switches{DomainNotLoginStore: true}},
 
 		"no digit for Simple":             {want: policy, words: "password policy", password: "nodigits"},
@@ -256,16 +254,16 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"the last password":               {want: policy, words: "one of the last 1", password: password, switches: switches{PasswordHistory: 1}},
 		"too soon":                        {want: policy, words: "younger than", switches: switches{PasswordMinAge: time.Hour}},
 
-		"no right":                   {want: end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}, words: "permission", setUp: rights(oraclesim.RightReadUsers)},
-		"a new token that is no use": {want: end{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 401}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 401, Body: "html"})},
-		"a user who is gone":         {want: end{oracle.SetNotDone, oracle.LoginAccepted, oracle.NotFound, 404}, setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
-		"throttled, to come again":   {want: end{oracle.SetNotDone, oracle.LoginAccepted, oracle.Throttled, 429}, switches: switches{DomainRateLimit: 1, RetryAfter: "0"}},
-		"503 once, to come again":    {want: end{oracle.SetUnknown, oracle.LoginAccepted, oracle.Unavailable, 503}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
-		"a lost reply":               {want: lost, by: changed, faults: at(changerPlace, oraclesim.Fault{Kind: "lost_reply", Count: 1})},
-		"a reset":                    {want: lost, faults: at(changerPlace, oraclesim.Fault{Kind: "reset", Count: 1})},
-		"no answer in time":          {want: end{oracle.SetUnknown, oracle.LoginAccepted, oracle.Timeout, 0}, timeout: 2 * time.Second, faults: at(changerPlace, oraclesim.Fault{Kind: "hang"})},
-		"a sign-in page":             {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
-		"a body cut short":           {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
+		"no right":                    {want: setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 403}, words: "permission", setUp: rights(oraclesim.RightReadUsers)},
+		"a new token that is no use":  {want: setOutcome{oracle.SetDenied, oracle.LoginAccepted, oracle.Forbidden, 401}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 401, Body: "html"})},
+		"a user who is gone":          {want: setOutcome{oracle.SetNotDone, oracle.LoginAccepted, oracle.NotFound, 404}, setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
+		"throttled, with Retry-After": {want: setOutcome{oracle.SetNotDone, oracle.LoginAccepted, oracle.Throttled, 429}, switches: switches{DomainRateLimit: 1, RetryAfter: "0"}},
+		"503 once, with Retry-After":  {want: setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.Unavailable, 503}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
+		"a lost reply":                {want: lost, by: changed, faults: at(changerPlace, oraclesim.Fault{Kind: "lost_reply", Count: 1})},
+		"a reset":                     {want: lost, faults: at(changerPlace, oraclesim.Fault{Kind: "reset", Count: 1})},
+		"no answer in time":           {want: setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.Timeout, 0}, timeout: 2 * time.Second, faults: at(changerPlace, oraclesim.Fault{Kind: "hang"})},
+		"a sign-in page":              {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
+		"a body cut short":            {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
 
 		"a wrong secret":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }},
 		"no such client":                 {want: refused, unsent: true, setUp: func(p *oraclesim.Pod) error { return p.Domain.RemoveClient(clientID) }},
@@ -279,12 +277,12 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			test.play(t, oracle.IdentityDomain)
+			test.run(t, oracle.IdentityDomain)
 		})
 	}
 }
 
-// A token in hand costs no login; one that was revoked sets nothing and is renewed once, and only where that is asked for.
+// A cached token saves a login. A revoked token sets nothing; SetPassword then renews it once, and SetPasswordByToken does not.
 func TestSetWithTokens(t *testing.T) {
 	t.Parallel()
 	p, directory, id := startSetting(t, oracle.IdentityDomain, oraclesim.Switches{})
@@ -300,8 +298,8 @@ func TestSetWithTokens(t *testing.T) {
 		p.sim.Pod().ResetLogs()
 		changes := changedBy(p)
 		got, ok := set()
-		if got.Login != login || got.Result != result || ok != done || asks(p) != asked {
-			t.Errorf("%s: %+v, %v after %q, want %s, %s, %v after %q", name, got, ok, asks(p), login, result, done, asked)
+		if got.Login != login || got.Result != result || ok != done || simRequests(p) != asked {
+			t.Errorf("%s: %+v, %v after %q, want %s, %s, %v after %q", name, got, ok, simRequests(p), login, result, done, asked)
 		}
 		if changed := changedBy(p) != changes; changed != (result == oracle.SetAccepted) {
 			t.Errorf("%s: changed %v", name, changed)
@@ -321,7 +319,7 @@ func TestSetWithTokens(t *testing.T) {
 	step("revoked and renewed in one", whole, accepted, set, true, id+" token "+id)
 
 	must(t, rights(oraclesim.RightReadUsers)(p.sim.Pod()))
-	step("without the right", whole, accepted, denied, true, id+" token "+id) // the token went with the client
+	step("without the right", whole, accepted, denied, true, id+" token "+id) // replacing the client revoked its token
 	step("without the right, by token", byToken, unproved, denied, true, id)
 	must(t, p.sim.Pod().Domain.SetClientSecret(clientID, "other"))
 	p.sim.Pod().Domain.RevokeTokens()

@@ -16,8 +16,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// learned is what a test compares of a survey. Modules and requests are written as one line each.
-type learned struct {
+// A surveyResult is the part of a survey that the test compares. The modules and the requests are one string each.
+type surveyResult struct {
 	Login          oracle.LoginResult
 	LastUnanswered bool
 	Cause          oracle.Outcome
@@ -37,130 +37,130 @@ func TestSurvey(t *testing.T) {
 		own     map[oracle.Module]string
 		setUp   func(*oraclesim.Pod) error
 		faults  []fault
-		wrong   bool // the password
-		want    learned
+		wrong   bool // send a wrong password
+		want    surveyResult
 	}{
 		"every module in the order asked": {
 			modules: []oracle.Module{"PA", "CM", "FA", "AR", "AP", "GL"},
-			want: learned{
+			want: surveyResult{
 				"accepted", false, "rows",
 				"PA accessible 200, CM accessible 200, FA accessible 200, AR accessible 200, AP accessible 200, GL accessible 200",
 				"projects cashBankAccounts fixedAssetBooksLOV receivablesInvoices invoices ledgersLOV",
 			},
 		},
-		"nothing to ask": {want: learned{Login: "unproved"}},
+		"nothing to ask": {want: surveyResult{Login: "unproved"}},
 		"no rows": {
 			modules: []oracle.Module{gl}, setUp: access(oraclesim.AccessNoData),
-			want: learned{"accepted", false, "no_rows", "GL empty 200", "ledgersLOV"},
+			want: surveyResult{"accepted", false, "no_rows", "GL empty 200", "ledgersLOV"},
 		},
 		"forbidden verifies the login, and the next module is asked": {
 			modules: []oracle.Module{gl, ap}, setUp: access(oraclesim.AccessDenied),
-			want: learned{"accepted", false, "rows", "GL forbidden 403, AP accessible 200", "ledgersLOV invoices"},
+			want: surveyResult{"accepted", false, "rows", "GL forbidden 403, AP accessible 200", "ledgersLOV invoices"},
 		},
 		"403 pages prove nothing, and every resource is tried": {
 			modules: []oracle.Module{ap, "FA"}, faults: []fault{{Kind: "status", Status: 403, Body: "html"}},
-			want: learned{"unproved", false, "unexpected_content", "", "invoices payablesPayments suppliers fixedAssetBooksLOV"},
+			want: surveyResult{"unproved", false, "unexpected_content", "", "invoices payablesPayments suppliers fixedAssetBooksLOV"},
 		},
 		"an empty 403, then the next module proves the login": {
 			modules: []oracle.Module{"FA", gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
-			want: learned{"accepted", false, "rows", "FA forbidden 403, GL accessible 200", "fixedAssetBooksLOV ledgersLOV"},
+			want: surveyResult{"accepted", false, "rows", "FA forbidden 403, GL accessible 200", "fixedAssetBooksLOV ledgersLOV"},
 		},
 		"an empty 403, then the next resource proves the login but not the module": {
 			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}},
-			want: learned{"accepted", false, "rows", "AP error 403", "invoices payablesPayments"},
+			want: surveyResult{"accepted", false, "rows", "AP error 403", "invoices payablesPayments"},
 		},
 		"an empty 403, then 404s": {
 			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 403, Count: 1}, {Kind: "status", Status: 404}},
-			want: learned{"unproved", false, "blocked", "", "invoices payablesPayments suppliers"},
+			want: surveyResult{"unproved", false, "blocked", "", "invoices payablesPayments suppliers"},
 		},
 		"an empty 403, then 401": {
 			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 403, Count: 1}}, wrong: true,
-			want: learned{"refused", false, "refused", "", "invoices payablesPayments"},
+			want: surveyResult{"refused", false, "refused", "", "invoices payablesPayments"},
 		},
 		"404 walks to the next resource": {
 			modules: []oracle.Module{gl}, setUp: without("ledgersLOV"),
-			want: learned{"accepted", false, "rows", "GL accessible 200", "ledgersLOV chartOfAccountsLOV"},
+			want: surveyResult{"accepted", false, "rows", "GL accessible 200", "ledgersLOV chartOfAccountsLOV"},
 		},
 		"400 walks to the next resource": {
 			modules: []oracle.Module{ap}, faults: []fault{{Kind: "status", Status: 400, Count: 1}},
-			want: learned{"accepted", false, "rows", "AP accessible 200", "invoices payablesPayments"},
+			want: surveyResult{"accepted", false, "rows", "AP accessible 200", "invoices payablesPayments"},
 		},
 		"400 on every resource says nothing about the login": {
 			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 400, Count: 3}},
-			want: learned{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers ledgersLOV"},
+			want: surveyResult{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers ledgersLOV"},
 		},
 		"a 400 says more than the 404s before it": {
 			modules: []oracle.Module{ap, gl}, faults: []fault{{Kind: "status", Status: 404, Count: 2}, {Kind: "status", Status: 400, Count: 1}},
-			want: learned{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers ledgersLOV"},
+			want: surveyResult{"accepted", false, "rows", "AP error 400, GL accessible 200", "invoices payablesPayments suppliers ledgersLOV"},
 		},
 		"a missing module does not end it": {
 			modules: []oracle.Module{"FA", gl}, setUp: func(p *oraclesim.Pod) error { return p.RemoveModule(oraclesim.FixedAssets) },
-			want: learned{"accepted", false, "rows", "FA not_found 404, GL accessible 200", "fixedAssetBooksLOV ledgersLOV"},
+			want: surveyResult{"accepted", false, "rows", "FA not_found 404, GL accessible 200", "fixedAssetBooksLOV ledgersLOV"},
 		},
 		"all missing": {
 			modules: []oracle.Module{gl, "FA"}, faults: []fault{{Kind: "status", Status: 404}},
-			want: learned{
+			want: surveyResult{
 				"unproved", false, "not_found", "GL not_found 404, FA not_found 404",
 				"ledgersLOV chartOfAccountsLOV chartOfAccounts ledgerBalances chartOfAccounts/describe fixedAssetBooksLOV",
 			},
 		},
 		"the first 401 ends it": {
 			modules: []oracle.Module{gl, ap, ar}, wrong: true,
-			want: learned{"refused", false, "refused", "", "ledgersLOV"},
+			want: surveyResult{"refused", false, "refused", "", "ledgersLOV"},
 		},
 		"a 401 after a 404 ends it": {
 			modules: []oracle.Module{gl, ap}, setUp: without("ledgersLOV"),
 			faults: []fault{{Kind: "status", Status: 401, Path: oracle.ResourcesPath + "11.13.18.05/chartOfAccountsLOV"}},
-			want:   learned{"refused", false, "refused", "", "ledgersLOV chartOfAccountsLOV"},
+			want:   surveyResult{"refused", false, "refused", "", "ledgersLOV chartOfAccountsLOV"},
 		},
 		"accepted, then 401": {
 			modules: []oracle.Module{gl, ap, ar}, faults: []fault{{Kind: "status", Status: 401, Skip: 1}},
-			want: learned{"refused", false, "refused", "", "ledgersLOV invoices"},
+			want: surveyResult{"refused", false, "refused", "", "ledgersLOV invoices"},
 		},
 		"not answered": {
 			modules: []oracle.Module{gl, ap}, faults: []fault{{Kind: "lost_reply"}},
-			want: learned{"unanswered", false, "no_connection", "", "ledgersLOV"},
+			want: surveyResult{"unanswered", false, "no_connection", "", "ledgersLOV"},
 		},
 		"not answered after a 404": {
 			modules: []oracle.Module{gl, ap}, setUp: without("ledgersLOV"), faults: []fault{{Kind: "reset", Skip: 1}},
-			want: learned{"unanswered", false, "no_connection", "", "ledgersLOV chartOfAccountsLOV"},
+			want: surveyResult{"unanswered", false, "no_connection", "", "ledgersLOV chartOfAccountsLOV"},
 		},
 		"accepted, then not answered": {
 			modules: []oracle.Module{gl, ap, ar, "FA"}, faults: []fault{{Kind: "reset", Skip: 1}},
-			want: learned{
+			want: surveyResult{
 				"accepted", true, "no_connection", "GL accessible 200, AP error 0, AR " + skipped + ", FA " + skipped, "ledgersLOV invoices",
 			},
 		},
 		"accepted, then nothing sent, then on": {
 			modules: []oracle.Module{gl, ap, ar}, faults: []fault{{Kind: "drop", Skip: 1, Count: 2}},
-			want: learned{"accepted", false, "rows", "GL accessible 200, AP error 0, AR accessible 200", "ledgersLOV receivablesInvoices"},
+			want: surveyResult{"accepted", false, "rows", "GL accessible 200, AP error 0, AR accessible 200", "ledgersLOV receivablesInvoices"},
 		},
 		"a sign-in page ends it": {
 			modules: []oracle.Module{gl, ap}, faults: []fault{{Kind: "sso_page"}},
-			want: learned{"unproved", false, "unexpected_content", "", "ledgersLOV"},
+			want: surveyResult{"unproved", false, "unexpected_content", "", "ledgersLOV"},
 		},
 		"unavailable ends it": {
 			modules: []oracle.Module{gl, ap}, faults: []fault{{Kind: "status", Status: 501}},
-			want: learned{"unproved", false, "unavailable", "", "ledgersLOV"},
+			want: surveyResult{"unproved", false, "unavailable", "", "ledgersLOV"},
 		},
 		"accepted, then a sign-in page, then on": {
 			modules: []oracle.Module{gl, ap, ar}, faults: []fault{{Kind: "sso_page", Skip: 1, Count: 1}},
-			want: learned{"accepted", false, "rows", "GL accessible 200, AP error 200, AR accessible 200", "ledgersLOV invoices receivablesInvoices"},
+			want: surveyResult{"accepted", false, "rows", "GL accessible 200, AP error 200, AR accessible 200", "ledgersLOV invoices receivablesInvoices"},
 		},
 		"accepted, then throttled, then on": {
 			modules: []oracle.Module{gl, ap, ar}, faults: []fault{{Kind: "status", Status: 429, RetryAfter: "99", Skip: 1, Count: 1}},
-			want: learned{"accepted", false, "rows", "GL accessible 200, AP error 429, AR accessible 200", "ledgersLOV invoices receivablesInvoices"},
+			want: surveyResult{"accepted", false, "rows", "GL accessible 200, AP error 429, AR accessible 200", "ledgersLOV invoices receivablesInvoices"},
 		},
 		"nothing sent": {
-			modules: []oracle.Module{gl, ap}, faults: []fault{{Kind: "drop"}}, want: learned{"unproved", false, "no_connection", "", ""},
+			modules: []oracle.Module{gl, ap}, faults: []fault{{Kind: "drop"}}, want: surveyResult{"unproved", false, "no_connection", "", ""},
 		},
 		"an own probe replaces the module's": {
 			modules: []oracle.Module{gl, ap}, own: map[oracle.Module]string{gl: "latest/businessUnitsLOV?limit=1"},
-			want: learned{"accepted", false, "rows", "GL accessible 200, AP accessible 200", "businessUnitsLOV invoices"},
+			want: surveyResult{"accepted", false, "rows", "GL accessible 200, AP accessible 200", "businessUnitsLOV invoices"},
 		},
 		"an own probe that the pod does not have": {
 			modules: []oracle.Module{gl, ap}, own: map[oracle.Module]string{gl: "latest/none"},
-			want: learned{"accepted", false, "rows", "GL not_found 404, AP accessible 200", "none invoices"},
+			want: surveyResult{"accepted", false, "rows", "GL not_found 404, AP accessible 200", "none invoices"},
 		},
 	}
 	for name, test := range tests {
@@ -179,7 +179,7 @@ func TestSurvey(t *testing.T) {
 				key.Password = secret.New("wrong")
 			}
 			findings := newClient(t).Survey(within(t, patience), p.endpoint, key, plans)
-			if diff := cmp.Diff(test.want, learnedFrom(findings, p)); diff != "" {
+			if diff := cmp.Diff(test.want, resultOf(findings, p)); diff != "" {
 				t.Error(diff)
 			}
 			wantProbes(t, findings, plans)
@@ -187,7 +187,7 @@ func TestSurvey(t *testing.T) {
 	}
 }
 
-func learnedFrom(f oracle.Findings, p pod) learned {
+func resultOf(f oracle.Findings, p pod) surveyResult {
 	var modules, asked []string
 	for _, m := range f.Modules {
 		modules = append(modules, fmt.Sprintf("%s %s %d", m.Module, m.Result, m.HTTPStatus))
@@ -197,11 +197,10 @@ func learnedFrom(f oracle.Findings, p pod) learned {
 		_, resource, _ = strings.Cut(resource, "/")
 		asked = append(asked, resource)
 	}
-	return learned{f.Login, f.LastUnanswered, f.Cause.Outcome, strings.Join(modules, ", "), strings.Join(asked, " ")}
+	return surveyResult{f.Login, f.LastUnanswered, f.Cause.Outcome, strings.Join(modules, ", "), strings.Join(asked, " ")}
 }
 
-// wantProbes wants each finding to name one of its module's probes, and one that was not asked to name none and
-// to say so.
+// wantProbes checks that each finding names one of its module's probes, or names none and says that it was not queried.
 func wantProbes(t *testing.T, f oracle.Findings, plans []oracle.Plan) {
 	t.Helper()
 	for i, m := range f.Modules {
@@ -239,7 +238,7 @@ func TestRefusalWithoutItsBody(t *testing.T) {
 	}
 }
 
-// BenchmarkSurvey is one login at a pod that answers at once, connection and all, for benchstat:
+// BenchmarkSurvey measures one login, including its connection, at a pod that answers at once. To compare two versions:
 //
 //	go test -run '^$' -bench . -count 10 ./oracle | tee new.txt; benchstat old.txt new.txt
 func BenchmarkSurvey(b *testing.B) {

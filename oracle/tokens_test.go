@@ -14,8 +14,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// What a token request can come to. Each row is played to a client that may try once more; logins is how many
-// requests with the secret that came to.
+// Each case is a response to a token request. The client may retry once, and logins is the number of requests with the secret
+// that must arrive.
 func TestTokenAnswers(t *testing.T) {
 	t.Parallel()
 	json := func(status int, text string) http.HandlerFunc { return body(status, "application/json", text) }
@@ -62,14 +62,14 @@ func TestTokenAnswers(t *testing.T) {
 			func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/x", http.StatusTemporaryRedirect) },
 			oracle.LoginUnproved, answered(oracle.UnexpectedContent, 307, "redirect"), 1,
 		},
-		"429":       {after("0", 429), oracle.LoginUnproved, answered(oracle.Throttled, 429, ""), 2},
-		"503":       {after("0", 503), oracle.LoginUnproved, answered(oracle.Unavailable, 503, ""), 2},
+		"429":       {retryAfter("0", 429), oracle.LoginUnproved, answered(oracle.Throttled, 429, ""), 2},
+		"503":       {retryAfter("0", 503), oracle.LoginUnproved, answered(oracle.Unavailable, 503, ""), 2},
 		"no answer": {hijacked(""), oracle.LoginUnanswered, oracle.Answer{Outcome: oracle.NoConnection, Delivery: oracle.Unanswered, Detail: "EOF"}, 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := domain{token: test.token, users: granting(counted())}.start(t)
+			p := domain{token: test.token, users: okJSON(counted())}.start(t)
 			look := newClient(t).LookUp(within(t, patience), domainAt(p), someone)
 			want := oracle.LookUp{Login: test.login, Answer: test.want}
 			if look.Answered() {
@@ -87,14 +87,14 @@ func TestTokenAnswers(t *testing.T) {
 	}
 }
 
-// renewing plays a domain whose tokens can be revoked: token n is good until the next is given or it is revoked.
-type renewing struct {
+// A revokingDomain is a fake domain that accepts only its latest token, until revoke is called.
+type revokingDomain struct {
 	mu    sync.Mutex
 	given int
 	good  string
 }
 
-func (d *renewing) start(t *testing.T) pod {
+func (d *revokingDomain) start(t *testing.T) pod {
 	t.Helper()
 	return domain{
 		token: func(w http.ResponseWriter, r *http.Request) {
@@ -102,7 +102,7 @@ func (d *renewing) start(t *testing.T) pod {
 			defer d.mu.Unlock()
 			d.given++
 			d.good = fmt.Sprintf("token-%d", d.given)
-			granting(`{"access_token":"`+d.good+`","token_type":"Bearer","expires_in":3600}`)(w, r)
+			okJSON(`{"access_token":"`+d.good+`","token_type":"Bearer","expires_in":3600}`)(w, r)
 		},
 		users: func(w http.ResponseWriter, r *http.Request) {
 			d.mu.Lock()
@@ -112,21 +112,21 @@ func (d *renewing) start(t *testing.T) pod {
 				body(401, "text/html", "<title>Unauthorized</title>")(w, r)
 				return
 			}
-			granting(counted())(w, r)
+			okJSON(counted())(w, r)
 		},
 	}.start(t)
 }
 
-func (d *renewing) revoke() {
+func (d *revokingDomain) revoke() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.good = "none"
 }
 
-// One login serves until its token is refused; then there is one more, and by token alone there is none.
+// One login serves until its token is refused. LookUp then logs in once more, and LookUpByToken never does.
 func TestTokensAreRenewedOnce(t *testing.T) {
 	t.Parallel()
-	d := &renewing{}
+	d := &revokingDomain{}
 	p := d.start(t)
 	client, directory := newClient(t), domainAt(p)
 	lookUp := func() oracle.LookUp { return client.LookUp(within(t, patience), directory, someone) }
@@ -169,11 +169,10 @@ func TestTokensAreRenewedOnce(t *testing.T) {
 	step("closed", all, !ok)
 }
 
-// A domain that takes none of its own tokens is asked for one, not for ever.
-// Its 401 to a new token means that the client lacks an app role.
-func TestTokensThatAreNeverAccepted(t *testing.T) {
+// If a domain refuses its own new token, each lookup requests only one. Such a 401 means that the client lacks an app role.
+func TestRefusedNewTokenIsNotRenewed(t *testing.T) {
 	t.Parallel()
-	p := domain{token: granting(tokenAnswer), users: body(401, "text/html", "<p>")}.start(t)
+	p := domain{token: okJSON(tokenAnswer), users: body(401, "text/html", "<p>")}.start(t)
 	client := newClient(t)
 	for i := range 2 {
 		look := client.LookUp(within(t, patience), domainAt(p), someone)
@@ -184,10 +183,10 @@ func TestTokensThatAreNeverAccepted(t *testing.T) {
 	}
 }
 
-// A token is whose it is: another domain, client, secret or root gets none of it.
+// A cached token is not used for another domain, client, secret or CA.
 func TestTokensHaveOneOwner(t *testing.T) {
 	t.Parallel()
-	p := domain{token: granting(tokenAnswer), users: granting(counted())}.start(t)
+	p := domain{token: okJSON(tokenAnswer), users: okJSON(counted())}.start(t)
 	client, owner := newClient(t), domainAt(p)
 	client.LookUp(within(t, patience), owner, someone)
 	others := map[string]func(*oracle.Directory){
@@ -212,10 +211,9 @@ func TestTokensHaveOneOwner(t *testing.T) {
 	}
 }
 
-// Many at once share one login.
-func TestOneLoginServesAll(t *testing.T) {
+func TestConcurrentLookUpsShareOneLogin(t *testing.T) {
 	t.Parallel()
-	d := &renewing{}
+	d := &revokingDomain{}
 	p := d.start(t)
 	client, directory := newClient(t), domainAt(p)
 	logins := func() int { return strings.Count(asked(p), "token") }
@@ -241,17 +239,17 @@ func TestOneLoginServesAll(t *testing.T) {
 	}
 }
 
-// Who waits for somebody else's login gives up in time, and has sent nothing.
-func TestWaitingForAToken(t *testing.T) {
+// A lookup that waits for another's token request ends at its own deadline, and sends nothing.
+func TestWaitForTokenEndsAtDeadline(t *testing.T) {
 	t.Parallel()
 	arrived, leave := make(chan struct{}), make(chan struct{})
 	p := domain{
 		token: func(w http.ResponseWriter, r *http.Request) {
 			close(arrived)
 			<-leave
-			granting(tokenAnswer)(w, r)
+			okJSON(tokenAnswer)(w, r)
 		},
-		users: granting(counted()),
+		users: okJSON(counted()),
 	}.start(t)
 	client, directory := newClient(t), domainAt(p)
 	first := make(chan oracle.LookUp)
@@ -275,8 +273,8 @@ func client(id string) oracle.Directory {
 	}
 }
 
-// A token is used until shortly before its end, to the moment.
-func TestTokensEnd(t *testing.T) {
+// A token is used until exactly TokenMargin before it expires.
+func TestCachedTokenExpires(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct{ life, used time.Duration }{
 		"an hour":                   {time.Hour, time.Hour - oracle.TokenMargin},
@@ -292,12 +290,12 @@ func TestTokensEnd(t *testing.T) {
 				c.KeepToken(owner, accessToken, test.life)
 				if test.used > 0 {
 					time.Sleep(test.used - time.Nanosecond)
-					if c.TokenInHand(owner) != accessToken {
+					if c.CachedToken(owner) != accessToken {
 						t.Error("not used, although it lives long enough")
 					}
 					time.Sleep(time.Nanosecond)
 				}
-				if token := c.TokenInHand(owner); token != "" {
+				if token := c.CachedToken(owner); token != "" {
 					t.Error("still used")
 				}
 			})
@@ -305,7 +303,7 @@ func TestTokensEnd(t *testing.T) {
 	}
 }
 
-// A new token goes before the old one, and belongs to the secret that it was got with.
+// A new token replaces the old one, and is used only with the secret that obtained it.
 func TestTokensAreReplaced(t *testing.T) {
 	t.Parallel()
 	c, owner := oracle.NewClient(), client(clientID)
@@ -313,54 +311,54 @@ func TestTokensAreReplaced(t *testing.T) {
 	changed.Login.Password = secret.New("changed")
 	c.KeepToken(owner, "one", time.Hour)
 	c.KeepToken(owner, "two", time.Hour)
-	if c.TokenInHand(owner) != "two" || c.TokenInHand(changed) != "" {
-		t.Errorf("%q, and with another secret %q", c.TokenInHand(owner), c.TokenInHand(changed))
+	if c.CachedToken(owner) != "two" || c.CachedToken(changed) != "" {
+		t.Errorf("%q, and with another secret %q", c.CachedToken(owner), c.CachedToken(changed))
 	}
 	c.KeepToken(changed, "three", time.Hour)
-	if c.TokenInHand(owner) != "" || c.TokenInHand(changed) != "three" {
-		t.Errorf("after a change %q, and with the old secret %q", c.TokenInHand(changed), c.TokenInHand(owner))
+	if c.CachedToken(owner) != "" || c.CachedToken(changed) != "three" {
+		t.Errorf("after a change %q, and with the old secret %q", c.CachedToken(changed), c.CachedToken(owner))
 	}
 }
 
-// Who learns late that a token is refused does not take the one that somebody else got since.
-func TestOnlyTheRefusedTokenIsDropped(t *testing.T) {
+// A late refusal of an old token must not drop the token that another caller has obtained since.
+func TestOnlyRefusedTokenIsDropped(t *testing.T) {
 	t.Parallel()
 	c, owner := oracle.NewClient(), client(clientID)
 	c.KeepToken(owner, "two", time.Hour)
 	c.DropToken(owner, "one")
-	if c.TokenInHand(owner) != "two" {
+	if c.CachedToken(owner) != "two" {
 		t.Error("a refusal of the token before drops the new one")
 	}
 	c.DropToken(owner, "two")
-	if c.TokenInHand(owner) != "" {
+	if c.CachedToken(owner) != "" {
 		t.Error("a token that was refused is used again")
 	}
 }
 
-// A token that is forgotten is its owner's, and the next look-up logs in.
-func TestForgottenTokens(t *testing.T) {
+// ForgetToken drops only the token of the given client and secret, and the next lookup logs in.
+func TestForgetToken(t *testing.T) {
 	t.Parallel()
-	p := domain{token: granting(tokenAnswer), users: granting(counted())}.start(t)
+	p := domain{token: okJSON(tokenAnswer), users: okJSON(counted())}.start(t)
 	c, owner, other := newClient(t), domainAt(p), client("other")
 	changed := owner
 	changed.Login.Password = secret.New("changed")
-	c.ForgetToken(owner) // none yet
+	c.ForgetToken(owner) // no token is cached yet
 	c.LookUp(within(t, patience), owner, someone)
 	c.KeepToken(other, "theirs", time.Hour)
 	c.ForgetToken(changed)
-	if c.TokenInHand(owner) != accessToken {
+	if c.CachedToken(owner) != accessToken {
 		t.Error("forgotten for a secret that the token was not got with")
 	}
 	c.ForgetToken(owner)
-	if c.TokenInHand(owner) != "" || c.TokenInHand(other) != "theirs" {
-		t.Errorf("after forgetting one, %q and %q", c.TokenInHand(owner), c.TokenInHand(other))
+	if c.CachedToken(owner) != "" || c.CachedToken(other) != "theirs" {
+		t.Errorf("after forgetting one, %q and %q", c.CachedToken(owner), c.CachedToken(other))
 	}
 	if look := c.LookUp(within(t, patience), owner, someone); look.Login != oracle.LoginAccepted || asked(p) != "token Basic, Users Bearer, token Basic, Users Bearer" {
 		t.Errorf("%+v after %s", look, asked(p))
 	}
 }
 
-// However many clients there are, so many tokens are kept and no more; the latest is.
+// The cache is limited in size, and always holds the latest token.
 func TestTokensAreBounded(t *testing.T) {
 	t.Parallel()
 	c := oracle.NewClient()
@@ -368,7 +366,7 @@ func TestTokensAreBounded(t *testing.T) {
 	for i := range n {
 		owner := client(fmt.Sprint(i))
 		c.KeepToken(owner, fmt.Sprint(i), time.Hour)
-		if c.TokenInHand(owner) != fmt.Sprint(i) {
+		if c.CachedToken(owner) != fmt.Sprint(i) {
 			t.Fatalf("token %d is not kept", i)
 		}
 	}

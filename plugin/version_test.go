@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-func TestBuildWithoutCommitIsNamedByItsChecksum(t *testing.T) {
+func TestVersionWithoutCommitUsesChecksum(t *testing.T) {
 	t.Parallel()
 	program, err := os.ReadFile(os.Args[0])
 	if err != nil {
@@ -22,7 +22,7 @@ func TestBuildWithoutCommitIsNamedByItsChecksum(t *testing.T) {
 	}
 }
 
-func TestWhatTheLinkerSaidGoesBeforeWhatGoRecorded(t *testing.T) {
+func TestLinkerValuesOverrideBuildInfo(t *testing.T) {
 	t.Parallel()
 	info := &debug.BuildInfo{
 		Main:     debug.Module{Version: "v9.9.9"},

@@ -15,7 +15,7 @@ import (
 	"time"
 )
 
-// newCertificate is any certificate, as DER.
+// newCertificate returns a self-signed certificate as DER.
 func newCertificate(t *testing.T) []byte {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -30,9 +30,8 @@ func newCertificate(t *testing.T) []byte {
 	return der
 }
 
-// TestSteeringOfApplications goes through what steers access by tokens, on one pod. A pattern has to match all that the
-// command prints.
-func TestSteeringOfApplications(t *testing.T) {
+// The commands for token access run in sequence on one pod. Each pattern must match the command's whole output.
+func TestApplicationCommands(t *testing.T) {
 	t.Parallel()
 	s := serve(t, "--domain", "127.0.0.1:0", "--application", "app", "--application-secret-file", "-")
 	der := newCertificate(t)
@@ -44,7 +43,7 @@ func TestSteeringOfApplications(t *testing.T) {
 	if status, err := s.get(t, func(r *http.Request) { r.Header.Set("Authorization", "Bearer "+token) }); err != nil || status != http.StatusUnauthorized {
 		t.Fatalf("status = %d, %v", status, err)
 	}
-	runProgram(t, "x", "user", "add", "app", "--control", s.control) // whose requests can then be listed
+	runProgram(t, "x", "user", "add", "app", "--control", s.control) // bearer-requests lists only the requests of existing users
 	for _, step := range []struct{ stdin, line, want string }{
 		{line: "application list", want: "app  active  secret  no certificate\n"},
 		{line: "certificate list", want: "the domain has no certificate\n"},

@@ -14,9 +14,8 @@ import (
 	"testing"
 )
 
-// TestSteeringOfDirectories goes through what steers SCIM and the identity domain, on one pod. A pattern has to match all
-// that the command prints.
-func TestSteeringOfDirectories(t *testing.T) {
+// The commands for SCIM and the identity domain run in sequence on one pod. Each pattern must match the command's whole output.
+func TestDirectoryCommands(t *testing.T) {
 	t.Parallel()
 	s := serve(t, "--domain", "127.0.0.1:0", "--client", "app", "--client-secret-file", "-")
 	const instant = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`
@@ -80,7 +79,7 @@ func TestSteeringOfDirectories(t *testing.T) {
 	}
 }
 
-// token asks the domain for an access token with a secret, and holds it to the status wanted.
+// token requests an access token with the given secret, and checks the status of the response.
 func (s served) token(t *testing.T, secret string, want int) {
 	t.Helper()
 	if status, _ := s.ask(t, secret, "urn:opc:idm:__myscopes__"); status != want {
@@ -88,7 +87,7 @@ func (s served) token(t *testing.T, secret string, want int) {
 	}
 }
 
-// ask asks the domain for an access token of the client "app" with a scope.
+// ask requests an access token with the given scope for the client "app".
 func (s served) ask(t *testing.T, secret, scope string) (status int, token string) {
 	t.Helper()
 	ca, err := os.ReadFile(s.caFile)
@@ -119,7 +118,7 @@ func (s served) ask(t *testing.T, secret, scope string) (status int, token strin
 	return response.StatusCode, answer.Token
 }
 
-func TestSteeringOfDirectoriesRefused(t *testing.T) {
+func TestDirectoryCommandErrors(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
 	for line, want := range map[string]string{

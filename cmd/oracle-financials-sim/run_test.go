@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// result is what a run of the program left behind.
+// A result holds the exit code and the output of a run of the program.
 type result struct {
 	code     int
 	out, err string
@@ -19,19 +19,19 @@ func runProgram(t *testing.T, stdin string, args ...string) result {
 	return result{code: code, out: out.String(), err: err.String()}
 }
 
-func TestUsage(t *testing.T) {
+func TestUsageErrors(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		args []string
 		want string // all of standard error, without the program's name
 	}{
 		"unknown command":                   {[]string{"start"}, `unknown command "start": oracle-financials-sim --help lists the commands`},
-		"half a command":                    {[]string{"clock"}, `"clock" needs one of: advance, show`},
-		"wrong half":                        {[]string{"fault", "remove"}, `"fault" needs one of: add, list, clear, release`},
+		"missing subcommand":                {[]string{"clock"}, `"clock" needs one of: advance, show`},
+		"unknown subcommand":                {[]string{"fault", "remove"}, `"fault" needs one of: add, list, clear, release`},
 		"missing argument":                  {[]string{"clock", "advance"}, "usage: oracle-financials-sim clock advance DURATION [FLAGS]"},
 		"too many arguments":                {[]string{"down", "now"}, "usage: oracle-financials-sim down [FLAGS]"},
 		"no switch":                         {[]string{"switch", "set"}, "usage: oracle-financials-sim switch set KEY=VALUE... [FLAGS]"},
-		"half a switch":                     {[]string{"switch", "set", "lock_threshold"}, `"lock_threshold" is not KEY=VALUE`},
+		"switch without value":              {[]string{"switch", "set", "lock_threshold"}, `"lock_threshold" is not KEY=VALUE`},
 		"unknown flag":                      {[]string{"down", "--hard"}, "flag provided but not defined: -hard: see oracle-financials-sim down --help"},
 		"flag of the wrong type":            {[]string{"fault", "add", "hang", "--count", "x"}, `invalid value "x" for flag -count: parse error: see oracle-financials-sim fault add --help`},
 		"user without password":             {[]string{"serve", "--user", "X"}, "--user and --password-file go together"},
@@ -42,7 +42,7 @@ func TestUsage(t *testing.T) {
 		"secret of no application":          {[]string{"serve", "--application-secret-file", "X"}, "--application-secret-file needs --application"},
 		"application, no domain":            {[]string{"serve", "--application", "X"}, "--application needs --domain"},
 		"one input for the application too": {[]string{"serve", "--user", "U", "--password-file", "-", "--domain", ":0", "--application", "X", "--application-secret-file", "-"}, "standard input can hold only one secret: read the application's secret from a file"},
-		"nobody's right":                    {[]string{"serve", "--identity-admin"}, "--identity-admin needs --user"},
+		"identity admin without user":       {[]string{"serve", "--identity-admin"}, "--identity-admin needs --user"},
 		"neither on nor off":                {[]string{"user", "must-change", "X", "yes"}, `"yes" is neither on nor off`},
 		"odd access":                        {[]string{"user", "add", "X", "--access", "GL"}, `--access "GL" is not a list of MODULE=ACCESS`},
 		"odd control":                       {[]string{"down", "--control", "a b"}, `control address "a b" is not HOST:PORT`},
@@ -95,7 +95,7 @@ func TestHelpOfEveryCommand(t *testing.T) {
 	}
 }
 
-func TestNoSimulator(t *testing.T) {
+func TestMissingSimulatorIsReported(t *testing.T) {
 	t.Parallel()
 	got := runProgram(t, "", "down", "--control", "127.0.0.1:1")
 	want := `oracle-financials-sim: no simulator answers on http://127.0.0.1:1: start one with "oracle-financials-sim serve"`
@@ -104,7 +104,7 @@ func TestNoSimulator(t *testing.T) {
 	}
 }
 
-func TestPasswords(t *testing.T) {
+func TestReadPassword(t *testing.T) {
 	t.Parallel()
 	for stdin, want := range map[string]string{
 		"secret":          "secret",

@@ -20,7 +20,7 @@ const (
 	secret   = "Canary-Secret-7Zq"
 )
 
-// served is a "serve" that runs in this process.
+// served describes a serve command that runs in this process.
 type served struct {
 	url, control, domain, caFile, readyFile string
 
@@ -85,13 +85,13 @@ func writeFile(t *testing.T, dir, content string) string {
 	return file.Name()
 }
 
-// status is what the pod answers INT_GL; it trusts the file of --ca-file.
+// status logs in as INT_GL and returns the pod's HTTP status.
 func (s served) status(t *testing.T, password string) (int, error) {
 	t.Helper()
 	return s.get(t, func(r *http.Request) { r.SetBasicAuth("INT_GL", password) })
 }
 
-// get is the status of a request to the pod that authenticates in some way.
+// get sends a request that authenticate has modified, and returns the pod's HTTP status. It trusts the file of --ca-file.
 func (s served) get(t *testing.T, authenticate func(*http.Request)) (int, error) {
 	t.Helper()
 	ca, err := os.ReadFile(s.caFile)

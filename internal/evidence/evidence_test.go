@@ -53,7 +53,7 @@ func TestJudgeREST(t *testing.T) {
 	}
 }
 
-func TestRequestThatWasNotSentShowsNothing(t *testing.T) {
+func TestUnsentRequestProvesNothing(t *testing.T) {
 	t.Parallel()
 	if got := evidence.Judge(evidence.Exchange{Request: httptest.NewRequest(http.MethodGet, ledgers, nil)}); got != evidence.Nothing {
 		t.Errorf("got %s", got)
@@ -137,7 +137,7 @@ func TestJudgeSOAP(t *testing.T) {
 	}
 }
 
-func TestFaultThatBreaksOffIsUnknown(t *testing.T) {
+func TestTruncatedFaultIsUnknownOrRefused(t *testing.T) {
 	t.Parallel()
 	text := fault12("w:FailedAuthentication", "")
 	for n := range strings.Index(text, "</s:Subcode>") {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestASmallHeapIsCollectedSeldom(t *testing.T) {
+func TestSmallHeapGetsHigherGCPercent(t *testing.T) {
 	t.Parallel()
 	const mib = 1 << 20
 	for live, want := range map[uint64]int{0: 400, 4 * mib: 400, 16 * mib: 100, 32 * mib: 50, 500 * mib: 50} {
@@ -16,8 +16,8 @@ func TestASmallHeapIsCollectedSeldom(t *testing.T) {
 	}
 }
 
-// TestEachCollectionSetsTheLimitAnew is not parallel: the limit is the process's.
-func TestEachCollectionSetsTheLimitAnew(t *testing.T) {
+// This test is not parallel, because the GC percentage applies to the whole process.
+func TestEachCollectionUpdatesGCPercent(t *testing.T) {
 	t.Setenv("GOGC", "")
 	Limit{Bytes: 16 << 20, Percent: 50}.Apply()
 	for range 3 {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestWriteWaitsOnlyForAFullBuffer(t *testing.T) {
+func TestWriteBlocksOnlyWhenBufferIsFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		near, far := bufferedPipe()
 		_ = near.SetDeadline(time.Now().Add(time.Second))
@@ -26,7 +26,7 @@ func TestWriteWaitsOnlyForAFullBuffer(t *testing.T) {
 	})
 }
 
-func TestDeadlineEndsARunningRead(t *testing.T) {
+func TestDeadlineInterruptsRead(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		near, _ := bufferedPipe()
 		time.AfterFunc(time.Second, func() { _ = near.SetReadDeadline(time.Unix(1, 0)) })

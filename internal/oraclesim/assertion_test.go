@@ -12,7 +12,7 @@ import (
 
 type object = map[string]any
 
-// TestAssertions sends each assertion twice: as one about a user, and as a client's proof of itself.
+// Each assertion is sent twice: as a user assertion and as a client assertion.
 func TestAssertions(t *testing.T) {
 	t.Parallel()
 	const (
@@ -32,10 +32,10 @@ func TestAssertions(t *testing.T) {
 	byDomain := oraclesim.Switches{DomainAudience: oraclesim.AudienceDomain}
 	byGeneric := oraclesim.Switches{DomainAudience: oraclesim.AudienceGeneric}
 	tests := map[string]struct {
-		header, claims object // what differs from a good one; DOMAIN stands for the domain's address
+		header, claims object // differences from a valid assertion; DOMAIN stands for the domain's address
 		spoil          func(signed string) string
 		switches       oraclesim.Switches
-		want           string // empty: it is good
+		want           string // the error; empty if the assertion is valid
 	}{
 		"good":                      {},
 		"by its thumbprint":         {header: object{"kid": nil, "x5t": x5t}},
@@ -54,16 +54,16 @@ func TestAssertions(t *testing.T) {
 			return signed[:len(signed)-9] + "AAAAAAAAA"
 		}, want: noKey},
 
-		"another issuer":    {claims: object{"iss": "other"}, want: nobody},
-		"no issuer":         {claims: object{"iss": nil}, want: nobody},
-		"a client's":        {claims: object{"iss": client}, want: nobody},
-		"a number for one":  {claims: object{"iss": 7}, want: claim},
-		"for the domain":    {claims: object{"aud": "DOMAIN"}},
-		"with a slash":      {claims: object{"aud": "DOMAIN/"}},
-		"for several":       {claims: object{"aud": []string{"https://else/", generic}}},
-		"for nobody":        {claims: object{"aud": nil}, want: others},
-		"for another":       {claims: object{"aud": "https://localhost:1"}, want: others},
-		"without the slash": {claims: object{"aud": strings.TrimSuffix(generic, "/")}, want: others},
+		"another issuer":     {claims: object{"iss": "other"}, want: nobody},
+		"no issuer":          {claims: object{"iss": nil}, want: nobody},
+		"a client's":         {claims: object{"iss": client}, want: nobody},
+		"a number as issuer": {claims: object{"iss": 7}, want: claim},
+		"for the domain":     {claims: object{"aud": "DOMAIN"}},
+		"with a slash":       {claims: object{"aud": "DOMAIN/"}},
+		"for several":        {claims: object{"aud": []string{"https://else/", generic}}},
+		"for nobody":         {claims: object{"aud": nil}, want: others},
+		"for another":        {claims: object{"aud": "https://localhost:1"}, want: others},
+		"without the slash":  {claims: object{"aud": strings.TrimSuffix(generic, "/")}, want: others},
 
 		"domain alone: it":         {claims: object{"aud": "DOMAIN"}, switches: byDomain},
 		"domain alone: generic":    {switches: byDomain, want: others},
@@ -89,21 +89,21 @@ func TestAssertions(t *testing.T) {
 				test.claims["aud"] = strings.Replace(aud, "DOMAIN", sim.DomainURL(), 1)
 			}
 			signed := func(subject string) string {
-				text := naming(sim, subject).under(test.header).with(test.claims).sign(t)
+				text := assertionFor(sim, subject).under(test.header).with(test.claims).sign(t)
 				if test.spoil != nil {
 					return test.spoil(text)
 				}
 				return text
 			}
-			got := ask(t, sim, app, appSecret, userGrant(signed(user)))
+			got := requestToken(t, sim, app, appSecret, userGrant(signed(user)))
 			wantGrant(t, got, http.StatusBadRequest, "invalid_grant", "The assertion ", test.want)
-			got = ask(t, sim, "", "", proof(userGrant(signed(user)), signed(app)))
+			got = requestToken(t, sim, "", "", withClientAssertion(userGrant(signed(user)), signed(app)))
 			wantGrant(t, got, http.StatusUnauthorized, "invalid_client", "The client assertion ", test.want)
 		})
 	}
 }
 
-// wantGrant holds an answer of the token endpoint to a refusal, or to a token where want is empty.
+// wantGrant checks that the token endpoint refused the request as described, or issued a token if want is empty.
 func wantGrant(t *testing.T, got reply, status int, code, before, want string) {
 	t.Helper()
 	if want == "" {
@@ -116,14 +116,14 @@ func wantGrant(t *testing.T, got reply, status int, code, before, want string) {
 	}
 }
 
-// TestCertificatePlaces: an assertion is good where the domain and its application have the same certificate.
-func TestCertificatePlaces(t *testing.T) {
+// An assertion is valid only if both the domain and the application have its certificate.
+func TestCertificateMustBeInDomainAndApplication(t *testing.T) {
 	t.Parallel()
 	const (
 		unknown = "names none of the domain's trusted partner certificates"
 		notHad  = "names a certificate that its application does not have"
 	)
-	ending := 365*day - time.Hour // earlier than the others, so an hour after the clock begins
+	ending := 365*day - time.Hour // makes the certificate expire an hour after the clock starts
 	tests := map[string]struct {
 		change   func(t *testing.T, pod *oraclesim.Pod) error
 		switches oraclesim.Switches
@@ -163,22 +163,22 @@ func TestCertificatePlaces(t *testing.T) {
 			t.Parallel()
 			sim := startTokens(t, test.switches)
 			must(t, test.change(t, sim.Pod()))
-			got := ask(t, sim, app, appSecret, userGrant(naming(sim, user).sign(t)))
+			got := requestToken(t, sim, app, appSecret, userGrant(assertionFor(sim, user).sign(t)))
 			wantGrant(t, got, http.StatusBadRequest, "invalid_grant", "The assertion ", test.want)
 		})
 	}
 }
 
-// TestAssertionsAreTakenOnce: what has been seen is refused for as long as it would be good, and another issuer's is another.
-func TestAssertionsAreTakenOnce(t *testing.T) {
+// An assertion's jti is refused a second time until that assertion has expired.
+func TestReplayedAssertionIsRefused(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
-	once := userGrant(naming(sim, user).with(object{"jti": "one"}).sign(t))
-	wantGrant(t, ask(t, sim, app, appSecret, once), 0, "", "", "")
-	wantGrant(t, ask(t, sim, app, appSecret, once), http.StatusBadRequest, "invalid_grant", "The assertion ", "was used before")
-	both := proof(userGrant(naming(sim, user).with(object{"jti": "two"}).sign(t)), naming(sim, app).with(object{"jti": "two"}).sign(t))
-	wantGrant(t, ask(t, sim, "", "", both), http.StatusBadRequest, "invalid_grant", "The assertion ", "was used before")
+	once := userGrant(assertionFor(sim, user).with(object{"jti": "one"}).sign(t))
+	wantGrant(t, requestToken(t, sim, app, appSecret, once), 0, "", "", "")
+	wantGrant(t, requestToken(t, sim, app, appSecret, once), http.StatusBadRequest, "invalid_grant", "The assertion ", "was used before")
+	both := withClientAssertion(userGrant(assertionFor(sim, user).with(object{"jti": "two"}).sign(t)), assertionFor(sim, app).with(object{"jti": "two"}).sign(t))
+	wantGrant(t, requestToken(t, sim, "", "", both), http.StatusBadRequest, "invalid_grant", "The assertion ", "was used before")
 	sim.Pod().AdvanceClock(5 * time.Minute)
-	again := userGrant(naming(sim, user).with(object{"jti": "one"}).sign(t))
-	wantGrant(t, ask(t, sim, app, appSecret, again), 0, "", "", "")
+	again := userGrant(assertionFor(sim, user).with(object{"jti": "one"}).sign(t))
+	wantGrant(t, requestToken(t, sim, app, appSecret, again), 0, "", "", "")
 }

@@ -11,7 +11,7 @@ import (
 
 const attachments = root + "/invoices/300000000000001/child/attachments"
 
-func TestAttachmentsNameThePodAndSupportRanges(t *testing.T) {
+func TestAttachmentsContainPodURLAndSupportRanges(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	var list struct{ Items []struct{ Links []restLink } }

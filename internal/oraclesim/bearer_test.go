@@ -10,9 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestBearer presents a token after every change that could end it, and holds the refusals to their form, to the log, and to
-// the count of failed logins with the switch for it and without.
-func TestBearer(t *testing.T) {
+// A token is presented after each change that could invalidate it. The test checks the response, the log, and the count of failed
+// logins with and without BearerRefusalsCount.
+func TestBearerTokenValidity(t *testing.T) {
 	t.Parallel()
 	type pod = *oraclesim.Pod
 	type switches = oraclesim.Switches
@@ -23,11 +23,11 @@ func TestBearer(t *testing.T) {
 		return decodeJSON(t, got.body)["access_token"].(string)
 	}
 	tests := map[string]struct {
-		token    func(*testing.T, *oraclesim.Server) string // nil: one of the test's user
+		token    func(*testing.T, *oraclesim.Server) string // nil for a token of the test's user
 		change   func(pod) error
 		switches switches
 		want     oraclesim.BearerReason
-		whose    string // in the log
+		whose    string // the user whose log has the request
 	}{
 		"good":               {want: oraclesim.BearerAccepted, whose: user},
 		"expired password":   {change: func(p pod) error { return p.Expire(user) }, want: oraclesim.BearerAccepted, whose: user},
@@ -70,7 +70,7 @@ func TestBearer(t *testing.T) {
 		}, want: oraclesim.BearerForeign},
 		"the application's own assertion": {token: func(t *testing.T, sim *oraclesim.Server) string {
 			t.Helper()
-			return naming(sim, user).sign(t)
+			return assertionFor(sim, user).sign(t)
 		}, want: oraclesim.BearerForeign},
 		"for the domain": {token: func(t *testing.T, sim *oraclesim.Server) string {
 			t.Helper()
@@ -145,8 +145,8 @@ func TestBearer(t *testing.T) {
 	}
 }
 
-// TestRolesDecideForTokens: behind a token everything is as behind a password.
-func TestRolesDecideForTokens(t *testing.T) {
+// A token has the same privileges as its user's password.
+func TestTokenHasPrivilegesOfUser(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
 	must(t, sim.Pod().SetPrivilege(user, oraclesim.Payables, oraclesim.AccessDenied))
@@ -162,12 +162,12 @@ func TestRolesDecideForTokens(t *testing.T) {
 		t.Errorf("without data access there are %v rows", body["count"])
 	}
 	wantStatus(t, withToken(scimUsers, admins).do(t, sim), http.StatusOK)
-	// Nor does the domain take a token for the pod.
+	// The domain does not accept a token for the pod.
 	wantStatus(t, call{path: domainUsers, domain: true, token: admins}.do(t, sim), http.StatusUnauthorized)
 }
 
-// TestRefusedTokensLock: with the switch, too many of them lock the user.
-func TestRefusedTokensLock(t *testing.T) {
+// With BearerRefusalsCount, five refused tokens lock the user.
+func TestRefusedTokensCanLockUser(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{BearerRefusalsCount: true})
 	value := userToken(t, sim, user)
@@ -180,7 +180,7 @@ func TestRefusedTokensLock(t *testing.T) {
 	}
 }
 
-// TestPasswordLoginsEnded: no password logs in any more, nor does one count.
+// With PasswordLoginsEnded, every password is refused, and no refusal counts towards a lock.
 func TestPasswordLoginsEnded(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{PasswordLoginsEnded: true})
@@ -242,8 +242,8 @@ func TestUserTokens(t *testing.T) {
 	}
 }
 
-// TestFaultsOfTokens: a fault of a user meets the requests that his token makes.
-func TestFaultsOfTokens(t *testing.T) {
+// A fault for a user also applies to requests with that user's token.
+func TestUserFaultAppliesToTokenRequests(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, User: user}))
@@ -254,7 +254,7 @@ func TestFaultsOfTokens(t *testing.T) {
 	}
 }
 
-// TestConcurrentTokens is for the race detector, and for the log: no request may be lost.
+// This test is for the race detector. It also checks that the log loses no request.
 func TestConcurrentTokens(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})

@@ -32,9 +32,9 @@ func TestCertificates(t *testing.T) {
 	}
 	check(known(alias, one, true, app))
 	must(t, pod.Domain.AddApplication(oraclesim.Application{ID: "b", Inactive: true}))
-	must(t, pod.Domain.AssignCertificate("b", alias, one)) // the same one for two
+	must(t, pod.Domain.AssignCertificate("b", alias, one)) // two applications share a certificate
 	must(t, pod.Domain.AssignCertificate("b", "A", two))
-	must(t, pod.Domain.ImportCertificate("a", asPEM(one))) // another one of the same alias
+	must(t, pod.Domain.ImportCertificate("a", asPEM(one))) // another certificate with the same alias
 	check(known("a", one, true), known("A", two, false, "b"), known(alias, one, true, "b", app))
 	wantApplications := []oraclesim.ApplicationState{
 		{ID: "b", Certificates: []string{alias, "A"}},
@@ -52,7 +52,7 @@ func TestCertificates(t *testing.T) {
 	check()
 }
 
-func TestBadTrustIsRefused(t *testing.T) {
+func TestInvalidApplicationsAndCertificatesAreRejected(t *testing.T) {
 	t.Parallel()
 	pod := startTokens(t, oraclesim.Switches{}).Pod()
 	must(t, pod.Domain.AddApplication(oraclesim.Application{ID: "b"}))

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestPasswordChanges goes through everybody who changes a password.
+// The password is changed in every possible way, and each change must be logged with its author.
 func TestPasswordChanges(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
@@ -52,9 +52,9 @@ func TestPasswordChanges(t *testing.T) {
 	}
 }
 
-// TestRunsAndLocks plays logins: r refused, a accepted, L and U an administrator's lock and unlock, + an hour, 0
-// ResetLogs.
-func TestRunsAndLocks(t *testing.T) {
+// Each case is a script: r is a refused login, a an accepted one, L and U are an administrator's lock and unlock, + is an hour,
+// and 0 is ResetLogs.
+func TestCountsOfRefusalsAndLocks(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		steps      string
@@ -102,7 +102,7 @@ func TestRunsAndLocks(t *testing.T) {
 	}
 }
 
-// TestMustChange: the password is right, and good for nothing until it is changed.
+// A correct password that must be changed is refused, unless MustChangeAccepted is set.
 func TestMustChange(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -133,7 +133,7 @@ func TestMustChange(t *testing.T) {
 	}
 }
 
-func TestRolesOfAUser(t *testing.T) {
+func TestUserRoles(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod := sim.Pod()
@@ -169,7 +169,7 @@ func TestRolesOfAUser(t *testing.T) {
 	}
 }
 
-func TestARemovedUserIsUnknown(t *testing.T) {
+func TestRemovedUserIsUnknown(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	id := state(t, sim, user).ID

@@ -51,7 +51,7 @@ func TestControlOfAdministrators(t *testing.T) {
 	}
 }
 
-func TestControlOfTheDomain(t *testing.T) {
+func TestControlOfDomain(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	equal := func(line, body string, want map[string]any) {
@@ -98,22 +98,22 @@ func TestControlOfDirectoriesRefusesBadInput(t *testing.T) {
 		status     int
 		want       string
 	}{
-		"no such user":       {"DELETE /users/NOBODY", "", 404, `user "NOBODY": the pod has no such user`},
-		"changes of nobody":  {"GET /users/NOBODY/password-changes", "", 404, `user "NOBODY": the pod has no such user`},
-		"half a right":       {"POST /users/INT_GL/identity-admin", "", 400, "on is needed, true or false"},
-		"odd right":          {"POST /users/INT_GL/identity-admin", `{"on": "yes"}`, 400, `field "on" has the wrong type`},
-		"half a change":      {"POST /users/INT_GL/must-change", "{}", 400, "on is needed, true or false"},
-		"no role":            {"POST /users/INT_GL/roles", "{}", 400, "a role needs a code"},
-		"no such role":       {"DELETE /users/INT_GL/roles/X", "", 400, `user "INT_GL" has no role "X"`},
-		"odd role":           {"POST /users", `{"name": "X", "password": "x", "roles": [{"name": "R"}]}`, 400, `user "X": a role needs a code`},
-		"no secret":          {"POST /clients", `{"id": "c"}`, 400, `client "c" needs a secret`},
-		"secret as a number": {"POST /clients", `{"id": "c", "secret": 1}`, 400, `field "secret" has the wrong type`},
-		"odd client right":   {"POST /clients", `{"id": "c", "secret": "s", "rights": ["all"]}`, 400, `client "c": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`},
-		"no such client":     {"DELETE /clients/c", "", 404, `client "c": the domain has no such client`},
-		"secret of nobody":   {"POST /clients/c/secret", `{"secret": "s"}`, 404, `client "c": the domain has no such client`},
-		"odd maintenance":    {"PATCH /switches", `{"maintenance": "soon"}`, 400, `maintenance "soon" is unknown: use off, unavailable, page or redirect`},
-		"odd max age":        {"PATCH /switches", `{"password_max_age": "always"}`, 400, `"always" is not a duration: use one such as 90m, 2h30m or 80d`},
-		"inner wrong type":   {"PATCH /switches", `{"rate_limit": "1"}`, 400, `field "rate_limit" has the wrong type`},
+		"no such user":              {"DELETE /users/NOBODY", "", 404, `user "NOBODY": the pod has no such user`},
+		"changes of nobody":         {"GET /users/NOBODY/password-changes", "", 404, `user "NOBODY": the pod has no such user`},
+		"identity-admin without on": {"POST /users/INT_GL/identity-admin", "", 400, "on is needed, true or false"},
+		"odd right":                 {"POST /users/INT_GL/identity-admin", `{"on": "yes"}`, 400, `field "on" has the wrong type`},
+		"must-change without on":    {"POST /users/INT_GL/must-change", "{}", 400, "on is needed, true or false"},
+		"no role":                   {"POST /users/INT_GL/roles", "{}", 400, "a role needs a code"},
+		"no such role":              {"DELETE /users/INT_GL/roles/X", "", 400, `user "INT_GL" has no role "X"`},
+		"odd role":                  {"POST /users", `{"name": "X", "password": "x", "roles": [{"name": "R"}]}`, 400, `user "X": a role needs a code`},
+		"no secret":                 {"POST /clients", `{"id": "c"}`, 400, `client "c" needs a secret`},
+		"secret as a number":        {"POST /clients", `{"id": "c", "secret": 1}`, 400, `field "secret" has the wrong type`},
+		"odd client right":          {"POST /clients", `{"id": "c", "secret": "s", "rights": ["all"]}`, 400, `client "c": right "all" is unknown: use read_users, change_passwords, change_state or manage_certificates`},
+		"no such client":            {"DELETE /clients/c", "", 404, `client "c": the domain has no such client`},
+		"secret of nobody":          {"POST /clients/c/secret", `{"secret": "s"}`, 404, `client "c": the domain has no such client`},
+		"odd maintenance":           {"PATCH /switches", `{"maintenance": "soon"}`, 400, `maintenance "soon" is unknown: use off, unavailable, page or redirect`},
+		"odd max age":               {"PATCH /switches", `{"password_max_age": "always"}`, 400, `"always" is not a duration: use one such as 90m, 2h30m or 80d`},
+		"inner wrong type":          {"PATCH /switches", `{"rate_limit": "1"}`, 400, `field "rate_limit" has the wrong type`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -126,8 +126,8 @@ func TestControlOfDirectoriesRefusesBadInput(t *testing.T) {
 	}
 }
 
-// TestNoSecretGetsOut looks for passwords, a client's secret and a token in everything that is said about them.
-func TestNoSecretGetsOut(t *testing.T) {
+// The test searches all responses, logs and errors for passwords, a client's secret and a token.
+func TestDirectorySecretsAreNotLeaked(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod := sim.Pod()

@@ -30,7 +30,7 @@ func control(t *testing.T, sim *oraclesim.Server, line, body string) (int, strin
 	return response.StatusCode, string(answer)
 }
 
-// mustControl is for calls that have to succeed.
+// mustControl is like control, but fails the test unless the status is 200. It returns the decoded body.
 func mustControl(t *testing.T, sim *oraclesim.Server, line, body string) map[string]any {
 	t.Helper()
 	status, answer := control(t, sim, line, body)
@@ -96,7 +96,7 @@ func TestControlOfUsers(t *testing.T) {
 	}
 }
 
-func TestControlOfThePod(t *testing.T) {
+func TestControlOfPod(t *testing.T) {
 	t.Parallel()
 	clock := newFakeClock()
 	sim := start(t, oraclesim.Config{Now: clock.Now})
@@ -162,7 +162,7 @@ func TestControlOfResources(t *testing.T) {
 	wantStatus(t, get(root+"/chartOfAccounts?q=x").do(t, sim), http.StatusOK)
 }
 
-// TestControlOfSwitches sends every switch, so that none is forgotten on the way in or out.
+// Every switch is sent, so that none can be missing from the decoding or the encoding.
 func TestControlOfSwitches(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
@@ -222,7 +222,7 @@ func TestControlOfSwitches(t *testing.T) {
 	}
 }
 
-// TestControlOfFaults sends every field in faults of different kinds.
+// The faults together use every field.
 func TestControlOfFaults(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
@@ -318,8 +318,8 @@ func TestControlListsItsPaths(t *testing.T) {
 	}
 }
 
-// TestNoPasswordGetsOut looks for a password in everything the simulator says or shows.
-func TestNoPasswordGetsOut(t *testing.T) {
+// The test searches all responses, logs and errors for a password.
+func TestPasswordIsNotLeaked(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	pod := sim.Pod()

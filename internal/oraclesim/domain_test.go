@@ -21,7 +21,7 @@ const (
 	passwordURN  = "urn:ietf:params:scim:schemas:oracle:idcs:extension:passwordState:User"
 )
 
-// tokenCall is a request for a token.
+// tokenCall returns a token request of the test's client.
 func tokenCall(secret, form string) call {
 	return call{
 		method: "POST", path: "/oauth2/v1/token", domain: true, user: client, password: secret, body: form,
@@ -29,7 +29,7 @@ func tokenCall(secret, form string) call {
 	}
 }
 
-// token is a good access token of the test's client.
+// token returns a valid access token of the test's client.
 func token(t *testing.T, sim *oraclesim.Server) string {
 	t.Helper()
 	got := tokenCall(clientSecret, goodGrant).do(t, sim)
@@ -37,7 +37,7 @@ func token(t *testing.T, sim *oraclesim.Server) string {
 	return decodeJSON(t, got.body)["access_token"].(string)
 }
 
-// inDomain is a request of the client with a good token.
+// inDomain sends a request to the domain with a valid token of the test's client.
 func inDomain(t *testing.T, sim *oraclesim.Server, method, path, body string) reply {
 	t.Helper()
 	return call{method: method, path: path, body: body, domain: true, token: token(t, sim)}.do(t, sim)
@@ -82,8 +82,7 @@ func TestTokens(t *testing.T) {
 	}
 }
 
-// TestTokensEnd goes through every way in which a token stops being good.
-func TestTokensEnd(t *testing.T) {
+func TestClientTokenValidity(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		switches oraclesim.Switches
@@ -125,7 +124,7 @@ func TestTokensEnd(t *testing.T) {
 	}
 }
 
-func TestDomainNeedsAToken(t *testing.T) {
+func TestDomainRequiresToken(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	for name, c := range map[string]call{
@@ -143,11 +142,11 @@ func TestDomainNeedsAToken(t *testing.T) {
 	if got := state(t, sim, user).FailedInARow; got != 0 || len(sim.Pod().Logins(user)) != 0 {
 		t.Errorf("%d failed logins: the domain's API takes no user's login", got)
 	}
-	// And the pod takes no token.
+	// The pod does not accept the domain's token.
 	wantStatus(t, call{path: scimUsers, token: token(t, sim)}.do(t, sim), http.StatusUnauthorized)
 }
 
-// TestDomainRights asks for each resource with each right alone.
+// Each resource is requested with each single right.
 func TestDomainRights(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})

@@ -20,7 +20,7 @@ const (
 	patchOp  = `"schemas":["urn:ietf:params:scim:api:messages:2.0:PatchOp"]`
 )
 
-// newCertificate is the body that creates a certificate at a path.
+// newCertificate returns the request body that creates a certificate at path.
 func newCertificate(t *testing.T, path, name string, der []byte) string {
 	t.Helper()
 	kind := strings.TrimSuffix(strings.TrimPrefix(path, "/admin/v1/"), "s")
@@ -34,7 +34,7 @@ func newCertificate(t *testing.T, path, name string, der []byte) string {
 
 func filtered(path, filter string) string { return path + "?filter=" + url.QueryEscape(filter) }
 
-// found is the one resource that a filter finds.
+// found returns the only resource that matches filter.
 func found(t *testing.T, sim *oraclesim.Server, path, filter string) object {
 	t.Helper()
 	got := inDomain(t, sim, "GET", filtered(path, filter), "")
@@ -46,9 +46,8 @@ func found(t *testing.T, sim *oraclesim.Server, path, filter string) object {
 	return list[0].(object)
 }
 
-// TestRenewalOfACertificate does by the administration API alone what an administrator does in the console, from the first
-// certificate to its successor.
-func TestRenewalOfACertificate(t *testing.T) {
+// The test installs a certificate and replaces it through the administration API alone, as an administrator would in the console.
+func TestCertificateRenewalThroughAPI(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	must(t, sim.Pod().Domain.AddApplication(oraclesim.Application{ID: app, Secret: appSecret}))
@@ -59,9 +58,9 @@ func TestRenewalOfACertificate(t *testing.T) {
 	}
 	works := func(name string, a assertion) bool {
 		t.Helper()
-		return ask(t, sim, app, appSecret, userGrant(a.under(object{"kid": name}).sign(t))).status == http.StatusOK
+		return requestToken(t, sim, app, appSecret, userGrant(a.under(object{"kid": name}).sign(t))).status == http.StatusOK
 	}
-	first := naming(sim, user)
+	first := assertionFor(sim, user)
 	next := first.with(object{"jti": "next"})
 	next.key = otherKey()
 
@@ -95,8 +94,7 @@ func TestRenewalOfACertificate(t *testing.T) {
 	}
 }
 
-// TestTrustInTheDomain holds what the domain shows of certificates and applications to its attributes.
-func TestTrustInTheDomain(t *testing.T) {
+func TestDomainShowsCertificatesAndApplications(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
 	der := certificateOf(t, signingKey(), 0)
@@ -134,7 +132,7 @@ func TestTrustInTheDomain(t *testing.T) {
 	}
 }
 
-func TestTrustInTheDomainRefusesBadInput(t *testing.T) {
+func TestCertificateAPIRefusesBadInput(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
 	id := found(t, sim, apps, `name eq "signer-app"`)["id"].(string)

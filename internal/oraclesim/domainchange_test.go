@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// changer is one of the domain's changing requests about the test's user; fields are JSON without braces.
+// changer returns a request that changes the test's user through the named resource of the domain. fields is JSON without braces.
 func changer(t *testing.T, sim *oraclesim.Server, name, fields string) (method, path, body string) {
 	t.Helper()
 	id := state(t, sim, user).DomainID
@@ -27,7 +27,7 @@ func changer(t *testing.T, sim *oraclesim.Server, name, fields string) (method, 
 	return method, path, fmt.Sprintf(`{"schemas":["urn:ietf:params:scim:schemas:oracle:idcs:%s"]%s}`, name, fields)
 }
 
-// change sends such a request, which has to succeed.
+// change sends the request that changer returns, and fails the test unless it succeeds.
 func change(t *testing.T, sim *oraclesim.Server, name, fields string) map[string]any {
 	t.Helper()
 	method, path, body := changer(t, sim, name, fields)
@@ -95,14 +95,14 @@ func TestDomainChanges(t *testing.T) {
 			if old, now := loginStatus(t, sim, password), loginStatus(t, sim, newPassword); old != test.old || now != test.now {
 				t.Errorf("old password %d, new one %d; want %d, %d", old, now, test.old, test.now)
 			}
-			if diff := cmp.Diff(test.by, bys(sim, user)); diff != "" {
+			if diff := cmp.Diff(test.by, changeAuthors(sim, user)); diff != "" {
 				t.Errorf("changes (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestDomainChangesAnswer(t *testing.T) {
+func TestDomainChangeResponses(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	id := state(t, sim, user).DomainID
@@ -125,8 +125,8 @@ func TestDomainChangesAnswer(t *testing.T) {
 	}
 }
 
-// TestDomainThatIsNoLoginStore has a view of its own, which nothing on the pod moves.
-func TestDomainThatIsNoLoginStore(t *testing.T) {
+// A domain that is not the login store has its own copy of the user, which changes on the pod do not affect.
+func TestDomainKeepsOwnStateIfNotLoginStore(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{DomainNotLoginStore: true})
 	pod := sim.Pod()
@@ -169,12 +169,12 @@ func TestDomainThatIsNoLoginStore(t *testing.T) {
 	}
 }
 
-// credentials is the body of a login at the domain.
+// credentials returns the body of a login at the domain.
 func credentials(user, password string) string {
 	return fmt.Sprintf(`{"op":"credSubmit","credentials":{"username":%q,"password":%q},"requestState":"s"}`, user, password)
 }
 
-// TestAuthenticationCodes: the domain says what the pod keeps to itself.
+// Unlike the pod, the domain reports why it refused a login.
 func TestAuthenticationCodes(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestDomainRules goes through each rule: what the policy tells, which password the domain sets, and which it refuses.
+// For each rule, the test checks how the policy shows it, and which passwords the domain accepts and refuses.
 func TestDomainRules(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -85,7 +85,7 @@ func policyOf(t *testing.T, sim *oraclesim.Server) map[string]any {
 	return policy
 }
 
-// TestJudgePassword asks what a change would come to, and changes nothing.
+// JudgePassword reports whether a password would be accepted, and changes nothing.
 func TestJudgePassword(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{PasswordPolicy: oraclesim.PolicyVeryComplex, PasswordHistory: 1})
@@ -109,8 +109,8 @@ func TestJudgePassword(t *testing.T) {
 	}
 }
 
-// TestShortNamesMayBeInAPassword of the domain.
-func TestShortNamesMayBeInAPassword(t *testing.T) {
+// UserNameDisallowed does not apply to names of up to three characters.
+func TestPasswordMayContainShortUserName(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{Users: []oraclesim.User{{Name: "APX", Password: password}, {Name: "APXY", Password: password}}})
 	sim.Pod().Domain.SetDomainRules(oraclesim.DomainRules{UserNameDisallowed: true})
@@ -120,8 +120,8 @@ func TestShortNamesMayBeInAPassword(t *testing.T) {
 	}
 }
 
-// TestReadingsOfDomainRules: a list has commas between its characters, and each rule with two readings follows its switch.
-func TestReadingsOfDomainRules(t *testing.T) {
+// Commas separate the characters of a list. Each rule with two possible meanings follows its switch.
+func TestAmbiguousDomainRulesFollowSwitches(t *testing.T) {
 	t.Parallel()
 	type rules = oraclesim.DomainRules
 	literal := oraclesim.Switches{CommaIsCharacter: true}
@@ -158,8 +158,8 @@ func TestReadingsOfDomainRules(t *testing.T) {
 	}
 }
 
-// TestListsOfNobody: both directories may leave the list out when it is empty.
-func TestListsOfNobody(t *testing.T) {
+// With EmptyListOmitted, both directories omit the member Resources from an empty result.
+func TestEmptyListCanBeOmitted(t *testing.T) {
 	t.Parallel()
 	for _, omitted := range []bool{false, true} {
 		sim := startSCIM(t, oraclesim.Switches{EmptyListOmitted: omitted})

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// domainUser is the test's user as the domain shows him with the attributes named.
+// domainUser returns the named attributes of the test's user, as the domain shows them.
 func domainUser(t *testing.T, sim *oraclesim.Server, attributes ...string) map[string]any {
 	t.Helper()
 	query := url.Values{"filter": {`userName eq "INT_GL"`}}
@@ -29,7 +29,7 @@ func domainUser(t *testing.T, sim *oraclesim.Server, attributes ...string) map[s
 	return users[0].(map[string]any)
 }
 
-// paths lists the leaves of an object: a schema and a colon, or nothing, then the path.
+// paths returns the sorted paths of an object's attributes. Those of an extension begin with its schema and a colon.
 func paths(object map[string]any, prefix string) []string {
 	var list []string
 	for name, value := range object {
@@ -47,8 +47,8 @@ func paths(object map[string]any, prefix string) []string {
 	return list
 }
 
-// TestDomainReturnsWhatIsNamed: what is returned on request is absent unless it is named.
-func TestDomainReturnsWhatIsNamed(t *testing.T) {
+// An attribute that is returned only on request is absent unless the request names it.
+func TestDomainReturnsRequestedAttributes(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	wantStatus(t, get(ledgers).do(t, sim), 200)
@@ -98,8 +98,7 @@ func TestDomainReturnsWhatIsNamed(t *testing.T) {
 	}
 }
 
-// TestDomainSeesTheAccount goes through the states of an account.
-func TestDomainSeesTheAccount(t *testing.T) {
+func TestDomainShowsAccountState(t *testing.T) {
 	t.Parallel()
 	wrong := func(n int) func(*testing.T, *oraclesim.Server) {
 		return func(t *testing.T, sim *oraclesim.Server) {
@@ -114,7 +113,7 @@ func TestDomainSeesTheAccount(t *testing.T) {
 	}
 	tests := map[string]struct {
 		change func(*testing.T, *oraclesim.Server)
-		want   map[string]any // what differs from a new account; nil = absent
+		want   map[string]any // differences from a new account
 	}{
 		"new":             {},
 		"two failed":      {wrong(2), map[string]any{"loginAttempts": 2.0, "lastFailedLoginDate": "2026-01-01T12:00:00.000Z"}},
@@ -188,7 +187,7 @@ func TestDomainPolicy(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		switches oraclesim.Switches
-		want     map[string]any // what differs from the defaults
+		want     map[string]any // differences from the defaults
 	}{
 		"defaults": {},
 		"figures": {
@@ -233,7 +232,7 @@ func TestDomainPolicy(t *testing.T) {
 	}
 }
 
-func TestPasswordMaxAgeIsThePodsDefault(t *testing.T) {
+func TestUserMaxAgeOverridesPodDefault(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{
 		Now: newFakeClock().Now, Switches: oraclesim.Switches{PasswordMaxAge: oraclesim.NeverExpires},

@@ -11,13 +11,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestFaultsOfAPasswordSet: what a fault leaves of a change that gets no answer, over SCIM and over the domain.
-func TestFaultsOfAPasswordSet(t *testing.T) {
+// A password change gets no response, over SCIM and over the domain. The fault decides whether and when it takes effect.
+func TestUnansweredPasswordChange(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		kind    oraclesim.FaultKind
 		changed bool
-		release int // requests that are still to come
+		release int // requests that are held for later delivery
 	}{
 		"lost on the way": {kind: oraclesim.FaultReset},
 		"answer lost":     {kind: oraclesim.FaultLostReply, changed: true},
@@ -36,11 +36,11 @@ func TestFaultsOfAPasswordSet(t *testing.T) {
 					fault = oraclesim.Fault{Kind: test.kind, Domain: true, Path: "/admin/v1/UserPasswordChanger/", User: client, Count: 1}
 				}
 				must(t, sim.Pod().Inject(fault))
-				wantStatus(t, asAdmin("GET", scimUsers, "").do(t, sim), 200) // no fault of this one
+				wantStatus(t, asAdmin("GET", scimUsers, "").do(t, sim), 200) // the fault does not match this request
 				if got, err := set.try(t, sim); err == nil {
 					t.Fatalf("an answer: %+v", got)
 				}
-				if changed := len(bys(sim, user)) == 1; changed != test.changed {
+				if changed := len(changeAuthors(sim, user)) == 1; changed != test.changed {
 					t.Errorf("changed = %v after no answer", changed)
 				}
 				if got := sim.Pod().ReleaseLate(); got != test.release {
@@ -55,9 +55,8 @@ func TestFaultsOfAPasswordSet(t *testing.T) {
 	}
 }
 
-// TestLateRequestLogsInWhenItArrives is a change that is applied a day after its client gave up: the administrator's
-// password has changed meanwhile, so it is refused.
-func TestLateRequestLogsInWhenItArrives(t *testing.T) {
+// A password change arrives a day after its client gave up. It is refused if the administrator's password has changed meanwhile.
+func TestLateRequestAuthenticatesOnArrival(t *testing.T) {
 	t.Parallel()
 	for name, meanwhile := range map[string]string{"the same password": password, "another password": "x"} {
 		sim := startSCIM(t, oraclesim.Switches{})
@@ -91,8 +90,7 @@ func TestLateRequestLogsInWhenItArrives(t *testing.T) {
 	}
 }
 
-// TestFaultsOfTheDomain: the domain's faults and the pod's do not meet.
-func TestFaultsOfTheDomain(t *testing.T) {
+func TestDomainAndPodFaultsAreIndependent(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod := sim.Pod()
@@ -126,8 +124,7 @@ func TestFaultsOfTheDomain(t *testing.T) {
 	}
 }
 
-// TestPortsGoDownAlone: the pod's port and the domain's are two.
-func TestPortsGoDownAlone(t *testing.T) {
+func TestDomainAndPodGoDownIndependently(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod, podURL, domainURL := sim.Pod(), sim.URL(), sim.DomainURL()
@@ -154,7 +151,7 @@ func TestPortsGoDownAlone(t *testing.T) {
 	}
 }
 
-// TestDomainRequestsAreLogged: a test can count requests for tokens and look-ups.
+// The log lets other tests count token requests and lookups.
 func TestDomainRequestsAreLogged(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})

@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestWhichRequestsAFaultMeets sends the same requests against each set of faults.
-func TestWhichRequestsAFaultMeets(t *testing.T) {
+// The same requests are sent against each set of faults.
+func TestFaultMatching(t *testing.T) {
 	t.Parallel()
 	status := func(code int, f oraclesim.Fault) oraclesim.Fault {
 		f.Kind, f.Status = oraclesim.FaultStatus, code
@@ -66,7 +66,7 @@ func TestWhichRequestsAFaultMeets(t *testing.T) {
 	}
 }
 
-func TestFaultsShowWhatIsLeft(t *testing.T) {
+func TestFaultsReportRemainingCounts(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	f := oraclesim.Fault{Kind: oraclesim.FaultReset, Skip: 2, Count: 3}
@@ -78,7 +78,7 @@ func TestFaultsShowWhatIsLeft(t *testing.T) {
 	}
 }
 
-func TestFaultsThatMakeNoSenseAreRefused(t *testing.T) {
+func TestInvalidFaultsAreRejected(t *testing.T) {
 	t.Parallel()
 	pod := start(t, oraclesim.Config{}).Pod()
 	tests := map[string]struct {

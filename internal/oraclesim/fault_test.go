@@ -16,7 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestFaultsThatAnswer(t *testing.T) {
+func TestFaultResponses(t *testing.T) {
 	t.Parallel()
 	const html = "text/html;charset=UTF-8"
 	tests := map[string]struct {
@@ -24,7 +24,7 @@ func TestFaultsThatAnswer(t *testing.T) {
 		status      int
 		contentType string
 		header      map[string]string
-		body        string // part of it
+		body        string // a substring of the body
 	}{
 		"503, empty": {fault: oraclesim.Fault{Kind: "status", Status: 503}, status: 503},
 		"503, ADF": {
@@ -95,7 +95,7 @@ func TestFaultsThatAnswer(t *testing.T) {
 	}
 }
 
-func TestFaultsThatBreakTheConnection(t *testing.T) {
+func TestConnectionFaults(t *testing.T) {
 	t.Parallel()
 	isReset := func(err error) bool { return errors.Is(err, syscall.ECONNRESET) }
 	tests := map[string]struct {
@@ -145,8 +145,8 @@ func TestFaultsThatBreakTheConnection(t *testing.T) {
 	}
 }
 
-// TestLostReplyCountsARefusedLogin: the account is charged although nobody heard the 401.
-func TestLostReplyCountsARefusedLogin(t *testing.T) {
+// The refused login counts although the client never receives the 401.
+func TestLostReplyCountsRefusedLogin(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{Switches: oraclesim.Switches{LockThreshold: 1}})
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultLostReply}))
@@ -160,9 +160,8 @@ func TestLostReplyCountsARefusedLogin(t *testing.T) {
 	}
 }
 
-// TestKeptConnectionRepeatsALostLogin shows what a simulator is for: net/http by itself sends a GET once more when a
-// connection that it used before breaks without an answer, and so spends two logins where its caller made one.
-func TestKeptConnectionRepeatsALostLogin(t *testing.T) {
+// If a reused connection breaks before the response, net/http repeats the GET by itself. One call then causes two logins.
+func TestReusedConnectionRepeatsLostLogin(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	client := newClient(t, sim, true)
@@ -177,7 +176,7 @@ func TestKeptConnectionRepeatsALostLogin(t *testing.T) {
 	}
 }
 
-func TestHangUntilTheClientLeaves(t *testing.T) {
+func TestHangLastsUntilClientCancels(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultHang, Count: 1}))
@@ -190,7 +189,7 @@ func TestHangUntilTheClientLeaves(t *testing.T) {
 		failed <- err
 	}()
 	awaitAny(t, sim)
-	wantStatus(t, get(ledgers).do(t, sim), http.StatusOK) // other requests pass, and give this one time to end wrongly
+	wantStatus(t, get(ledgers).do(t, sim), http.StatusOK) // other requests succeed; meanwhile the first must not end
 	select {
 	case err := <-failed:
 		t.Fatalf("the request ended: %v", err)
@@ -208,8 +207,8 @@ func TestHangUntilTheClientLeaves(t *testing.T) {
 	}
 }
 
-// TestClosingLetsGoOfWhatFaultsHold: Close and SetDown return although requests are held, and these get no answer.
-func TestClosingLetsGoOfWhatFaultsHold(t *testing.T) {
+// Close and SetDown return even while faults delay requests, and those requests get no response.
+func TestCloseAbortsDelayedRequests(t *testing.T) {
 	t.Parallel()
 	for _, fault := range []oraclesim.Fault{
 		{Kind: oraclesim.FaultHang},
@@ -241,7 +240,7 @@ func TestClosingLetsGoOfWhatFaultsHold(t *testing.T) {
 	}
 }
 
-func TestSlow(t *testing.T) {
+func TestSlowFaultDelaysResponse(t *testing.T) {
 	t.Parallel()
 	const delay = 30 * time.Millisecond
 	sim := start(t, oraclesim.Config{})
@@ -253,8 +252,8 @@ func TestSlow(t *testing.T) {
 	}
 }
 
-// TestSlowLoginArrivesLate: the client is gone, and its login is spent all the same.
-func TestSlowLoginArrivesLate(t *testing.T) {
+// The login counts although the client has already gone.
+func TestSlowLoginCountsAfterClientCancels(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: 50 * time.Millisecond}))
@@ -284,7 +283,7 @@ func awaitAny(t *testing.T, sim *oraclesim.Server) {
 	must(t, err)
 }
 
-func TestHuge(t *testing.T) {
+func TestHugeFaultSendsLargeCollection(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultHuge, MiB: 3}))
@@ -298,7 +297,7 @@ func TestHuge(t *testing.T) {
 	}
 }
 
-func TestAfterLogin(t *testing.T) {
+func TestFaultAfterLoginCountsLogin(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	must(t, sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 503, AfterLogin: true}))
@@ -321,8 +320,7 @@ func TestSlowAfterLoginSpendsOneLogin(t *testing.T) {
 	}
 }
 
-// TestDropMeetsNewConnectionsOnly: one that is open already has its requests answered.
-func TestDropMeetsNewConnectionsOnly(t *testing.T) {
+func TestDropAffectsOnlyNewConnections(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	kept := newClient(t, sim, true)

@@ -9,7 +9,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestGrants asks for tokens in each way, right and wrong.
 func TestGrants(t *testing.T) {
 	t.Parallel()
 	const notActive = "The assertion names a user who is not active."
@@ -27,8 +26,8 @@ func TestGrants(t *testing.T) {
 		switches    oraclesim.Switches
 		change      func(pod) error
 		id, secret  string
-		form        func(url.Values) // spoils a good form, in which the client proves itself by an assertion
-		subject     string           // of the user's assertion; empty: the test's user
+		form        func(url.Values) // modifies a valid form, which authenticates the client by an assertion
+		subject     string           // subject of the user assertion; empty for the test's user
 		status      int
 		code        string
 		description string
@@ -91,13 +90,13 @@ func TestGrants(t *testing.T) {
 				subject = test.subject
 			}
 			form := func() url.Values {
-				f := proof(userGrant(naming(sim, subject).sign(t)), naming(sim, app).sign(t))
+				f := withClientAssertion(userGrant(assertionFor(sim, subject).sign(t)), assertionFor(sim, app).sign(t))
 				if test.form != nil {
 					test.form(f)
 				}
 				return f
 			}
-			got := ask(t, sim, test.id, test.secret, form())
+			got := requestToken(t, sim, test.id, test.secret, form())
 			body := decodeJSON(t, got.body)
 			if got.status != test.status || test.code != "" && (body["error"] != test.code || body["error_description"] != test.description) {
 				t.Errorf("%d %s, want %d %s %q", got.status, got.body, test.status, test.code, test.description)
@@ -108,12 +107,12 @@ func TestGrants(t *testing.T) {
 			if test.status == 200 {
 				return
 			}
-			// The bare form says nothing of it to whom an assertion is refused.
+			// With ErrorFormBare, a refused assertion grant gets a 400 without a body.
 			switches := sim.Pod().Switches()
 			switches.DomainErrorForm = oraclesim.ErrorFormBare
 			must(t, sim.Pod().SetSwitches(switches))
 			sent := form()
-			got = ask(t, sim, test.id, test.secret, sent)
+			got = requestToken(t, sim, test.id, test.secret, sent)
 			if bare := got.status == http.StatusBadRequest && got.body == ""; bare != (sent.Get("grant_type") == userGrant("").Get("grant_type")) {
 				t.Errorf("with the bare form: %d %s", got.status, got.body)
 			}
@@ -121,7 +120,7 @@ func TestGrants(t *testing.T) {
 	}
 }
 
-// TestTokenLife: a token lives as long as its assertion, within limits, or as a switch says.
+// A token lives as long as its assertion, within limits, unless DomainTokenLife is set.
 func TestTokenLife(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -137,8 +136,8 @@ func TestTokenLife(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			sim := startTokens(t, test.switches)
-			a := naming(sim, user).with(object{"exp": sim.Pod().Now().Add(test.assertion).Unix()})
-			body := decodeJSON(t, ask(t, sim, app, appSecret, userGrant(a.sign(t))).body)
+			a := assertionFor(sim, user).with(object{"exp": sim.Pod().Now().Add(test.assertion).Unix()})
+			body := decodeJSON(t, requestToken(t, sim, app, appSecret, userGrant(a.sign(t))).body)
 			if body["expires_in"] != test.life.Seconds() {
 				t.Fatalf("body = %v, want a life of %v", body, test.life)
 			}
@@ -151,8 +150,8 @@ func TestTokenLife(t *testing.T) {
 	}
 }
 
-// TestTokenLivesOut: a token issued between two seconds is good for all of its life.
-func TestTokenLivesOut(t *testing.T) {
+// A token issued between two full seconds is valid for its whole lifetime.
+func TestTokenLifetimeIsNotRoundedDown(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{DomainTokenLife: 10 * time.Minute})
 	sim.Pod().AdvanceClock(400 * time.Millisecond)

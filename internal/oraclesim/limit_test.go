@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestWhatStandsBeforeTheLogin covers the firewall, maintenance and location-based access, on REST and SCIM alike.
-func TestWhatStandsBeforeTheLogin(t *testing.T) {
+// The firewall, maintenance and location-based access answer before the login, for both REST and SCIM.
+func TestRequestsBlockedBeforeLogin(t *testing.T) {
 	t.Parallel()
 	const html = "text/html;charset=UTF-8"
 	tests := map[string]struct {
@@ -66,18 +66,18 @@ func TestWhatStandsBeforeTheLogin(t *testing.T) {
 	}
 }
 
-// TestRateLimits sends requests in one second of the clock, and one after it.
+// Five requests are sent within one second of the pod's clock, and one in the next.
 func TestRateLimits(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		switches oraclesim.Switches
-		want     []int // five in one second, one in the next
+		want     []int // statuses from the pod
 		domain   []int
 	}{
 		"off":        {want: []int{200, 200, 200, 200, 200, 200}, domain: []int{200, 200, 200, 200, 200, 200}},
 		"per second": {switches: oraclesim.Switches{RateLimit: 2}, want: []int{200, 200, 429, 429, 429, 200}, domain: []int{200, 200, 200, 200, 200, 200}},
 		"every":      {switches: oraclesim.Switches{RateLimitEvery: 3}, want: []int{200, 200, 429, 200, 200, 429}, domain: []int{200, 200, 200, 200, 200, 200}},
-		"domain":     {switches: oraclesim.Switches{DomainRateLimit: 4}, want: []int{200, 200, 200, 200, 200, 200}, domain: []int{200, 200, 200, 429, 429, 200}}, // one for the token
+		"domain":     {switches: oraclesim.Switches{DomainRateLimit: 4}, want: []int{200, 200, 200, 200, 200, 200}, domain: []int{200, 200, 200, 429, 429, 200}}, // the token request counts too
 		"retry":      {switches: oraclesim.Switches{DomainRateLimit: 1, RateLimit: 1, RetryAfter: "1"}, want: []int{200, 429, 429, 429, 429, 200}, domain: []int{429, 429, 429, 429, 429, 200}},
 	}
 	for name, test := range tests {
@@ -131,7 +131,7 @@ func TestErrorBodyWithoutAccept(t *testing.T) {
 	}
 }
 
-func TestOddSwitchesAreRefused(t *testing.T) {
+func TestInvalidSwitchesAreRejected(t *testing.T) {
 	t.Parallel()
 	pod := start(t, oraclesim.Config{}).Pod()
 	for want, s := range map[string]oraclesim.Switches{

@@ -154,7 +154,7 @@ func TestUserStates(t *testing.T) {
 	}
 }
 
-func TestExpiryReportHitsOnlyExpiredPasswords(t *testing.T) {
+func TestExpiryReportReplacesOnlyExpiredPasswords(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{Now: newFakeClock().Now, Users: []oraclesim.User{
 		{Name: "B_OLD", Password: password, PasswordMaxAge: 10 * day},
@@ -267,7 +267,7 @@ func TestAwaitRequestEndsWithItsContext(t *testing.T) {
 	}
 }
 
-// TestConcurrentUse is for the race detector, and for the count: no login may be lost.
+// This test is for the race detector. It also checks that every failed login is counted.
 func TestConcurrentUse(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{Switches: oraclesim.Switches{LockThreshold: 1000}})

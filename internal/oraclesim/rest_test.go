@@ -19,8 +19,8 @@ const (
 	plainText      = "text/plain;charset=UTF-8"
 )
 
-// TestRefusedLoginsLookTheSame compares the whole 401, since a client must not be able to learn the cause.
-func TestRefusedLoginsLookTheSame(t *testing.T) {
+// The whole 401 is compared, because a client must not be able to learn the cause.
+func TestRefusedLoginsAreIndistinguishable(t *testing.T) {
 	t.Parallel()
 	nothing := func(*oraclesim.Pod) error { return nil }
 	tests := map[string]struct {
@@ -72,7 +72,7 @@ func TestResources(t *testing.T) {
 		switches    oraclesim.Switches
 		status      int
 		contentType string
-		body        string // part of it
+		body        string // a substring of the body
 	}{
 		"ledgers":                      {path: ledgers, status: 200, contentType: adfCollection, body: `"LedgerId":300000000000001`},
 		"version latest":               {path: "/fscmRestApi/resources/latest/ledgersLOV", status: 200, contentType: adfCollection},
@@ -281,7 +281,7 @@ func TestMethods(t *testing.T) {
 	}
 }
 
-func TestDateIsThePodsOwn(t *testing.T) {
+func TestDateHeaderUsesPodClock(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{Now: newFakeClock().Now})
 	sim.Pod().AdvanceClock(36 * time.Hour)

@@ -19,7 +19,7 @@ const (
 	scimURN   = "urn:scim:schemas:core:2.0:User"
 )
 
-// startSCIM serves a pod with the test's user, an identity administrator, and one whose name needs quoting.
+// startSCIM starts a pod and its domain with the test's user, an identity administrator, and a user whose name needs quoting.
 func startSCIM(t *testing.T, switches oraclesim.Switches) *oraclesim.Server {
 	t.Helper()
 	return start(t, oraclesim.Config{
@@ -33,7 +33,7 @@ func startSCIM(t *testing.T, switches oraclesim.Switches) *oraclesim.Server {
 	})
 }
 
-// asAdmin is a request of the identity administrator.
+// asAdmin returns a request of the identity administrator.
 func asAdmin(method, path, body string) call {
 	return call{method: method, path: path, body: body, user: admin, password: password}
 }
@@ -45,7 +45,7 @@ func state(t *testing.T, sim *oraclesim.Server, name string) oraclesim.State {
 	return s
 }
 
-// userNames lists the users in an answer.
+// userNames returns the names of the users in a response.
 func userNames(t *testing.T, got reply) []string {
 	t.Helper()
 	wantStatus(t, got, http.StatusOK)
@@ -178,7 +178,7 @@ func TestSCIMSchemasNamePasswordAsWriteOnly(t *testing.T) {
 	}
 }
 
-// TestSCIMAccess is who may use SCIM, and what he sees otherwise.
+// The cases cover who may use SCIM, and the response for everybody else.
 func TestSCIMAccess(t *testing.T) {
 	t.Parallel()
 	const text = "You may not have the necessary roles and privileges to use this REST resource."

@@ -16,13 +16,13 @@ const (
 	refusedBody = `{"Errors":[{"description":"Invalid Password: does not meet password policy","code":"400"}]}` + "\n"
 )
 
-// setByAdmin is a PATCH of the test's user by the administrator.
+// setByAdmin returns the administrator's PATCH request that sets the password of the test's user.
 func setByAdmin(t *testing.T, sim *oraclesim.Server, value string) call {
 	t.Helper()
 	return asAdmin("PATCH", scimUsers+"/"+state(t, sim, user).ID, fmt.Sprintf(`{"schemas":[%q],"password":%q}`, scimURN, value))
 }
 
-// loginStatus is what the pod answers the test's user with a password.
+// loginStatus logs in as the test's user with the given password, and returns the HTTP status.
 func loginStatus(t *testing.T, sim *oraclesim.Server, value string) int {
 	t.Helper()
 	c := get(ledgers)
@@ -30,8 +30,8 @@ func loginStatus(t *testing.T, sim *oraclesim.Server, value string) int {
 	return c.do(t, sim).status
 }
 
-// bys lists who changed the user's password.
-func bys(sim *oraclesim.Server, name string) []string {
+// changeAuthors returns who made each change of the user's password.
+func changeAuthors(sim *oraclesim.Server, name string) []string {
 	list := []string{}
 	for _, change := range sim.Pod().PasswordChanges(name) {
 		list = append(list, change.By)
@@ -44,7 +44,7 @@ func TestSCIMPasswordIsSet(t *testing.T) {
 	sim := startSCIM(t, oraclesim.Switches{})
 	pod := sim.Pod()
 	pod.AdvanceClock(91 * day)
-	must(t, pod.SetPassword(admin, password)) // its own has expired, too
+	must(t, pod.SetPassword(admin, password)) // the administrator's own password has expired too
 	got := setByAdmin(t, sim, newPassword).do(t, sim)
 	wantStatus(t, got, http.StatusOK)
 	body := decodeJSON(t, got.body)
@@ -113,8 +113,8 @@ func TestSCIMPatchRefused(t *testing.T) {
 	}
 }
 
-// TestWhatAPasswordSetDoes compares what the switches say beside the password: the new password's login, the state.
-func TestWhatAPasswordSetDoes(t *testing.T) {
+// Switches decide how a password change affects the lock, the count of failed logins and the next login.
+func TestPasswordChangeSideEffects(t *testing.T) {
 	t.Parallel()
 	lock := func(p *oraclesim.Pod) error { return p.Lock(user) }
 	tests := map[string]struct {
@@ -160,14 +160,14 @@ func TestWhatAPasswordSetDoes(t *testing.T) {
 			if got := loginStatus(t, sim, newPassword); got != test.login {
 				t.Errorf("login = %d, want %d", got, test.login)
 			}
-			if diff := cmp.Diff(test.changes, bys(sim, user)); diff != "" {
+			if diff := cmp.Diff(test.changes, changeAuthors(sim, user)); diff != "" {
 				t.Errorf("changes (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-// TestSelfChange is a user who sets his own password, with the old one in the header.
+// A user sets their own password, and authenticates with the old one.
 func TestSelfChange(t *testing.T) {
 	t.Parallel()
 	self := func(sim *oraclesim.Server, body string) call {
@@ -196,7 +196,7 @@ func TestSelfChange(t *testing.T) {
 			if got := loginStatus(t, sim, newPassword); got != test.login {
 				t.Errorf("login = %d, want %d", got, test.login)
 			}
-			if changes := bys(sim, user); test.login == 200 && !cmp.Equal(changes, []string{"self"}) {
+			if changes := changeAuthors(sim, user); test.login == 200 && !cmp.Equal(changes, []string{"self"}) {
 				t.Errorf("changes = %v", changes)
 			}
 		})
@@ -251,8 +251,7 @@ func TestSCIMActive(t *testing.T) {
 	}
 }
 
-// TestPasswordRules plays a list of passwords that are set one after the other, an hour apart; those in parentheses
-// have to be refused.
+// The passwords in set are set an hour apart and must be accepted. Those in refused follow and must be refused.
 func TestPasswordRules(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
@@ -298,7 +297,7 @@ func TestPasswordRules(t *testing.T) {
 	}
 }
 
-// numbered makes passwords that differ in a number.
+// numbered returns passwords that differ only in a number.
 func numbered(from, to int) []string {
 	var list []string
 	for i := from; i <= to; i++ {
@@ -307,7 +306,7 @@ func numbered(from, to int) []string {
 	return list
 }
 
-func TestRefusalTextIsASwitch(t *testing.T) {
+func TestRefusalTextIsConfigurable(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{ScimRefusalText: "Password was used before"})
 	got := setByAdmin(t, sim, "short").do(t, sim)

@@ -41,7 +41,7 @@ func TestCertificate(t *testing.T) {
 	}
 }
 
-func TestTwoPodsHaveTwoAuthorities(t *testing.T) {
+func TestEachPodHasOwnCA(t *testing.T) {
 	t.Parallel()
 	one, other := start(t, oraclesim.Config{}), start(t, oraclesim.Config{})
 	if _, err := get(ledgers).send(t, newClient(t, one, false), other.URL()); err == nil {
@@ -89,15 +89,15 @@ func TestDownAndUp(t *testing.T) {
 	}
 }
 
-// While a pod is down, nobody else is given its port.
-func TestDownKeepsThePort(t *testing.T) {
+// While a pod is down, its port stays reserved.
+func TestDownKeepsPortReserved(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS != "linux" {
 		t.Skip("only Linux lets a port be reserved")
 	}
 	sim := start(t, oraclesim.Config{})
 	must(t, sim.Pod().SetDown(true))
-	alone := net.ListenConfig{Control: func(_, _ string, socket syscall.RawConn) error { // and not beside a reservation
+	alone := net.ListenConfig{Control: func(_, _ string, socket syscall.RawConn) error { // without SO_REUSEADDR, a reserved port cannot be bound
 		var refused error
 		err := socket.Control(func(descriptor uintptr) {
 			refused = syscall.SetsockoptInt(int(descriptor), syscall.SOL_SOCKET, syscall.SO_REUSEADDR, 0)
@@ -117,10 +117,10 @@ func TestCloseIsFinal(t *testing.T) {
 	t.Parallel()
 	port, err := ports.Reserve()
 	must(t, err)
-	defer port.Close() // so that nobody else answers there
+	defer port.Close() // keeps other tests from listening there
 	sim := start(t, oraclesim.Config{Listen: port.Address()})
 	sim.Close()
-	sim.Close() // as a test's clean-up may
+	sim.Close() // a test's cleanup may close it again
 	if _, err := get(ledgers).send(t, newClient(t, sim, false), sim.URL()); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("error = %v, want connection refused", err)
 	}

@@ -18,7 +18,7 @@ import (
 
 const service = "/fscmService/ErpIntegrationService"
 
-// message is one of a journal import, with or without a UsernameToken.
+// message returns a SOAP message with length bytes of content. It has a UsernameToken unless user is empty.
 func message(user, password string, length int) string {
 	security := ""
 	if user != "" {
@@ -27,7 +27,7 @@ func message(user, password string, length int) string {
 	return `<s:Envelope xmlns:s="s"><s:Header>` + security + `</s:Header><s:Body><Content>` + strings.Repeat("x", length) + `</Content></s:Body></s:Envelope>`
 }
 
-// send posts a message, with a Basic header where it is given a password for one.
+// send posts a SOAP message. If basic is not empty, it is the password in a Basic header.
 func send(t *testing.T, sim *oraclesim.Server, basic, body string) (status int, answer string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, sim.URL()+service, strings.NewReader(body))
@@ -43,7 +43,7 @@ func send(t *testing.T, sim *oraclesim.Server, basic, body string) (status int, 
 	return response.StatusCode, string(text)
 }
 
-func TestAMessageLogsInByItsHeaders(t *testing.T) {
+func TestSOAPAuthentication(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		basic, token, tokenPassword string
@@ -81,7 +81,7 @@ func TestAMessageLogsInByItsHeaders(t *testing.T) {
 	}
 }
 
-func TestALongMessageIsRead(t *testing.T) {
+func TestLargeSOAPMessageIsRead(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	body := message(user, password, 3<<20)
@@ -90,7 +90,7 @@ func TestALongMessageIsRead(t *testing.T) {
 	}
 }
 
-func TestTheWSDLNamesThePod(t *testing.T) {
+func TestWSDLContainsPodURL(t *testing.T) {
 	t.Parallel()
 	sim := start(t, oraclesim.Config{})
 	for path, want := range map[string]int{service + "?WSDL": 200, service + "?wsdl": 200, service: 405} {

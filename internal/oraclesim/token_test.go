@@ -30,7 +30,7 @@ const (
 	generic   = "https://identity.oraclecloud.com/"
 )
 
-// Two signing keys, since making one takes long.
+// All tests share two signing keys, because generating one is slow.
 var (
 	signingKey = sync.OnceValue(newSigningKey)
 	otherKey   = sync.OnceValue(newSigningKey)
@@ -44,7 +44,7 @@ func newSigningKey() *rsa.PrivateKey {
 	return key
 }
 
-// certificateOf makes a certificate of a key, as DER, that ends a year after the tests' clock begins, or earlier.
+// certificateOf returns a DER certificate for key. It expires a year after the tests' clock starts, minus earlier.
 func certificateOf(t *testing.T, key *rsa.PrivateKey, earlier time.Duration) []byte {
 	t.Helper()
 	now := newFakeClock().Now()
@@ -59,7 +59,7 @@ func certificateOf(t *testing.T, key *rsa.PrivateKey, earlier time.Duration) []b
 
 func asPEM(der []byte) []byte { return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}) }
 
-// startTokens serves a pod whose domain trusts an application with a certificate at both places.
+// startTokens starts a pod with an application whose certificate is both assigned to it and trusted by the domain.
 func startTokens(t *testing.T, switches oraclesim.Switches) *oraclesim.Server {
 	t.Helper()
 	sim := startSCIM(t, switches)
@@ -70,14 +70,14 @@ func startTokens(t *testing.T, switches oraclesim.Switches) *oraclesim.Server {
 	return sim
 }
 
-// assertion is a JWT to be signed: what it says, in a form that allows mistakes.
+// An assertion is an unsigned JWT. Its header and claims are maps, so that tests can make them invalid.
 type assertion struct {
 	header, claims map[string]any
 	key            *rsa.PrivateKey
 }
 
-// naming is a good assertion of the application about a subject.
-func naming(sim *oraclesim.Server, subject string) assertion {
+// assertionFor returns a valid assertion of the application about subject.
+func assertionFor(sim *oraclesim.Server, subject string) assertion {
 	now := sim.Pod().Now()
 	return assertion{
 		header: map[string]any{"alg": "RS256", "typ": "JWT", "kid": alias},
@@ -89,13 +89,13 @@ func naming(sim *oraclesim.Server, subject string) assertion {
 	}
 }
 
-// with is the same assertion with other claims; nil takes one away.
+// with returns a copy with the given claims replaced. A nil value removes a claim.
 func (a assertion) with(claims map[string]any) assertion {
 	a.claims = replaced(a.claims, claims)
 	return a
 }
 
-// under is the same assertion with another header.
+// under returns a copy with the given header fields replaced.
 func (a assertion) under(header map[string]any) assertion {
 	a.header = replaced(a.header, header)
 	return a
@@ -108,7 +108,7 @@ func replaced(object, changes map[string]any) map[string]any {
 	return object
 }
 
-// sign writes the JWT by hand, so that the simulator's library is not held against itself.
+// sign returns the signed JWT. It does not use the simulator's JWT library, so that the library is not tested against itself.
 func (a assertion) sign(t *testing.T) string {
 	t.Helper()
 	var text string
@@ -128,22 +128,22 @@ func thumbprint(der []byte) string {
 	return base64.RawURLEncoding.EncodeToString(sum[:])
 }
 
-// userGrant is the form of a request for a token of the user whom an assertion names.
+// userGrant returns the form that requests a token for the subject of an assertion.
 func userGrant(signed string) url.Values {
 	return url.Values{
 		"grant_type": {"urn:ietf:params:oauth:grant-type:jwt-bearer"}, "assertion": {signed}, "scope": {scope},
 	}
 }
 
-// proof adds a client's assertion to a form.
-func proof(form url.Values, signed string) url.Values {
+// withClientAssertion adds a client assertion to form.
+func withClientAssertion(form url.Values, signed string) url.Values {
 	form.Set("client_assertion_type", "urn:ietf:params:oauth:client-assertion-type:jwt-bearer")
 	form.Set("client_assertion", signed)
 	return form
 }
 
-// ask sends a form to the domain's token endpoint; without a secret there is no Basic header.
-func ask(t *testing.T, sim *oraclesim.Server, id, secret string, form url.Values) reply {
+// requestToken posts form to the domain's token endpoint. It sends a Basic header unless secret is empty.
+func requestToken(t *testing.T, sim *oraclesim.Server, id, secret string, form url.Values) reply {
 	t.Helper()
 	c := call{
 		method: "POST", path: "/oauth2/v1/token", domain: true, body: form.Encode(),
@@ -155,13 +155,13 @@ func ask(t *testing.T, sim *oraclesim.Server, id, secret string, form url.Values
 	return c.do(t, sim)
 }
 
-// userToken is a good access token of a user for the pod.
+// userToken returns a valid access token of the named user for the pod.
 func userToken(t *testing.T, sim *oraclesim.Server, name string) string {
 	t.Helper()
-	got := ask(t, sim, app, appSecret, userGrant(naming(sim, name).sign(t)))
+	got := requestToken(t, sim, app, appSecret, userGrant(assertionFor(sim, name).sign(t)))
 	wantStatus(t, got, http.StatusOK)
 	return decodeJSON(t, got.body)["access_token"].(string)
 }
 
-// withToken is a GET with an access token.
+// withToken returns a GET request with an access token.
 func withToken(path, token string) call { return call{path: path, token: token} }

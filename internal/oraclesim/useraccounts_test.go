@@ -16,7 +16,7 @@ const (
 	adfAction    = "application/vnd.oracle.adf.action+json"
 )
 
-// act is an action of the administrator on the test's user.
+// act returns the administrator's request for an action on the test's user.
 func act(t *testing.T, sim *oraclesim.Server, action, body string) call {
 	t.Helper()
 	c := asAdmin("POST", userAccounts+"/"+state(t, sim, user).ID+"/action/"+action, body)
@@ -68,7 +68,7 @@ func TestUserAccount(t *testing.T) {
 	}
 }
 
-func TestUserAccountsRefuse(t *testing.T) {
+func TestUserAccountsErrors(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
 	id := state(t, sim, user).ID
@@ -94,12 +94,12 @@ func TestUserAccountsRefuse(t *testing.T) {
 			wantStatus(t, test.call.do(t, sim), test.status)
 		})
 	}
-	if got := bys(sim, user); len(got) != 0 {
+	if got := changeAuthors(sim, user); len(got) != 0 {
 		t.Errorf("changes = %v", got)
 	}
 }
 
-// TestUserAccountActions: resetPassword destroys the password, updatePassword sets it.
+// resetPassword replaces the password with an unknown one, and updatePassword sets the given one.
 func TestUserAccountActions(t *testing.T) {
 	t.Parallel()
 	for action, want := range map[string]struct {
@@ -118,7 +118,7 @@ func TestUserAccountActions(t *testing.T) {
 		if old, now := loginStatus(t, sim, password), loginStatus(t, sim, newPassword); old != want.old || now != want.now {
 			t.Errorf("%s: old password %d, new one %d", action, old, now)
 		}
-		if diff := cmp.Diff([]string{want.by}, bys(sim, user)); diff != "" {
+		if diff := cmp.Diff([]string{want.by}, changeAuthors(sim, user)); diff != "" {
 			t.Errorf("%s: changes (-want +got):\n%s", action, diff)
 		}
 	}

@@ -23,7 +23,7 @@ type holder struct {
 	unexported secret.Value
 }
 
-func TestNoPrintFormShowsTheSecret(t *testing.T) {
+func TestSecretIsNeverPrinted(t *testing.T) {
 	t.Parallel()
 	v := secret.New(canary)
 	h := holder{Exported: v, unexported: v}

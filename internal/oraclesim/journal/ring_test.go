@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-func TestRingKeepsTheNewest(t *testing.T) {
+func TestRingKeepsNewestEntries(t *testing.T) {
 	t.Parallel()
 	var r Ring[int]
-	const added = 2*maxLogged + 3 // twice around
+	const added = 2*maxLogged + 3 // wraps around twice
 	for i := range added {
 		r.Add(i)
 	}

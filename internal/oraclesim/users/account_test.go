@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/switches"
 )
 
-// TestAccountLogin plays a script on one account with a fake clock. Steps: "right" and "wrong" are logins, "+30m"
-// lets time pass, the others are an administrator's. The wanted reasons are those of the logins, in order.
+// Each case is a script for one account with a fake clock. "right", "wrong" and "another-9" are logins with that password, "+30m"
+// advances the clock, and the other steps are an administrator's actions. want lists the results of the logins in order.
 func TestAccountLogin(t *testing.T) {
 	t.Parallel()
 	const w = "wrong_password "
@@ -50,7 +50,7 @@ func TestAccountLogin(t *testing.T) {
 		"logins against a lock do not prolong it": {
 			steps: "lock +59m right +1m right", want: "locked accepted",
 		},
-		"unless the switch says so": {
+		"LockedLoginsExtendLock prolongs a lock": {
 			switches: switches.Switches{LockedLoginsExtendLock: true},
 			steps:    "lock +59m right +1m right +60m right", want: "locked locked accepted",
 		},
@@ -64,30 +64,30 @@ func TestAccountLogin(t *testing.T) {
 		"the lag is a switch": {
 			switches: switches.Switches{NoAPILockLag: true}, steps: "lock unlock right", want: "accepted",
 		},
-		"its length is one, too": {
+		"the length of the lag is a switch": {
 			switches: switches.Switches{APILockLag: time.Minute}, steps: "lock unlock right +1m right", want: "lock_lag accepted",
 		},
 		"no lag follows a lock that ended by itself": {
 			steps: "lock +60m right", want: "accepted",
 		},
-		"unless that is switched on": {
+		"LagAfterTimedUnlock adds a lag after an expired lock": {
 			switches: switches.Switches{LagAfterTimedUnlock: true},
 			steps:    "lock +60m right +59m right +1m right", want: "lock_lag lock_lag accepted",
 		},
 		"a lock can end at the next login only": {
 			switches: switches.Switches{LockEndsAtLogin: true, LockThreshold: 2}, steps: "wrong wrong +60m wrong right", want: w + w + w + "accepted",
 		},
-		"and stands until then, with its count": {
+		"LockEndsAtLogin keeps the lock and count until a login": {
 			switches: switches.Switches{LockEndsAtLogin: true}, steps: "wrong wrong wrong wrong wrong +600h", want: w + w + w + w + strings.TrimSpace(w), wantFailed: 5, wantLocked: true,
 		},
-		"but not before its time": {
+		"LockEndsAtLogin does not end a lock early": {
 			switches: switches.Switches{LockEndsAtLogin: true}, steps: "lock +59m right", want: "locked", wantFailed: 1, wantLocked: true,
 		},
-		"a new password can be taken late, and the one before meanwhile": {
+		"PasswordDelay keeps the old password valid for a while": {
 			switches: switches.Switches{PasswordDelay: 8 * time.Second}, steps: "set right another-9 +8s another-9 right",
 			want: "accepted wrong_password accepted wrong_password", wantFailed: 1,
 		},
-		"one that an administrator sets is good at once": {
+		"PasswordDelay does not apply to an administrator's change": {
 			switches: switches.Switches{PasswordDelay: 8 * time.Second}, steps: "set password another-9", want: "accepted",
 		},
 		"unlocking a user who is not locked starts no lag": {
@@ -109,7 +109,7 @@ func TestAccountLogin(t *testing.T) {
 		"a password is good until its age is reached": {
 			steps: "+2159h right", want: "accepted",
 		},
-		"and refused from then on": {
+		"a password is refused once its age is reached": {
 			steps: "+2160h right", want: "expired", wantFailed: 1,
 		},
 		"a wrong password is wrong also after the expiry": {
@@ -133,7 +133,7 @@ func TestAccountLogin(t *testing.T) {
 		"a password that has to be changed is refused, and counted": {
 			steps: "must right wrong", want: "must_change " + w, wantFailed: 2,
 		},
-		"unless that is accepted": {
+		"MustChangeAccepted accepts a password that has to be changed": {
 			switches: switches.Switches{MustChangeAccepted: true}, steps: "must wrong right", want: w + "accepted",
 		},
 		"five logins with an expired password lock": {

@@ -21,21 +21,21 @@ import (
 
 const (
 	user     = "INT_GL"
-	password = "Canary-7Zq!" // also what leak tests look for
+	password = "Canary-7Zq!" // leak tests search for this value
 	ledgers  = "11.13.18.05/ledgersLOV?onlyData=true&limit=1"
 	envelope = `{"items":[{"LedgerId":1}],"count":1,"hasMore":true,"limit":1,"offset":0,"links":[]}`
 )
 
-// patience is how long a test waits for what has to happen on a busy machine.
+// patience is the time limit for anything that must succeed. It is long enough for a busy machine.
 const patience = time.Minute
 
-// pod is something at an address, and what a test wants to know of it afterwards.
+// A pod is a test server, with its endpoint and a record of its requests.
 type pod struct {
 	endpoint oracle.Endpoint
-	sim      *oraclesim.Server // nil where the simulator cannot do it
+	sim      *oraclesim.Server // nil if the server is not the simulator
 	mu       *sync.Mutex
 	seen     *[]*http.Request
-	accepted chan struct{} // one for each TCP connection; nil where they are not counted
+	accepted chan struct{} // receives a value for each TCP connection; nil if they are not counted
 }
 
 // logins counts the requests that reached the pod with a password.
@@ -66,7 +66,7 @@ func (p pod) requests() []*http.Request {
 	return append([]*http.Request(nil), *p.seen...)
 }
 
-// startSim serves a simulated pod with one user, trusted and allowed, until the test ends.
+// startSim starts a simulated pod with one user, which runs until the test ends.
 func startSim(t *testing.T, faults ...oraclesim.Fault) pod {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{Users: []oraclesim.User{{Name: user, Password: password}}})
@@ -78,8 +78,8 @@ func startSim(t *testing.T, faults ...oraclesim.Fault) pod {
 	return pod{sim: sim, endpoint: endpointAt(sim.URL(), string(sim.CACertPEM()))}
 }
 
-// startServer serves a handler over TLS for what the simulator cannot do. adjust may change the server before
-// it starts.
+// startServer serves handler over TLS, for responses that the simulator cannot give. adjust may change the server before it
+// starts.
 func startServer(t *testing.T, handler http.HandlerFunc, adjust ...func(*httptest.Server)) pod {
 	t.Helper()
 	p := pod{mu: new(sync.Mutex), seen: new([]*http.Request)}
@@ -89,7 +89,7 @@ func startServer(t *testing.T, handler http.HandlerFunc, adjust ...func(*httptes
 		p.mu.Unlock()
 		handler(w, r)
 	}))
-	server.Config.ErrorLog = log.New(io.Discard, "", 0) // broken handshakes are part of the play
+	server.Config.ErrorLog = log.New(io.Discard, "", 0) // some tests break handshakes on purpose
 	server.TLS = &tls.Config{MinVersion: tls.VersionTLS12}
 	for _, change := range adjust {
 		change(server)
@@ -104,7 +104,7 @@ func certificateOf(server *httptest.Server) string {
 	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw}))
 }
 
-// endpointAt trusts and allows what the tests start, and tries once more.
+// endpointAt returns an endpoint that trusts caCert, allows the loopback hosts and retries once.
 func endpointAt(url, caCert string) oracle.Endpoint {
 	return oracle.Endpoint{
 		ServerURL: url, CACert: caCert, AllowedHosts: []string{"localhost", "127.0.0.1"},
@@ -112,7 +112,7 @@ func endpointAt(url, caCert string) oracle.Endpoint {
 	}
 }
 
-// newClient gives a client that is closed when the test ends.
+// newClient returns a client that is closed when the test ends.
 func newClient(t *testing.T) *oracle.Client {
 	t.Helper()
 	client := oracle.NewClient()
@@ -128,7 +128,7 @@ func ask(ctx context.Context, client *oracle.Client, endpoint oracle.Endpoint, l
 	return client.Survey(ctx, endpoint, login, []oracle.Plan{plan}).Cause
 }
 
-// within bounds a test's request, as the engine bounds its own.
+// within returns a context that ends after d, like the contexts that the engine passes.
 func within(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), d)
@@ -136,23 +136,23 @@ func within(t *testing.T, d time.Duration) context.Context {
 	return ctx
 }
 
-// body answers with a status, a media type and a body.
+// body returns a handler that answers with the given status, media type and body.
 func body(status int, contentType, text string) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		if contentType != "" {
 			w.Header().Set("Content-Type", contentType)
 		} else {
-			w.Header()["Content-Type"] = nil // or net/http guesses one
+			w.Header()["Content-Type"] = nil // otherwise net/http guesses one
 		}
 		w.WriteHeader(status)
 		_, _ = io.Copy(w, bytes.NewReader([]byte(text)))
 	}
 }
 
-// anything stands for a detail that depends on which side was quicker.
+// anything matches any detail. It is for details that depend on whether the client or the server acts first.
 const anything = "*"
 
-// wantAnswer compares all but the detail, of which it looks for some words.
+// wantAnswer compares two answers. The wanted Detail is a substring.
 func wantAnswer(t *testing.T, got, want oracle.Answer) {
 	t.Helper()
 	words := want.Detail

@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestControlOfTokens makes an application and its certificate over the control port, and follows a token of it.
+// The test creates an application and its certificate over the control port, then lists and revokes one of its tokens.
 func TestControlOfTokens(t *testing.T) {
 	t.Parallel()
 	sim := startSCIM(t, oraclesim.Switches{})
@@ -76,17 +76,17 @@ func TestControlOfTokensRefusesBadInput(t *testing.T) {
 		status     int
 		want       string
 	}{
-		"no id":                 {"POST /applications", "{}", 400, `application id "" must be non-empty and hold no colon`},
-		"no such application":   {"DELETE /applications/x", "", 404, `application "x": the domain has no such application`},
-		"active, who":           {"POST /applications/x/active", `{"on": true}`, 404, `application "x": the domain has no such application`},
-		"active, or not":        {"POST /applications/signer-app/active", "", 400, "on is needed, true or false"},
-		"no certificate":        {"POST /certificates", `{"alias": "x"}`, 400, `certificate "x" is not one X.509 certificate, as PEM or DER`},
-		"a list for one":        {"POST /certificates", `{"alias": "x", "certificate": []}`, 400, `field "certificate" has the wrong type`},
-		"another for one":       {"POST /applications/x/certificates", `{"alias": "x"}`, 404, `application "x": the domain has no such application`},
-		"no such certificate":   {"DELETE /certificates/x", "", 404, `certificate "x": there is no such certificate`},
-		"not the application's": {"DELETE /applications/signer-app/certificates/x", "", 404, `application "signer-app": certificate "x": there is no such certificate`},
-		"requests of nobody":    {"GET /users/NOBODY/bearer-requests", "", 404, `user "NOBODY": the pod has no such user`},
-		"odd audience":          {"PATCH /switches", `{"domain_audience": "all"}`, 400, `domain audience "all" is unknown: use domain or generic, or leave it empty for either`},
+		"no id":                               {"POST /applications", "{}", 400, `application id "" must be non-empty and hold no colon`},
+		"no such application":                 {"DELETE /applications/x", "", 404, `application "x": the domain has no such application`},
+		"activating an unknown application":   {"POST /applications/x/active", `{"on": true}`, 404, `application "x": the domain has no such application`},
+		"active without on":                   {"POST /applications/signer-app/active", "", 400, "on is needed, true or false"},
+		"no certificate":                      {"POST /certificates", `{"alias": "x"}`, 400, `certificate "x" is not one X.509 certificate, as PEM or DER`},
+		"a list as certificate":               {"POST /certificates", `{"alias": "x", "certificate": []}`, 400, `field "certificate" has the wrong type`},
+		"assigning to an unknown application": {"POST /applications/x/certificates", `{"alias": "x"}`, 404, `application "x": the domain has no such application`},
+		"no such certificate":                 {"DELETE /certificates/x", "", 404, `certificate "x": there is no such certificate`},
+		"not the application's":               {"DELETE /applications/signer-app/certificates/x", "", 404, `application "signer-app": certificate "x": there is no such certificate`},
+		"requests of nobody":                  {"GET /users/NOBODY/bearer-requests", "", 404, `user "NOBODY": the pod has no such user`},
+		"odd audience":                        {"PATCH /switches", `{"domain_audience": "all"}`, 400, `domain audience "all" is unknown: use domain or generic, or leave it empty for either`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -99,9 +99,8 @@ func TestControlOfTokensRefusesBadInput(t *testing.T) {
 	}
 }
 
-// TestNoTokenGetsOut looks for an application's secret, for assertions and for tokens, whole or their signatures, in everything
-// that is said about them.
-func TestNoTokenGetsOut(t *testing.T) {
+// The test searches all responses, logs and errors for an application's secret, and for the signatures of assertions and tokens.
+func TestTokensAreNotLeaked(t *testing.T) {
 	t.Parallel()
 	sim := startTokens(t, oraclesim.Switches{})
 	pod := sim.Pod()
@@ -116,19 +115,19 @@ func TestNoTokenGetsOut(t *testing.T) {
 	pod.AdvanceClock(time.Minute)
 	secrets := []string{appSecret, good}
 	for _, a := range []assertion{
-		naming(sim, user), naming(sim, "NOBODY"), naming(sim, user).with(object{"iss": "x"}), naming(sim, user).with(object{"exp": "x"}),
-		naming(sim, user).under(object{"kid": 7}), naming(sim, user).under(object{"alg": "x"}), naming(sim, user).under(object{"x5c": "x"}),
+		assertionFor(sim, user), assertionFor(sim, "NOBODY"), assertionFor(sim, user).with(object{"iss": "x"}), assertionFor(sim, user).with(object{"exp": "x"}),
+		assertionFor(sim, user).under(object{"kid": 7}), assertionFor(sim, user).under(object{"alg": "x"}), assertionFor(sim, user).under(object{"x5c": "x"}),
 	} {
 		signed, own := a.sign(t), a.with(object{"sub": app, "jti": "x"}).sign(t)
 		secrets = append(secrets, signed, own)
-		if got := ask(t, sim, app, appSecret, userGrant(signed)); got.status != 200 { // whose answer is the token
+		if got := requestToken(t, sim, app, appSecret, userGrant(signed)); got.status != 200 { // a successful response must contain the token
 			say(got.body)
 		}
-		say(ask(t, sim, app, appSecret+"?", userGrant(signed)).body)
-		say(ask(t, sim, "", "", proof(userGrant(signed), own+"?")).body)
-		say(ask(t, sim, "", "", proof(userGrant(signed), own)).body)
+		say(requestToken(t, sim, app, appSecret+"?", userGrant(signed)).body)
+		say(requestToken(t, sim, "", "", withClientAssertion(userGrant(signed), own+"?")).body)
+		say(requestToken(t, sim, "", "", withClientAssertion(userGrant(signed), own)).body)
 	}
-	misplaced := userGrant(naming(sim, user).sign(t))
+	misplaced := userGrant(assertionFor(sim, user).sign(t))
 	secrets = append(secrets, misplaced.Get("assertion"))
 	say(call{method: "POST", path: "/oauth2/v1/token?" + misplaced.Encode(), domain: true, user: app, password: appSecret}.do(t, sim).body)
 	for _, value := range []string{good + "?", good} {

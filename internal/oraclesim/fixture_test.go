@@ -17,12 +17,12 @@ import (
 
 const (
 	user     = "INT_GL"
-	password = "Canary-7Zq!" // also what the leak test looks for
+	password = "Canary-7Zq!" // leak tests search for this value
 	root     = "/fscmRestApi/resources/11.13.18.05"
 	ledgers  = root + "/ledgersLOV"
 )
 
-// start serves a pod with one user until the test ends.
+// start starts a pod that runs until the test ends. By default it has one user.
 func start(t *testing.T, c oraclesim.Config) *oraclesim.Server {
 	t.Helper()
 	if c.Users == nil {
@@ -36,7 +36,7 @@ func start(t *testing.T, c oraclesim.Config) *oraclesim.Server {
 	return sim
 }
 
-// must is for calls that have to succeed for the test to mean anything.
+// must fails the test if err is not nil.
 func must(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
@@ -44,7 +44,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// fakeClock stands still until it is moved.
+// A fakeClock always returns the same time.
 type fakeClock struct {
 	mu  sync.Mutex
 	now time.Time
@@ -60,8 +60,8 @@ func (c *fakeClock) Now() time.Time {
 	return c.now
 }
 
-// newClient trusts the simulator's authority and no other, follows no redirect, and makes a connection per request
-// unless keep is true.
+// newClient returns a client that trusts only the simulator's CA and follows no redirects. It reuses connections only if keep is
+// true.
 func newClient(t *testing.T, sim *oraclesim.Server, keep bool) *http.Client {
 	t.Helper()
 	pool := x509.NewCertPool()
@@ -86,10 +86,10 @@ type call struct {
 	token                        string // access token of the domain
 }
 
-// get is a GET of the test's user with the right password.
+// get returns a GET request of the test's user with the correct password.
 func get(path string) call { return call{path: path, user: user, password: password} }
 
-// reply is an answer that was read to its end.
+// A reply is a response whose body has been read.
 type reply struct {
 	status int
 	header http.Header
@@ -129,7 +129,7 @@ func (c call) send(t *testing.T, client *http.Client, base string) (reply, error
 	return reply{status: response.StatusCode, header: response.Header, body: string(body)}, err
 }
 
-// do sends a request that has to be answered.
+// do sends the request, and fails the test if there is no response.
 func (c call) do(t *testing.T, sim *oraclesim.Server) reply {
 	t.Helper()
 	got, err := c.try(t, sim)
@@ -137,7 +137,7 @@ func (c call) do(t *testing.T, sim *oraclesim.Server) reply {
 	return got
 }
 
-// try sends a request that may get no answer.
+// try is like do, but returns the error.
 func (c call) try(t *testing.T, sim *oraclesim.Server) (reply, error) {
 	t.Helper()
 	base := sim.URL()
@@ -163,7 +163,7 @@ func decodeJSON(t *testing.T, text string) map[string]any {
 	return v
 }
 
-// reasons are those of the user's logins, in order.
+// reasons returns the result of each login of the test's user, in order.
 func reasons(sim *oraclesim.Server) []oraclesim.Reason {
 	var list []oraclesim.Reason
 	for _, l := range sim.Pod().Logins(user) {

@@ -9,15 +9,14 @@ import (
 	"testing"
 )
 
-// TestSteering goes through every steering command on one pod, in an order that makes sense. A pattern has to match
-// all that the command prints.
-func TestSteering(t *testing.T) {
+// The control commands run in sequence on one pod. Each pattern must match the command's whole output.
+func TestControlCommands(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
 	const instant = `\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ`
 	const ledgers = `/fscmRestApi/resources/latest/ledgersLOV`
 	roles := `role +ORA_FUN_FINANCIAL_INTEGRATION_SPECIALIST_JOB Financial Integration Specialist\n`
-	// state is the print of a user; each pair replaces a line of the usual one.
+	// state returns the pattern for a user's printed state. Each pair of key and value replaces a default line.
 	state := func(name string, pairs ...string) string {
 		lines := map[string]string{
 			"name": name, "id": "[0-9A-F]{32}", "domain_id": "[0-9a-f]{32}", "disabled": "false", "federated": "false",
@@ -97,7 +96,7 @@ func TestSteering(t *testing.T) {
 			step.before()
 		}
 		args := append(strings.Fields(step.line), "--control", s.control)
-		if dashes := slices.Index(args, "--"); dashes > 0 { // after which nothing is a flag
+		if dashes := slices.Index(args, "--"); dashes > 0 { // nothing after "--" is a flag
 			args = slices.Insert(args[:len(args)-2], dashes, "--control", s.control)
 		}
 		got := runProgram(t, step.stdin, args...)
@@ -107,7 +106,7 @@ func TestSteering(t *testing.T) {
 	}
 }
 
-func TestSteeringRefused(t *testing.T) {
+func TestControlCommandErrors(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
 	for line, want := range map[string]string{
@@ -136,8 +135,8 @@ func TestSteeringRefused(t *testing.T) {
 	}
 }
 
-// TestControlPortOfSomethingElse: the pod's own port is not the control port.
-func TestControlPortOfSomethingElse(t *testing.T) {
+// The command is pointed at the pod's own port instead of the control port.
+func TestWrongControlPortIsReported(t *testing.T) {
 	t.Parallel()
 	s := serve(t)
 	got := runProgram(t, "", "clock", "show", "--control", strings.TrimPrefix(s.url, "https://"))

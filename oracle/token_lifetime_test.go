@@ -22,7 +22,7 @@ func TestTokenLifetimeInEveryForm(t *testing.T) {
 			`,"expires_in":"NaN"`: 119 * time.Second,
 			``:                    119 * time.Second,
 		} {
-			said := oracle.Said{Status: 200, ContentType: "application/json", Body: []byte(`{"access_token":"` + jwt + `"` + member + `}`)}
+			said := oracle.Response{Status: 200, ContentType: "application/json", Body: []byte(`{"access_token":"` + jwt + `"` + member + `}`)}
 			if _, got, _ := oracle.ReadToken(said, oracle.Login{}); got != want {
 				t.Errorf("%q: lifetime %v, want %v", member, got, want)
 			}
