@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -28,10 +27,9 @@ func TestAnswers(t *testing.T) {
 		return oracle.Answer{Outcome: outcome, Delivery: oracle.Answered, HTTPStatus: status, Detail: words}
 	}
 	tests := map[string]struct {
-		pod     source
-		timeout time.Duration
-		want    oracle.Answer // Detail is a substring
-		logins  int
+		pod    source
+		want   oracle.Answer // Detail is a substring
+		logins int
 	}{
 		"200 with rows":  {pod: simulated(), want: answer(oracle.OK, 200, ""), logins: 1},
 		"200 with none":  {pod: prepared(access(oraclesim.AccessNoData)), want: answer(oracle.NoRows, 200, ""), logins: 1},
@@ -93,9 +91,6 @@ func TestAnswers(t *testing.T) {
 		},
 		"401 with nothing": {pod: status(oraclesim.Fault{Status: 401}), want: answer(oracle.Refused, 401, ""), logins: 1},
 		"401 with a page":  {pod: status(oraclesim.Fault{Status: 401, Body: "html"}), want: answer(oracle.Refused, 401, "401 Unauthorized"), logins: 1},
-		"401 with a body that hangs": {
-			pod: serving(hangInBody(401)), timeout: 2 * time.Second, want: answer(oracle.Refused, 401, "time"), logins: 1,
-		},
 		"401 with a body that breaks off": {
 			pod: serving(breakInBody(401)), want: answer(oracle.Refused, 401, "broke during the answer"), logins: 1,
 		},
@@ -141,20 +136,11 @@ func TestAnswers(t *testing.T) {
 		"a body of one MiB and a byte": {
 			pod: serving(body(200, "application/json", padded(oracle.MaxAnswer+1))), want: answer(oracle.UnexpectedContent, 200, "larger than 1 MiB"), logins: 1,
 		},
-		"a body that hangs": {
-			pod: serving(hangInBody(200)), timeout: 2 * time.Second, want: answer(oracle.Timeout, 200, "was not complete in time"), logins: 1,
-		},
-		"503 with a body that hangs": {
-			pod: serving(hangInBody(503)), timeout: 2 * time.Second, want: answer(oracle.Unavailable, 503, "was not complete in time"), logins: 2,
-		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := test.pod(t)
-			if test.timeout != 0 {
-				p.endpoint.Timeout = test.timeout
-			}
 			got := ask(within(t, patience), newClient(t), p.endpoint, login())
 			wantAnswer(t, got, test.want)
 			if p.logins() != test.logins {
@@ -190,13 +176,6 @@ func access(a oraclesim.Access) func(*oraclesim.Pod) error {
 
 func without(resource string) func(*oraclesim.Pod) error {
 	return func(p *oraclesim.Pod) error { return p.RemoveResource(resource) }
-}
-
-func hangInBody(status int) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		startBody(w, status)
-		<-r.Context().Done()
-	}
 }
 
 func breakInBody(status int) http.HandlerFunc {

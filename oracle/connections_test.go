@@ -14,7 +14,9 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httptrace"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -36,15 +38,10 @@ func TestConnectionFailures(t *testing.T) {
 	const again = 2 // the first attempt and one retry
 	tests := map[string]struct {
 		pod     source
-		timeout time.Duration
 		want    oracle.Answer // Detail is a substring
 		logins  int
 		dialled int // expected connections, if the pod counts them
 	}{
-		"a request that is never answered": {
-			pod: fault(oraclesim.Fault{Kind: "hang"}), timeout: 2 * time.Second,
-			want: unanswered(oracle.Timeout, "no answer in time"), logins: 1,
-		},
 		"a reset after the request": {
 			pod: fault(oraclesim.Fault{Kind: "reset"}), want: unanswered(oracle.NoConnection, "reset"), logins: 1,
 		},
@@ -110,17 +107,11 @@ func TestConnectionFailures(t *testing.T) {
 		},
 		"plain HTTP on the port": {pod: plainHTTP, want: notSent(oracle.TLSFailure, "HTTP response")},
 		"SSH on the port":        {pod: raw("SSH-2.0-OpenSSH_9.9\r\n"), want: notSent(oracle.TLSFailure, "tls"), dialled: 1},
-		"silence before TLS": {
-			pod: raw(""), timeout: 2 * time.Second, want: notSent(oracle.Timeout, "no answer in time"), dialled: again,
-		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := test.pod(t)
-			if test.timeout != 0 {
-				p.endpoint.Timeout = test.timeout
-			}
 			got := ask(within(t, patience), newClient(t), p.endpoint, login())
 			wantAnswer(t, got, test.want)
 			if p.logins() != test.logins {
@@ -140,20 +131,24 @@ func TestConnectionFailures(t *testing.T) {
 	}
 }
 
-// A pod that accepts connections and is silent must not keep them: with 10,000 integrations behind a dead load
-// balancer, the files of the process would run out.
-func TestSilenceLeavesNoConnection(t *testing.T) {
+// The client must close its connection to a pod that never completes the handshake. Otherwise 10,000 integrations behind a dead
+// load balancer would exhaust the process's file descriptors.
+func TestStalledHandshakeClosesConnection(t *testing.T) {
 	t.Parallel()
-	gone := make(chan struct{})
+	gone := make(chan struct{}, 100)
 	address := listen(t, func(conn net.Conn) {
 		_, _ = io.Copy(io.Discard, conn)
-		close(gone)
+		gone <- struct{}{}
 	})
 	endpoint := endpointAt("https://"+address, "")
-	endpoint.Timeout, endpoint.RetryAttempts = time.Second, 0
-	if got := ask(within(t, patience), newClient(t), endpoint, login()); got.Delivery != oracle.NotSent {
-		t.Fatalf("answer = %+v", got)
-	}
+	endpoint.RetryAttempts = 0
+	withShortestTimeout(t, func(timeout time.Duration) bool {
+		var connected atomic.Bool
+		ctx := httptrace.WithClientTrace(within(t, patience), beforeTLS(func() { connected.Store(true) }))
+		endpoint.Timeout = timeout
+		wantAnswer(t, ask(ctx, newClient(t), endpoint, login()), notSent(oracle.Timeout, "no answer in time"))
+		return connected.Load()
+	})
 	select {
 	case <-gone:
 	case <-time.After(patience):

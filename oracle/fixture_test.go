@@ -82,13 +82,8 @@ func startSim(t *testing.T, faults ...oraclesim.Fault) pod {
 // starts.
 func startServer(t *testing.T, handler http.HandlerFunc, adjust ...func(*httptest.Server)) pod {
 	t.Helper()
-	p := pod{mu: new(sync.Mutex), seen: new([]*http.Request)}
-	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		p.mu.Lock()
-		*p.seen = append(*p.seen, r.Clone(context.WithoutCancel(r.Context())))
-		p.mu.Unlock()
-		handler(w, r)
-	}))
+	p, recording := recordingPod(handler)
+	server := httptest.NewUnstartedServer(recording)
 	server.Config.ErrorLog = log.New(io.Discard, "", 0) // some tests break handshakes on purpose
 	server.TLS = &tls.Config{MinVersion: tls.VersionTLS12}
 	for _, change := range adjust {
@@ -98,6 +93,17 @@ func startServer(t *testing.T, handler http.HandlerFunc, adjust ...func(*httptes
 	t.Cleanup(server.Close)
 	p.endpoint = endpointAt(server.URL, certificateOf(server))
 	return p
+}
+
+// recordingPod returns a pod without an endpoint, and a handler that records each request in that pod before it calls handler.
+func recordingPod(handler http.HandlerFunc) (pod, http.HandlerFunc) {
+	p := pod{mu: new(sync.Mutex), seen: new([]*http.Request)}
+	return p, func(w http.ResponseWriter, r *http.Request) {
+		p.mu.Lock()
+		*p.seen = append(*p.seen, r.Clone(context.WithoutCancel(r.Context())))
+		p.mu.Unlock()
+		handler(w, r)
+	}
 }
 
 func certificateOf(server *httptest.Server) string {
@@ -134,6 +140,17 @@ func within(t *testing.T, d time.Duration) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), d)
 	t.Cleanup(cancel)
 	return ctx
+}
+
+// withShortestTimeout is for tests in which a real connection must reach a certain point before a timeout. It calls try with a
+// short timeout, and doubles it until try reports that the point was reached. That is fast on an idle machine and safe on a busy one.
+func withShortestTimeout(t *testing.T, try func(timeout time.Duration) (reached bool)) {
+	t.Helper()
+	for timeout := 100 * time.Millisecond; !try(timeout); timeout *= 2 {
+		if timeout > patience {
+			t.Fatalf("the request did not get far enough within %v, so nothing was tested", timeout)
+		}
+	}
 }
 
 // body returns a handler that answers with the given status, media type and body.

@@ -1,6 +1,7 @@
 package oracle_test
 
 import (
+	"flag"
 	"os"
 	"testing"
 
@@ -13,6 +14,11 @@ func TestMain(m *testing.M) {
 	if place := os.Getenv(askVariable); place != "" {
 		askThroughProxy(place)
 		return
+	}
+	// Many tests sleep half a second before a retry, so run more of them at once than there are processors. The command line is
+	// parsed later and can override this.
+	if err := flag.Set("test.parallel", "16"); err != nil {
+		panic(err)
 	}
 	goleak.VerifyTestMain(m)
 }

@@ -125,16 +125,40 @@ func TestProbeRequestFormat(t *testing.T) {
 	}
 }
 
-// A process that is suspended and resumed finds its deadline passed before its timers fire. The hooks simulate that: they block
-// the request just before a write until the deadline has passed.
+// A traceHook returns a trace that calls stop at one point of a request.
+type traceHook func(stop func()) *httptrace.ClientTrace
+
+func beforeTLS(stop func()) *httptrace.ClientTrace {
+	return &httptrace.ClientTrace{TLSHandshakeStart: stop}
+}
+
+func beforeRequest(stop func()) *httptrace.ClientTrace {
+	return &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { stop() }}
+}
+
+// sendSuspended calls send with a context whose request blocks at hook until its deadline has passed, as in a process that is
+// suspended. Such a process may resume before its timers fire, so the context is cancelled only if timely is true.
+func sendSuspended(t *testing.T, hook traceHook, timely bool, send func(context.Context)) {
+	t.Helper()
+	withShortestTimeout(t, func(timeout time.Duration) bool {
+		ctx := within(t, timeout)
+		deadline, _ := ctx.Deadline()
+		if !timely {
+			ctx = lateContext{Context: t.Context(), deadline: deadline}
+		}
+		var stopped atomic.Bool
+		send(httptrace.WithClientTrace(ctx, hook(func() {
+			stopped.Store(true)
+			time.Sleep(time.Until(deadline) + time.Millisecond)
+		})))
+		return stopped.Load()
+	})
+}
+
 func TestNothingIsWrittenAfterDeadline(t *testing.T) {
 	t.Parallel()
-	beforeTLS := func(stop func()) *httptrace.ClientTrace { return &httptrace.ClientTrace{TLSHandshakeStart: stop} }
-	beforeRequest := func(stop func()) *httptrace.ClientTrace {
-		return &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { stop() }}
-	}
 	tests := map[string]struct {
-		hook   func(stop func()) *httptrace.ClientTrace
+		hook   traceHook
 		timely bool // whether the context's own timer fires
 	}{
 		"stopped before TLS":                                  {beforeTLS, false},
@@ -145,22 +169,11 @@ func TestNothingIsWrittenAfterDeadline(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := startServer(t, body(200, "application/json", envelope))
-			const life = 2 * time.Second
-			ctx := within(t, life)
-			deadline, _ := ctx.Deadline()
-			if !test.timely {
-				ctx = lateContext{Context: t.Context(), deadline: deadline}
-			}
-			stopped := false
-			ctx = httptrace.WithClientTrace(ctx, test.hook(func() {
-				stopped = true
-				<-time.After(time.Until(deadline) + time.Millisecond)
-			}))
 			p.endpoint.RetryAttempts = 5
-			got := ask(ctx, newClient(t), p.endpoint, login())
-			if !stopped {
-				t.Fatal("the request was not held up, so nothing was tried")
-			}
+			var got oracle.Answer
+			sendSuspended(t, test.hook, test.timely, func(ctx context.Context) {
+				got = ask(ctx, newClient(t), p.endpoint, login())
+			})
 			// After the handshake, the request may also count as unanswered: net/http reports either the failed write or the
 			// closed connection, whichever it sees first.
 			if got.Delivery == oracle.Answered || (strings.HasSuffix(name, "TLS") && got.Delivery != oracle.NotSent) {
@@ -186,7 +199,7 @@ func TestDeadlineConnRefusesLateWrites(t *testing.T) {
 	near, far := net.Pipe()
 	defer near.Close()
 	defer far.Close()
-	must(t, near.SetDeadline(time.Now().Add(patience/10))) // otherwise a write without a reader would block forever
+	must(t, near.SetDeadline(time.Now().Add(patience))) // otherwise a write without a reader would block forever
 	lines := make(chan string, 1)
 	go func() {
 		line, _ := bufio.NewReader(far).ReadString('\n')

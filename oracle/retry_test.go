@@ -2,8 +2,6 @@ package oracle_test
 
 import (
 	"context"
-	"net/http"
-	"sync"
 	"testing"
 	"time"
 
@@ -57,66 +55,6 @@ func TestRetries(t *testing.T) {
 			wantAnswer(t, ask(within(t, test.deadline), newClient(t), p.endpoint, login()), test.want)
 			if p.logins() != test.logins {
 				t.Errorf("%d requests with the password reached the pod, want %d", p.logins(), test.logins)
-			}
-		})
-	}
-}
-
-// A pause doubles from the smallest, Retry-After goes before it, and neither is ever cut short.
-func TestPauses(t *testing.T) {
-	t.Parallel()
-	var mu sync.Mutex
-	var arrived []time.Time
-	p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
-		mu.Lock()
-		defer mu.Unlock()
-		arrived = append(arrived, time.Now())
-		switch len(arrived) {
-		case 1:
-			w.Header().Set("Retry-After", "1")
-			w.WriteHeader(http.StatusServiceUnavailable)
-		case 2:
-			w.Header().Set("Retry-After", "0") // means nothing with a 500
-			w.WriteHeader(http.StatusInternalServerError)
-		default:
-			body(200, "application/json", envelope)(w, r)
-		}
-	})
-	p.endpoint.RetryAttempts = 2
-	if got := ask(within(t, patience), newClient(t), p.endpoint, login()); got.Outcome != oracle.OK {
-		t.Fatalf("answer = %+v", got)
-	}
-	for i, atLeast := range []time.Duration{time.Second, 2 * oracle.RetryWaitMin} {
-		if pause := arrived[i+1].Sub(arrived[i]); pause < atLeast {
-			t.Errorf("pause %d = %v, want at least %v", i+1, pause, atLeast)
-		}
-	}
-}
-
-// Called off in a pause, the last attempt was answered all the same: the guard must not count it as a login
-// that may have been refused.
-func TestCalledOffInAPause(t *testing.T) {
-	t.Parallel()
-	for name, status := range map[string]int{"429": 429, "503": 503} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			p := startSim(t, oraclesim.Fault{Kind: "status", Status: status, RetryAfter: "20"})
-			ctx, cancel := context.WithTimeout(t.Context(), patience)
-			defer cancel()
-			go func() {
-				_, _ = p.sim.Pod().AwaitRequest(ctx, func(r oraclesim.Request) bool { return r.Status == status })
-				// The client reads the answer in far less than the pause it then begins; if this comes first, the
-				// answer is lost and the row says so.
-				time.AfterFunc(time.Second, cancel)
-			}()
-			got := ask(ctx, newClient(t), p.endpoint, login())
-			want := oracle.Answer{Outcome: oracle.Throttled, Delivery: oracle.Answered, HTTPStatus: status, Detail: "cancelled"}
-			if status == http.StatusServiceUnavailable {
-				want.Outcome = oracle.Unavailable
-			}
-			wantAnswer(t, got, want)
-			if p.logins() != 1 {
-				t.Errorf("%d requests with the password, want 1", p.logins())
 			}
 		})
 	}

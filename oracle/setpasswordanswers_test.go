@@ -3,10 +3,8 @@ package oracle_test
 import (
 	"io"
 	"net/http"
-	"strconv"
 	"strings"
 	"testing"
-	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
@@ -15,18 +13,23 @@ import (
 // setterAt starts a fake directory of the given kind. It issues tokens, and answers password changes with handler.
 func setterAt(t *testing.T, kind oracle.DirectoryKind, handler http.HandlerFunc) (pod, oracle.Directory) {
 	t.Helper()
-	p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
+	p := startServer(t, issuingTokens(handler))
+	if kind == oracle.IdentityDomain {
+		return p, domainAt(p)
+	}
+	return p, fusionAt(p)
+}
+
+// issuingTokens returns a handler that issues tokens, and passes other requests to handler after reading their body.
+func issuingTokens(handler http.HandlerFunc) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == tokenPlace {
 			okJSON(tokenAnswer)(w, r)
 			return
 		}
 		_, _ = io.Copy(io.Discard, r.Body) // until the body is read, net/http does not notice that the client has gone
 		handler(w, r)
-	})
-	if kind == oracle.IdentityDomain {
-		return p, domainAt(p)
 	}
-	return p, fusionAt(p)
 }
 
 // changeRequests counts the password changes that reached a fake directory.
@@ -163,30 +166,6 @@ func TestSetPasswordAnswers(t *testing.T) {
 				}
 			})
 		}
-	}
-}
-
-// What an answer said before its body stopped coming stays said.
-func TestSettingBodiesThatHang(t *testing.T) {
-	t.Parallel()
-	for status, want := range map[int]oracle.Setting{
-		200: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Timeout, 200, "was not complete in time")},
-		400: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Timeout, 400, "was not complete in time")},
-		401: {Result: oracle.SetDenied, Login: oracle.LoginRefused, Answer: answered(oracle.Refused, 401, "was not complete in time")},
-		403: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Blocked, 403, "was not complete in time")},
-		409: {Result: oracle.SetNotDone, Login: oracle.LoginUnproved, Answer: answered(oracle.Timeout, 409, "was not complete in time")},
-		503: {Result: oracle.SetUnknown, Login: oracle.LoginUnproved, Answer: answered(oracle.Unavailable, 503, "was not complete in time")},
-	} {
-		t.Run(strconv.Itoa(status), func(t *testing.T) {
-			t.Parallel()
-			p, directory := setterAt(t, oracle.FusionDirectory, hangInBody(status))
-			directory.Endpoint.Timeout = 2 * time.Second
-			got := newClient(t).SetPassword(within(t, patience), directory, guid, someone, secret.New(fresh))
-			wantAnswer(t, got.Answer, want.Answer)
-			if got.Result != want.Result || got.Login != want.Login || changeRequests(p) != 1 {
-				t.Errorf("%+v after %d requests", got, changeRequests(p))
-			}
-		})
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httptrace"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -200,12 +199,7 @@ func TestPasswordChangeIsNeverResent(t *testing.T) {
 // is written. In the second case net/http may report the closed connection first, so the result can be unknown.
 func TestNoPasswordIsSetAfterDeadline(t *testing.T) {
 	t.Parallel()
-	hooks := map[string]func(stop func()) *httptrace.ClientTrace{
-		"before TLS": func(stop func()) *httptrace.ClientTrace { return &httptrace.ClientTrace{TLSHandshakeStart: stop} },
-		"before the request": func(stop func()) *httptrace.ClientTrace {
-			return &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { stop() }}
-		},
-	}
+	hooks := map[string]traceHook{"before TLS": beforeTLS, "before the request": beforeRequest}
 	for _, kind := range bothKinds() {
 		for name, hook := range hooks {
 			t.Run(name+" at "+string(kind), func(t *testing.T) {
@@ -213,15 +207,12 @@ func TestNoPasswordIsSetAfterDeadline(t *testing.T) {
 				p, directory := setterAt(t, kind, okJSON(`{"id":"`+guid+`"}`))
 				client := newClient(t)
 				client.KeepToken(directory, accessToken, time.Hour)
-				deadline := time.Now().Add(2 * time.Second)
-				stopped := false
-				ctx := httptrace.WithClientTrace(lateContext{Context: t.Context(), deadline: deadline}, hook(func() {
-					stopped = true
-					<-time.After(time.Until(deadline) + time.Millisecond)
-				}))
-				got := client.SetPassword(ctx, directory, guid, someone, secret.New(fresh))
-				if !stopped || (got.Result != oracle.SetNotDone && got.Result != oracle.SetUnknown) || got.Answer.Delivery == oracle.Answered {
-					t.Errorf("stopped %v: %+v", stopped, got)
+				var got oracle.Setting
+				sendSuspended(t, hook, false, func(ctx context.Context) {
+					got = client.SetPassword(ctx, directory, guid, someone, secret.New(fresh))
+				})
+				if (got.Result != oracle.SetNotDone && got.Result != oracle.SetUnknown) || got.Answer.Delivery == oracle.Answered {
+					t.Errorf("setting = %+v", got)
 				}
 				if strings.HasSuffix(name, "TLS") && got.Result != oracle.SetNotDone {
 					t.Errorf("setting = %+v", got)

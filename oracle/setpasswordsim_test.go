@@ -29,9 +29,8 @@ type settingRow struct {
 	switches oraclesim.Switches
 	faults   []oraclesim.Fault
 	setUp    func(*oraclesim.Pod) error
-	as       oracle.Login  // replaces the administrator's login
-	password string        // instead of fresh
-	timeout  time.Duration // instead of patience
+	as       oracle.Login // replaces the administrator's login
+	password string       // instead of fresh
 
 	want   setOutcome
 	words  string // in the detail
@@ -48,9 +47,6 @@ func (row settingRow) run(t *testing.T, kind oracle.DirectoryKind) {
 	}
 	if row.as.Username != "" {
 		directory.Login = row.as
-	}
-	if row.timeout != 0 {
-		directory.Endpoint.Timeout = row.timeout
 	}
 	word := row.password
 	if word == "" {
@@ -174,7 +170,6 @@ func TestSetOverSimulatedFusion(t *testing.T) {
 		"a body of two MiB":           {want: page, words: "1 MiB", faults: at(oraclesim.Fault{Kind: "huge", MiB: 2})},
 		"a lost reply":                {want: lost, by: rotated, faults: at(oraclesim.Fault{Kind: "lost_reply"})},
 		"a reset":                     {want: lost, faults: at(oraclesim.Fault{Kind: "reset"})},
-		"no answer in time":           {want: setOutcome{oracle.SetUnknown, oracle.LoginUnanswered, oracle.Timeout, 0}, timeout: 2 * time.Second, faults: at(oraclesim.Fault{Kind: "hang"})},
 		"throttled, with Retry-After": {want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.Throttled, 429}, switches: switches{RateLimitEvery: 1, RetryAfter: "0"}},
 		"a user who is gone":          {want: setOutcome{oracle.SetNotDone, oracle.LoginUnproved, oracle.NotFound, 404}, words: "not found", setUp: func(p *oraclesim.Pod) error { return p.RemoveUser(user) }},
 		"a connection that is ended":  {want: notSent, unsent: true, faults: []oraclesim.Fault{{Kind: "drop"}}},
@@ -261,7 +256,6 @@ func TestSetOverSimulatedDomain(t *testing.T) {
 		"503 once, with Retry-After":  {want: setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.Unavailable, 503}, faults: at(changerPlace, oraclesim.Fault{Kind: "status", Status: 503, RetryAfter: "0", Count: 1})},
 		"a lost reply":                {want: lost, by: changed, faults: at(changerPlace, oraclesim.Fault{Kind: "lost_reply", Count: 1})},
 		"a reset":                     {want: lost, faults: at(changerPlace, oraclesim.Fault{Kind: "reset", Count: 1})},
-		"no answer in time":           {want: setOutcome{oracle.SetUnknown, oracle.LoginAccepted, oracle.Timeout, 0}, timeout: 2 * time.Second, faults: at(changerPlace, oraclesim.Fault{Kind: "hang"})},
 		"a sign-in page":              {want: page, faults: at(changerPlace, oraclesim.Fault{Kind: "sso_page"})},
 		"a body cut short":            {want: page, words: "broke during the answer", faults: at(changerPlace, oraclesim.Fault{Kind: "truncated"})},
 

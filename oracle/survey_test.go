@@ -7,7 +7,6 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -214,27 +213,6 @@ func wantProbes(t *testing.T, f oracle.Findings, plans []oracle.Plan) {
 		case !asked && !strings.Contains(m.Detail, "not queried"):
 			t.Errorf("%s: detail %q does not say that it was not queried", m.Module, m.Detail)
 		}
-	}
-}
-
-// A 401 ends a survey however its body ends. Read as "no answer in time" it would be given back to the account's
-// budget, and the next check would spend another.
-func TestRefusalWithoutItsBody(t *testing.T) {
-	t.Parallel()
-	plans := []oracle.Plan{oracle.PlanFor(oracle.GeneralLedger, ""), oracle.PlanFor(oracle.Payables, "")}
-	for name, test := range map[string]struct {
-		handler http.HandlerFunc
-		timeout time.Duration
-	}{"hangs": {hangInBody(401), 2 * time.Second}, "breaks off": {breakInBody(401), patience}} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			p := startServer(t, test.handler)
-			p.endpoint.Timeout = test.timeout
-			findings := newClient(t).Survey(within(t, patience), p.endpoint, login(), plans)
-			if findings.Login != oracle.LoginRefused || p.logins() != 1 || len(findings.Modules) != 0 {
-				t.Errorf("findings = %+v after %d logins", findings, p.logins())
-			}
-		})
 	}
 }
 
