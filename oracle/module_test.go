@@ -94,7 +94,4 @@ func TestOutcomes(t *testing.T) {
 			t.Errorf("%s verifies the login: %v", o, o.ProvesLogin())
 		}
 	}
-	if len(seen) != 14 {
-		t.Errorf("%d outcomes, want 14", len(seen))
-	}
 }

@@ -28,11 +28,6 @@ const (
 	SetUnknown SetResult = "unknown"
 )
 
-// SetResults lists every result.
-func SetResults() []SetResult {
-	return []SetResult{SetAccepted, SetPolicy, SetDenied, SetNotDone, SetUnknown}
-}
-
 // A Setting is the result of SetPassword.
 type Setting struct {
 	// Login is the result of logging in to the directory. It is LoginUnproved if a cached token was used.

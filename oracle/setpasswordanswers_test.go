@@ -181,14 +181,3 @@ func TestSetPasswordRejectsUnicodeLookalikeID(t *testing.T) {
 		}
 	}
 }
-
-func TestSetResults(t *testing.T) {
-	t.Parallel()
-	seen := map[oracle.SetResult]bool{}
-	for _, result := range oracle.SetResults() {
-		seen[result] = true
-	}
-	if len(seen) != 5 || !seen["accepted"] || !seen["policy"] || !seen["denied"] || !seen["not_done"] || !seen["unknown"] {
-		t.Errorf("results = %v", oracle.SetResults())
-	}
-}
