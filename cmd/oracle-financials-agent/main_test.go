@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"flag"
 	"fmt"
@@ -129,11 +130,20 @@ func asked(ts *testscript.TestScript, neg bool, args []string) {
 	}
 }
 
-// get waits until the daemon answers a path with a status, and, where texts are given, with them in the answer, which it
-// keeps as the file got.
+// get implements "get [-unix SOCKET] PATH STATUS [TEXT...]". It waits until the daemon answers PATH with STATUS and a body that
+// contains each TEXT, and saves the body in the file "got". It connects to $LISTEN unless a socket is given.
 func get(ts *testscript.TestScript, _ bool, args []string) {
+	network, address := "tcp", ts.Getenv("LISTEN")
+	if args[0] == "-unix" {
+		network, address = "unix", ts.MkAbs(args[1])
+		args = args[2:]
+	}
+	client := http.Client{Transport: &http.Transport{
+		DialContext:       func(context.Context, string, string) (net.Conn, error) { return net.Dial(network, address) },
+		DisableKeepAlives: true,
+	}}
 	until(ts, "GET "+args[0]+" answers "+args[1], func() bool {
-		answer, err := http.Get("http://" + ts.Getenv("LISTEN") + args[0])
+		answer, err := client.Get("http://" + ts.Getenv("LISTEN") + args[0])
 		if err != nil {
 			return false
 		}

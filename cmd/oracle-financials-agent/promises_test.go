@@ -1,3 +1,5 @@
+//go:build sim
+
 package main
 
 import (
@@ -17,7 +19,7 @@ import (
 // TestCommandsKeepPromises crosses each command of package commandtest with each kind of integration and each behaviour of Oracle, in
 // fake time. SEED is the first seed and SEEDS their number; -short plays one cell in twelve. To play a part:
 //
-//	go test ./cmd/oracle-financials-agent -run 'TestCommandsKeepPromises/seed=1/^replace$/ended-pair.fusion/fails'
+//	go test -tags sim ./cmd/oracle-financials-agent -run 'TestCommandsKeepPromises/seed=1/^replace$/ended-pair.fusion/fails'
 func TestCommandsKeepPromises(t *testing.T) {
 	t.Parallel()
 	configured := configuredEntries(t)
