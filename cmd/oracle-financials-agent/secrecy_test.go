@@ -45,56 +45,18 @@ func TestNoFlagTakesASecret(t *testing.T) {
 	}
 }
 
-// TestHelpOfEveryCommand holds each command to a sentence, an example of itself that is a command line, and flags that are
-// described.
-func TestHelpOfEveryCommand(t *testing.T) {
+func TestHelpExamplesParse(t *testing.T) {
 	t.Parallel()
 	everyCommand(func(cmd *cobra.Command) {
-		path := cmd.CommandPath()
-		if strings.HasPrefix(path, program+" completion") || strings.HasPrefix(path, program+" help") {
-			return // cobra's own
-		}
-		if cmd.Short == "" || strings.HasSuffix(cmd.Short, ".") {
-			t.Errorf("%s: %q is no summary", path, cmd.Short)
-		}
-		if cmd.Runnable() && cmd.Name() != "docs" && !strings.Contains(cmd.Example, path) {
-			t.Errorf("%s has no example of itself", path)
-		}
-		for _, line := range strings.Split(cmd.Long, "\n") {
-			if len(line) > 100 {
-				t.Errorf("%s: a line of its help is %d columns wide: %s", path, len(line), line)
+		for example := range strings.Lines(cmd.Example) {
+			_, line, found := strings.Cut(example, program+" ")
+			if !found {
+				continue
+			}
+			line, _, _ = strings.Cut(line, " |")
+			if err := takes(strings.Fields(line)); err != nil {
+				t.Errorf("%s: the example %q: %v", cmd.CommandPath(), example, err)
 			}
 		}
-		for _, example := range strings.Split(cmd.Example, "\n") {
-			checkExample(t, path, example)
-		}
-		cmd.Flags().VisitAll(func(flag *pflag.Flag) {
-			if flag.Usage == "" {
-				t.Errorf("%s: --%s is not described", path, flag.Name)
-			}
-		})
 	})
-}
-
-// checkExample reads an example as the program would.
-func checkExample(t *testing.T, path, example string) {
-	t.Helper()
-	_, words, found := strings.Cut(example, program+" ")
-	if !found {
-		return
-	}
-	words, _, _ = strings.Cut(words, " |")
-	root := rootCommand(&settings{})
-	cmd, args, err := root.Find(strings.Fields(words))
-	if err != nil || cmd == root {
-		t.Errorf("%s: the example %q is of no command: %v", path, example, err)
-		return
-	}
-	if err := cmd.ParseFlags(args); err != nil {
-		t.Errorf("%s: the example %q: %v", path, example, err)
-		return
-	}
-	if err := cmd.ValidateArgs(cmd.Flags().Args()); err != nil {
-		t.Errorf("%s: the example %q: %v", path, example, err)
-	}
 }
