@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // This file has every match on the wording of a response. Each is needed because Vault, or an engine of an earlier version, gives no
@@ -29,7 +31,7 @@ func saysThrottled(message string) bool { return oracleThrottled.MatchString(mes
 
 // quotesRotationError reports whether the message of an engine without error codes describes the same failure as last_rotation_error.
 func quotesRotationError(message, rotationError string) bool {
-	_, words, _ := strings.Cut(rotationError, ": ")
+	_, words := estate.ParseRotationError(rotationError)
 	return words != "" && strings.Contains(message, words)
 }
 

@@ -3,7 +3,6 @@ package estate
 import (
 	"encoding/json"
 	"fmt"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
@@ -70,11 +69,11 @@ func DirectoryStates() []account.DirectoryState {
 // Standing returns the state to display: d.State, unless a rotation of the directory's secret failed or is unresolved.
 func (d Directory) Standing() account.DirectoryState {
 	healthy := d.State == account.DirectoryOK || d.State == account.DirectoryUnchecked
-	why, _, failed := strings.Cut(d.RotationError, ": ")
+	failure, _ := ParseRotationError(d.RotationError)
 	switch {
 	case d.Phase == account.PhaseUnresolved:
 		return DirectoryUnresolved
-	case healthy && failed && why != string(account.StoppedByPerson): // a rotation that an operator stopped needs no alert
+	case healthy && failure != account.NoFailure && failure != account.StoppedByPerson: // a rotation that an operator stopped needs no alert
 		return DirectoryRotationFailed
 	}
 	return d.State

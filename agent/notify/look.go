@@ -177,7 +177,7 @@ func (f *Findings) addDirectory(directory estate.Directory, hosts map[string][]I
 	case estate.DirectoryUnresolved:
 		incident.Severity = account.SeverityCritical
 	case estate.DirectoryRotationFailed: // directory.Message does not mention rotations
-		_, why, _ := strings.Cut(directory.RotationError, ": ")
+		_, why := estate.ParseRotationError(directory.RotationError)
 		incident.Text = "The directory works, but its own password was not rotated: " + why + "."
 	case account.DirectoryOK, account.DirectoryUnchecked:
 		return

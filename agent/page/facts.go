@@ -3,10 +3,10 @@ package page
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/agent/estate"
 )
 
 // newPanel returns a panel of the facts that have a value.
@@ -113,10 +113,10 @@ func rotationFacts(r row, now time.Time) panel {
 	if r.Phase != "" && r.Phase != account.PhaseIdle {
 		phase.Tone = t.Tone
 	}
-	code, words, _ := strings.Cut(r.RotationError, ": ")
+	code, words := estate.ParseRotationError(r.RotationError)
 	failed := fact{Term: "Last rotation failed", Text: r.RotationError, Tone: toneWarning}
 	if words != "" {
-		failed.Text, failed.Note = words, code
+		failed.Text, failed.Note = words, string(code)
 	}
 	return newPanel("Rotation", phase, fact{Term: "Last rotation", At: momentOf(r.LastRotation, now)}, next, failed,
 		fact{Term: "Directory", Text: r.Directory, Code: true})
