@@ -78,6 +78,11 @@ func (s Status) Critical() bool { return s.Severity == account.SeverityCritical 
 // Unreachable reports whether the state is unreachable.
 func (s Status) Unreachable() bool { return s.State == account.StateUnreachable }
 
+// RotationOpen reports whether a rotation has started, and the engine can still finish it.
+func (s Status) RotationOpen() bool {
+	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
+}
+
 // RotationOff reports whether the integration has a password whose scheduled rotation is turned off, as after an import.
 func (s Status) RotationOff() bool {
 	return s.AutoRotate != nil && !*s.AutoRotate && s.Access != account.AccessToken

@@ -59,11 +59,6 @@ func rotatingAccount(s estate.Status) (account.Side, estate.Status) {
 	return account.SideStandby, *pair.Standby
 }
 
-// rotationOpen reports whether a rotation has started, and the engine can still finish it.
-func rotationOpen(s estate.Status) bool {
-	return s.Phase == account.PhasePrepared || s.Phase == account.PhaseSent || s.Phase == account.PhaseUnverified
-}
-
 // writeForStatus writes fields to path/NAME for the integration s, and returns the status and warnings from the response.
 func writeForStatus(ctx context.Context, e *engine.Engine, s estate.Status, path string, fields engine.Fields) (estate.Status, []string, error) {
 	var data json.RawMessage

@@ -74,7 +74,7 @@ func unproved(before, after estate.Status, countReset bool) string {
 	for _, side := range heldSides(before) {
 		was, is := accountOn(side, before), accountOn(side, after)
 		// With countReset, the number of refused logins is zero whatever Oracle answered.
-		if was.Held && !rotationOpen(before) && (is.Refused > 0 || countReset && after.NoResult) && !isLater(is.LastSuccess, was.LastSuccess) {
+		if was.Held && !before.RotationOpen() && (is.Refused > 0 || countReset && after.NoResult) && !isLater(is.LastSuccess, was.LastSuccess) {
 			return is.Message
 		}
 	}
@@ -89,7 +89,7 @@ func heldSides(s estate.Status) []account.Side {
 	if s.Held || s.Token != nil && s.Token.Reason == account.ReasonTokenRefused {
 		sides = append(sides, account.SideCurrent)
 	}
-	if side, rotating := rotatingAccount(s); rotating.Held || rotationOpen(s) {
+	if side, rotating := rotatingAccount(s); rotating.Held || s.RotationOpen() {
 		sides = append(sides, side)
 	}
 	return slices.Compact(sides)

@@ -67,9 +67,9 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 	switch {
 	case s.Phase == account.PhaseUnresolved:
 		return Resultf(Skipped, "%s", s.Message)
-	case rotationOpen(s) && dryRun:
+	case s.RotationOpen() && dryRun:
 		return Resultf(Planned, "would finish the open rotation, and rotate again if necessary")
-	case rotationOpen(s):
+	case s.RotationOpen():
 		// Resume through reconcile/, not rotate/. The rotation may have finished in the meantime, and rotate/ would then start another.
 		side, _ := rotatingAccount(s)
 		if s, result = r.advance(ctx, s, "reconcile", engine.Fields{"action": "release", "account": side}); result.Outcome != Done {
@@ -102,14 +102,16 @@ func (r Rotator) ensureRotations(ctx context.Context, selected estate.Status, wa
 // advance starts or continues a rotation by writing to path. It waits up to settleTime for the rotation, and returns the new status.
 func (r Rotator) advance(ctx context.Context, before estate.Status, path string, fields engine.Fields) (estate.Status, Result) {
 	s, warnings, err := writeForStatus(ctx, r.Engine, before, path, fields)
-	deadline := time.Now().Add(settleTime)
-	for err == nil && rotationOpen(s) && !blocked(before, s) && time.Now().Before(deadline) && once.Sleep(ctx, settlePoll) {
-		s, err = r.Engine.Status(ctx, before.Mount, before.Name)
+	if err != nil {
+		return s, Failure(err)
 	}
+	deadline := time.Now().Add(settleTime)
+	keepWaiting := func(s estate.Status) bool { return !blocked(before, s) && time.Now().Before(deadline) }
+	s, err = once.AwaitRotation(ctx, r.Engine, once.Name{Mount: before.Mount, Name: before.Name}, s, settlePoll, keepWaiting)
 	switch {
 	case err != nil:
 		return s, Failure(err)
-	case rotationOpen(s):
+	case s.RotationOpen():
 		_, rotating := rotatingAccount(s)
 		return s, Resultf(Unfinished, "the rotation is still open, so run the command again later: %s", rotating.Message).
 			throttledIf(rotating.Reason == account.ReasonThrottled)
@@ -117,7 +119,7 @@ func (r Rotator) advance(ctx context.Context, before estate.Status, path string,
 		return s, Resultf(Failed, "%s", s.Message)
 	case s.RotationError != "":
 		return s, Resultf(Failed, "not rotated: %s", s.RotationError)
-	case s.Version == before.Version && !rotationOpen(before):
+	case s.Version == before.Version && !before.RotationOpen():
 		return s, Resultf(Unfinished, "the rotation has not started yet: run the command again").withWarnings(warnings...)
 	}
 	return s, Resultf(Done, "rotated; the version is %d", s.Version)

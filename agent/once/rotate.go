@@ -47,22 +47,33 @@ func Rotate(ctx context.Context, e Engine, name Name, report func(Update)) (Rota
 		return classifyError(ctx, e, name, report, err)
 	}
 	report(Update{now.Phase, warnings})
-	result := Rotation{Status: now}
-	for {
-		result.Outcome = outcome(before, result.Status)
-		if result.Outcome != Running || !Sleep(ctx, rotatePause) {
-			return result, nil
+	phase := now.Phase
+	reportPhase := func(s estate.Status) bool {
+		if s.Phase != phase {
+			phase = s.Phase
+			report(Update{Phase: phase})
 		}
-		switch now, err := e.Status(ctx, name.Mount, name.Name); {
-		case err == nil:
-			if now.Phase != result.Status.Phase {
-				report(Update{Phase: now.Phase})
-			}
-			result.Status = now
-		case !engine.IsKind(err, engine.Unreachable, engine.Sealed, engine.Standby):
-			return result, err
+		return true
+	}
+	now, err = AwaitRotation(ctx, e, name, now, rotatePause, reportPhase, engine.Unreachable, engine.Sealed, engine.Standby)
+	return Rotation{Status: now, Outcome: outcome(before, now)}, err
+}
+
+// AwaitRotation polls an integration whose status is s until its rotation is no longer open, keepWaiting returns false, or ctx ends.
+// It calls keepWaiting with every status, and returns the last one. A failed read ends the wait unless its kind is tolerated.
+func AwaitRotation(
+	ctx context.Context, e Engine, name Name, s estate.Status,
+	interval time.Duration, keepWaiting func(estate.Status) bool, tolerated ...engine.Kind,
+) (estate.Status, error) {
+	for keepWaiting(s) && s.RotationOpen() && Sleep(ctx, interval) {
+		now, err := e.Status(ctx, name.Mount, name.Name)
+		if err == nil {
+			s = now
+		} else if !engine.IsKind(err, tolerated...) {
+			return s, err
 		}
 	}
+	return s, nil
 }
 
 // classifyError returns the outcome NotRotated if the rotation started and failed, which the integration's status then records. Otherwise
@@ -82,12 +93,11 @@ func classifyError(ctx context.Context, e Engine, name Name, report func(Update)
 
 // outcome derives a rotation's outcome by comparing the current status with the status before the rotation.
 func outcome(before, now estate.Status) Outcome {
-	switch now.Phase {
-	case account.PhaseUnresolved:
+	switch {
+	case now.Phase == account.PhaseUnresolved:
 		return Unresolved
-	case account.PhasePrepared, account.PhaseSent, account.PhaseUnverified:
+	case now.RotationOpen():
 		return Running
-	case account.PhaseIdle:
 	}
 	// If the rotation was already running, before.Version may include its new password. So also count an end without error as success.
 	resumed := before.Phase != account.PhaseIdle && before.Phase != ""
