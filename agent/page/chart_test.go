@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 // drawn is a time within some years of now, as an engine might say it, or none.
@@ -91,7 +92,7 @@ func holds(t *rapid.T, c *chart) {
 }
 
 func TestTheLifeOfAPassword(t *testing.T) {
-	m := mounted(t, "m", nil, well("gl"))
+	m := pagetest.Mount(t, "m", nil, pagetest.OK("gl"))
 	r := row{Status: &m.Statuses[0], mount: &m}
 	c := lifeOf(r, parseDetails(r.Status), story(), now)
 	var words []string

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/net/html"
+
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 // nodes gives every node of a page that a function wants.
@@ -72,11 +74,11 @@ func everyPage(t *testing.T) map[string]*html.Node {
 	t.Helper()
 	gloomy, nasties := mixed(t), hostile(t)
 	silent := mixed(t)
-	silent.events, silent.fault = nil, errSilent
+	silent.Events, silent.HistoryErr = nil, pagetest.ErrTimeout
 	return map[string]*html.Node{
-		"empty":                fixed{snapshot: snapshotOf(mounted(t, "m", nil))}.page(t, "/"),
-		"without a mount":      fixed{}.page(t, "/"),
-		"not read yet":         notYet().page(t, "/"),
+		"empty":                fixtureOf(pagetest.Mount(t, "m", nil)).page(t, "/"),
+		"without a mount":      fixture{}.page(t, "/"),
+		"not read yet":         fixture{pagetest.Unread(t)}.page(t, "/"),
 		"healthy":              healthy(t).page(t, "/"),
 		"moving":               moving(t).page(t, "/"),
 		"what comes next":      moving(t).page(t, "/?step=open"),
@@ -91,7 +93,7 @@ func everyPage(t *testing.T) map[string]*html.Node {
 		"one that is stale":    gloomy.page(t, "/integrations/team-b/oracle-financials/gl-test"),
 		"one without history":  silent.page(t, "/integrations/oracle-financials/gl-prod"),
 		"hostile":              nasties.page(t, "/"),
-		"a hostile one":        nasties.page(t, "/"+pathOf(nasties.snapshot.Mounts[0].Path, nasty)),
+		"a hostile one":        nasties.page(t, "/"+pathOf(nasties.Mounts[0].Path, nasty)),
 		"nothing here":         lostPage(t),
 	}
 }

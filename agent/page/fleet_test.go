@@ -10,6 +10,7 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 func wantText(t *testing.T, n *html.Node, parts ...string) {
@@ -22,7 +23,7 @@ func wantText(t *testing.T, n *html.Node, parts ...string) {
 }
 
 // follow opens the last link in n, and returns the line that counts the matches.
-func (f fixed) follow(t *testing.T, n *html.Node) *html.Node {
+func (f fixture) follow(t *testing.T, n *html.Node) *html.Node {
 	t.Helper()
 	links := elements(n, "a")
 	target, _, _ := strings.Cut(attr(links[len(links)-1], "href"), "#")
@@ -35,14 +36,14 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 		if severity != account.SeverityCritical && severity != account.SeverityWarning {
 			continue
 		}
-		all := []says{well("fine")}
+		all := []fields{pagetest.OK("fine")}
 		for i := range 12 {
-			all = append(all, says{
+			all = append(all, fields{
 				"name": fmt.Sprint("u", i), "state": state, "severity": severity, "reason": reason, "message": fmt.Sprint("Repair u", i),
 				"owner": "Treasury", "server_url": "https://test.example",
 			})
 		}
-		f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, all...))}
+		f := fixtureOf(pagetest.Mount(t, "m", nil, all...))
 		problems := classed(f.page(t, "/"), "trouble")
 		if len(problems) != 1 {
 			t.Fatalf("%s: got %d problems, want 1", reason, len(problems))
@@ -53,10 +54,10 @@ func TestEveryReasonIsGroupedByPod(t *testing.T) {
 }
 
 func TestImportedUserCanBeFound(t *testing.T) {
-	f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("other"), well("gl").with(says{
+	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("other"), pagetest.OK("gl").With(fields{
 		"owner": "Zoë <R&D>", "description": "Nightly journals", "auto_rotate": false, "next_rotation_time": nil,
-		"roles_change": says{"time": in(-time.Hour), "account": "GL_B", "added": []string{"Auditor"}},
-	})))}
+		"roles_change": fields{"time": pagetest.In(-time.Hour), "account": "GL_B", "added": []string{"Auditor"}},
+	})))
 	for _, search := range []string{"ZO%C3%8B", "journals+nightly", keywordRotationOff, keywordRoles} {
 		wantText(t, classed(f.page(t, "/?q="+search), "list")[0], "of 1 that match", "Zoë <R&D>", "Nightly journals", "not rotating yet")
 	}
@@ -72,33 +73,33 @@ func TestDoneNeedsAWorkingToken(t *testing.T) {
 		account.ReasonTimeout: estate.StepVerify, account.ReasonHostNotAllowed: estate.StepVerify,
 	} {
 		state, severity := reason.ShownAs()
-		f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("gl").with(says{
-			"access": "token", "token": says{"state": state, "severity": severity, "reason": reason, "last_success_time": in(-time.Hour)},
-		})))}
+		f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl").With(fields{
+			"access": "token", "token": fields{"state": state, "severity": severity, "reason": reason, "last_success_time": pagetest.In(-time.Hour)},
+		})))
 		wantText(t, classed(f.page(t, "/"), "steps")[0], stepWord(want))
 		wantText(t, f.page(t, "/integrations/m/gl"), stepWord(want), "The integration has no password.")
 	}
 }
 
 func TestReadersWithOneNameStayApart(t *testing.T) {
-	var all []says
+	var all []fields
 	for i := range 10 {
-		reader := says{"display_name": "approle", "entity_id": fmt.Sprint("entity-", i), "time": in(-31 * day24)}
-		all = append(all, well(fmt.Sprint("u", i)).with(signed("both")).with(says{"usage": says{"password_readers": []says{reader}}}))
+		reader := fields{"display_name": "approle", "entity_id": fmt.Sprint("entity-", i), "time": pagetest.In(-31 * day24)}
+		all = append(all, pagetest.OK(fmt.Sprint("u", i)).With(pagetest.Signed("both")).With(fields{"usage": fields{"password_readers": []fields{reader}}}))
 	}
-	f := fixed{snapshot: snapshotOf(mounted(t, "m", nil, all...))}
+	f := fixtureOf(pagetest.Mount(t, "m", nil, all...))
 	move := classed(f.page(t, "/"), "move")[0]
 	wantText(t, move, "entity-0", "entity-9")
 	wantText(t, f.follow(t, move), "of 1 that match")
 }
 
 func TestDisabledEntriesAreNotBlamedOnOracle(t *testing.T) {
-	stopped := says{"state": "disabled", "severity": "critical", "reason": "signer_disabled"}
-	f := fixed{snapshot: snapshotOf(reported(t, "m", says{"signers": []says{signer("fin").with(says{"disabled": true})}},
-		well("ap").with(stopped).with(says{"access": "token", "token": stopped.with(says{"signer": "fin"})}),
-		well("gl").with(stopped).with(says{"access": "password", "disabled": true, "reason": "disabled_in_vault"}),
-		well("new").with(says{"access": "password"}),
-	))}
+	stopped := fields{"state": "disabled", "severity": "critical", "reason": "signer_disabled"}
+	f := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": []fields{pagetest.Signer("fin").With(fields{"disabled": true})}},
+		pagetest.OK("ap").With(stopped).With(fields{"access": "token", "token": stopped.With(fields{"signer": "fin"})}),
+		pagetest.OK("gl").With(stopped).With(fields{"access": "password", "disabled": true, "reason": "disabled_in_vault"}),
+		pagetest.OK("new").With(fields{"access": "password"}),
+	))
 	problems := classed(f.page(t, "/"), "trouble")
 	if len(problems) != 2 {
 		t.Fatalf("got %d problems, want the signer and gl", len(problems))
@@ -116,7 +117,9 @@ func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	page := fixed{snapshot: snapshotOf(mounted(t, "m", nil, well("gl"))), events: events}.page(t, "/integrations/m/gl")
+	f := fixtureOf(pagetest.Mount(t, "m", nil, pagetest.OK("gl")))
+	f.Events = events
+	page := f.page(t, "/integrations/m/gl")
 	wantText(t, classed(page, "timeline")[0], "failed", "account GL_B", "added A, B; removed C")
 	if got := attr(classed(page, "knot")[0], "class"); got != "knot warning" {
 		t.Errorf("the icon of a failed rotation has the class %q", got)
@@ -125,8 +128,8 @@ func TestHistoryShowsResultsAccountsAndRoles(t *testing.T) {
 
 func TestRemovedPasswordIsInvalidatedOnce(t *testing.T) {
 	for _, invalidated := range []bool{false, true} {
-		gl := well("gl").with(signed("token")).with(says{"directory": "d", "password_invalidated": invalidated})
-		page := fixed{snapshot: snapshotOf(mounted(t, "m", nil, gl))}.page(t, "/integrations/m/gl")
+		gl := pagetest.OK("gl").With(pagetest.Signed("token")).With(fields{"directory": "d", "password_invalidated": invalidated})
+		page := fixtureOf(pagetest.Mount(t, "m", nil, gl)).page(t, "/integrations/m/gl")
 		if advised := strings.Contains(text(page), "vault write m/retire/gl invalidate=true"); advised == invalidated {
 			t.Errorf("invalidated is %t, and advised is %t", invalidated, advised)
 		}

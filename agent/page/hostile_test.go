@@ -1,78 +1,41 @@
 package page
 
 import (
+	"errors"
 	"strings"
 	"testing"
-	"time"
 
 	"golang.org/x/net/html"
+
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 // nasty is what somebody may have put into a name, a message or Oracle's own text: markup, a control character, and
 // marks that turn the direction round.
 const nasty = "<script>alert('x')</script>\x1b[31m\x00\u202egnp.exe\u202c \u05e9\u05dc\u05d5\u05dd \"quoted\" & {{.}} javascript:1"
 
-// hostile is an estate in which everything that others write is nasty.
-func hostile(t testing.TB) fixed {
-	one := well("gl-prod").with(says{
-		"name": nasty, "message": nasty, "username": nasty, "server_url": nasty, "policy": nasty, "reason": nasty,
-		"owner": nasty, "description": nasty, "directory": nasty, "auto_rotate": false,
-		"roles_change":     says{"time": in(-time.Hour), "added": []string{nasty}, "removed": []string{nasty}},
-		"modules_selected": []string{nasty}, "modules": says{nasty: says{"result": nasty, "http_status": 200, "probe": nasty}},
-		"warnings": []string{nasty}, "last_rotation_error": nasty, "rotation_phase": nasty, "confidence": nasty, "severity": "warning",
-		"password_set_source": nasty, "checklist": says{nasty: nasty}, "directory_view": says{nasty: nasty, "roles": []string{nasty}},
-		"excess_modules": []string{nasty}, "rules": says{"password_max_age": 90 * 86400, "expiry_warning": 14 * 86400, "source": nasty},
-		"standby": says{"username": nasty, "message": nasty, "state": nasty, "reason": nasty, "directory_view": says{"lock_reason": nasty}},
-	})
-	reader := says{"display_name": nasty, "entity_id": nasty, "time": in(-time.Hour)}
-	one = one.with(says{
-		"access": "both", "usage": says{"password_last_read_time": in(-time.Hour), "password_readers": []says{reader}},
-		"token": says{"signer": nasty, "state": nasty, "severity": "ok", "reason": nasty, "message": nasty, "last_success_time": in(-time.Hour)},
-	})
-	stranger := one.with(says{"name": nasty + "5", "access": "password", "token": nil})
-	two := one.with(says{"name": "two", "state": nasty})
-	three := one.with(says{"name": "three", "state": "unreachable"})
-	four := three.with(says{"name": nasty + "4", "message": nasty + "4"})
-	hostile := directory(nasty, says{
-		"state": nasty, "message": nasty, "type": nasty, "url": nasty, "last_rotation_error": nasty, "rotation_phase": nasty,
-	})
-	strange := signer(nasty).with(says{"state": nasty, "message": nasty, "url": nasty})
-	refused := strange.with(says{"name": nasty + "2", "state": "refused"})
-	m := reported(t, "team/"+nasty, says{"directories": []says{hostile}, "signers": []says{strange, refused}}, one, two, three, four, stranger)
-	m.Version = nasty
-	m = m.Down(nasty)
-	events := story()
-	for i := range events {
-		events[i].Actor, events[i].Reason, events[i].Kind, events[i].ToState = nasty, nasty, nasty, nasty
-		events[i].Result, events[i].Account, events[i].RolesAdded = nasty, nasty, []string{nasty}
-	}
-	return fixed{snapshot: snapshotOf(m, mounted(t, "other", nil)), events: events, fault: nil}
-}
+func hostile(t testing.TB) fixture { return fixture{pagetest.Hostile(t, nasty)} }
 
 // hostilePages are the pages on which something nasty stands.
 func hostilePages(t *testing.T) map[string]fixedPage {
 	f := hostile(t)
 	silent := f
-	silent.fault = nastyError{}
-	one := "/" + pathOf(f.snapshot.Mounts[0].Path, nasty)
+	silent.HistoryErr = errors.New(nasty)
+	one := "/" + pathOf(f.Mounts[0].Path, nasty)
 	return map[string]fixedPage{
 		"the estate":          {f, "/"},
 		"what comes next":     {f, "/?step=open"},
 		"what was asked for":  {f, "/?q=%3Cscript%3E%D7%A9&state=%3Cscript%3E%E2%80%AE&mount=%3Cscript%3E&refresh=on&x=%22%3E%3Cscript%3E"},
 		"one":                 {f, one},
-		"one of a new state":  {f, "/" + pathOf(f.snapshot.Mounts[0].Path, "two")},
+		"one of a new state":  {f, "/" + pathOf(f.Mounts[0].Path, "two")},
 		"one without history": {silent, one},
 	}
 }
 
 type fixedPage struct {
-	fixed
+	fixture
 	target string
 }
-
-type nastyError struct{}
-
-func (nastyError) Error() string { return nasty }
 
 func TestNothingThatOthersWroteIsMarkup(t *testing.T) {
 	for name, p := range hostilePages(t) {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 // seen is the view of an estate, asked for nothing in particular.
@@ -16,8 +17,8 @@ func seen(s estate.Snapshot) indexView {
 
 func TestTheHeadlineSaysHowTheEstateIs(t *testing.T) {
 	trouble := locked("gl")
-	unproved := well("new").with(says{"state": "unchecked", "severity": "unknown", "reason": "never_checked"})
-	rejected := directory("domain", says{"state": "rejected", "message": "Give it its password."})
+	unproved := pagetest.OK("new").With(fields{"state": "unchecked", "severity": "unknown", "reason": "never_checked"})
+	rejected := pagetest.Directory("domain").With(fields{"state": "rejected", "message": "Give it its password."})
 	for name, tt := range map[string]struct {
 		snapshot estate.Snapshot
 		want     string
@@ -25,16 +26,16 @@ func TestTheHeadlineSaysHowTheEstateIs(t *testing.T) {
 		"no mount":              {estate.Snapshot{}, "No mount is configured."},
 		"not read yet":          {snapshotOf(estate.Mount{Path: "m"}), "The agent is reading the integrations."},
 		"never readable":        {snapshotOf(estate.Mount{Path: "m"}.Down("sealed")), "No mount can be read."},
-		"nothing stored":        {snapshotOf(mounted(t, "m", nil)), "There are no integrations yet."},
-		"one, well":             {snapshotOf(mounted(t, "m", nil, well("a"))), "The only integration is OK."},
-		"all well":              {snapshotOf(mounted(t, "m", nil, well("a"), well("b"))), "All 2 integrations are OK."},
-		"not all verified":      {snapshotOf(mounted(t, "m", nil, well("a"), unproved)), "No integration has a problem."},
-		"one in trouble":        {snapshotOf(mounted(t, "m", nil, well("a"), trouble)), "1 of 2 integrations has a problem."},
-		"the only one":          {snapshotOf(mounted(t, "m", nil, trouble)), "1 of 1 integration has a problem."},
-		"all in trouble":        {snapshotOf(mounted(t, "m", nil, trouble, locked("ap"))), "All 2 integrations have problems."},
-		"a directory":           {snapshotOf(mounted(t, "m", []says{rejected}, well("a"))), "1 directory has a problem."},
-		"a mount that is down":  {snapshotOf(mounted(t, "m", nil, well("a")).Down("sealed")), "1 mount cannot be read."},
-		"trouble before mounts": {snapshotOf(mounted(t, "m", nil, well("a"), trouble).Down("sealed")), "1 of 2 integrations has a problem."},
+		"nothing stored":        {snapshotOf(pagetest.Mount(t, "m", nil)), "There are no integrations yet."},
+		"one, well":             {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"))), "The only integration is OK."},
+		"all well":              {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), pagetest.OK("b"))), "All 2 integrations are OK."},
+		"not all verified":      {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), unproved)), "No integration has a problem."},
+		"one in trouble":        {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble)), "1 of 2 integrations has a problem."},
+		"the only one":          {snapshotOf(pagetest.Mount(t, "m", nil, trouble)), "1 of 1 integration has a problem."},
+		"all in trouble":        {snapshotOf(pagetest.Mount(t, "m", nil, trouble, locked("ap"))), "All 2 integrations have problems."},
+		"a directory":           {snapshotOf(pagetest.Mount(t, "m", []fields{rejected}, pagetest.OK("a"))), "1 directory has a problem."},
+		"a mount that is down":  {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a")).Down("sealed")), "1 mount cannot be read."},
+		"trouble before mounts": {snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a"), trouble).Down("sealed")), "1 of 2 integrations has a problem."},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if got := seen(tt.snapshot).Headline; got != tt.want {
@@ -45,9 +46,9 @@ func TestTheHeadlineSaysHowTheEstateIs(t *testing.T) {
 }
 
 func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
-	var all []says
-	down := func(name, host, reason string) says {
-		return well(name).with(says{"state": "unreachable", "severity": "warning", "reason": reason, "server_url": "https://" + host, "message": "down"})
+	var all []fields
+	down := func(name, host, reason string) fields {
+		return pagetest.OK(name).With(fields{"state": "unreachable", "severity": "warning", "reason": reason, "server_url": "https://" + host, "message": "down"})
 	}
 	for i := range 200 {
 		all = append(all, down(fmt.Sprintf("n%03d", i), "one", "timeout"))
@@ -55,7 +56,7 @@ func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
 	all = append(all,
 		down("other-pod", "two", "timeout"), down("other-reason", "one", "tls_failure"),
 		down("unanswered-1", "one", "login_unanswered"), down("unanswered-2", "one", "login_unanswered"), locked("gl"))
-	v := seen(snapshotOf(mounted(t, "m", nil, all...), mounted(t, "m2", nil, down("other-mount", "one", "timeout"))))
+	v := seen(snapshotOf(pagetest.Mount(t, "m", nil, all...), pagetest.Mount(t, "m2", nil, down("other-mount", "one", "timeout"))))
 	var got []string
 	for _, each := range v.Troubles {
 		got = append(got, fmt.Sprintf("%s×%d", each.Item.Name, each.Item.Count()))
@@ -73,13 +74,13 @@ func TestAPodThatIsDownIsOneTrouble(t *testing.T) {
 }
 
 func TestWhatNeedsAHandStandsInItsOrder(t *testing.T) {
-	v := seen(snapshotOf(mounted(t, "m", []says{
-		directory("fine", nil), directory("asleep", says{"state": "unreachable"}), directory("refused", says{"state": "rejected"}),
-		directory("failed", says{"last_rotation_error": "x: y"}), directory("new", says{"state": "unchecked"}),
+	v := seen(snapshotOf(pagetest.Mount(t, "m", []fields{
+		pagetest.Directory("fine"), pagetest.Directory("asleep").With(fields{"state": "unreachable"}), pagetest.Directory("refused").With(fields{"state": "rejected"}),
+		pagetest.Directory("failed").With(fields{"last_rotation_error": "x: y"}), pagetest.Directory("new").With(fields{"state": "unchecked"}),
 	},
-		well("fine"), well("later").with(says{"reason": "login_refused", "severity": "critical", "password_expiry_time": in(9 * day24)}),
-		well("sooner").with(says{"severity": "critical", "password_expiry_time": in(2 * day24)}), well("warned").with(says{"severity": "warning"}),
-		well("unproved").with(says{"severity": "unknown", "next_check_time": nil}), well("to-be-verified").with(says{"severity": "unknown"}),
+		pagetest.OK("fine"), pagetest.OK("later").With(fields{"reason": "login_refused", "severity": "critical", "password_expiry_time": pagetest.In(9 * day24)}),
+		pagetest.OK("sooner").With(fields{"severity": "critical", "password_expiry_time": pagetest.In(2 * day24)}), pagetest.OK("warned").With(fields{"severity": "warning"}),
+		pagetest.OK("unproved").With(fields{"severity": "unknown", "next_check_time": nil}), pagetest.OK("to-be-verified").With(fields{"severity": "unknown"}),
 	)))
 	var got []string
 	for _, each := range v.Troubles {
@@ -95,11 +96,11 @@ func TestWhatNeedsAHandStandsInItsOrder(t *testing.T) {
 }
 
 func TestMoreTroubleThanFitsIsBehindALink(t *testing.T) {
-	var all []says
+	var all []fields
 	for i := range 40 {
-		all = append(all, locked(fmt.Sprintf("n%02d", i)).with(says{"server_url": fmt.Sprintf("https://pod%d", i)}))
+		all = append(all, locked(fmt.Sprintf("n%02d", i)).With(fields{"server_url": fmt.Sprintf("https://pod%d", i)}))
 	}
-	v := seen(snapshotOf(mounted(t, "m", nil, all...)))
+	v := seen(snapshotOf(pagetest.Mount(t, "m", nil, all...)))
 	if len(v.Troubles) != maxItems || v.More != 40-maxItems || v.MoreLink != "?severity=hand#integrations" {
 		t.Errorf("%d are shown, %d more at %s", len(v.Troubles), v.More, v.MoreLink)
 	}
@@ -120,7 +121,7 @@ func TestAMountThatCannotBeReadIsSaidWithTheAgeOfWhatIsShown(t *testing.T) {
 	if len(stale) != 2 || text(stale[0]) != "as of 17 minutes ago" {
 		t.Errorf("%d rows are shown as old", len(stale))
 	}
-	first := classed(notYet().page(t, "/"), "notice")
+	first := classed(fixture{pagetest.Unread(t)}.page(t, "/"), "notice")
 	if len(first) != 2 || !strings.Contains(text(first[0]), "first time") || !strings.Contains(text(first[1]), "this page has no data about it") {
 		t.Errorf("of mounts never read it says: %d", len(first))
 	}
@@ -193,7 +194,7 @@ func TestThePageRefreshesItselfOnlyWhereItWasAsked(t *testing.T) {
 }
 
 func TestTheBarHasAPartForEachTone(t *testing.T) {
-	v := seen(many(t, 2100).snapshot)
+	v := seen(many(t, 2100).Snapshot())
 	x := 0.0
 	for _, part := range v.Tallies {
 		if part.Width < 1 || part.X < x-0.001 {
@@ -207,9 +208,11 @@ func TestTheBarHasAPartForEachTone(t *testing.T) {
 }
 
 func TestPasswordsThatExpireByWeek(t *testing.T) {
-	at := func(d time.Duration) says { return well(fmt.Sprint(d)).with(says{"password_expiry_time": in(d)}) }
-	v := seen(snapshotOf(mounted(t, "m", nil,
-		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24), well("never").with(says{"password_expiry_time": nil}))))
+	at := func(d time.Duration) fields {
+		return pagetest.OK(fmt.Sprint(d)).With(fields{"password_expiry_time": pagetest.In(d)})
+	}
+	v := seen(snapshotOf(pagetest.Mount(t, "m", nil,
+		at(-time.Second), at(0), at(time.Second), at(7*day24-time.Second), at(7*day24), at(12*7*day24-time.Second), at(12*7*day24), pagetest.OK("never").With(fields{"password_expiry_time": nil}))))
 	h := v.Expiries
 	if h.Past != 2 || h.Later != 1 || h.NoDate != 1 || h.Weeks[0].Count != 2 || h.Weeks[1].Count != 1 || h.Weeks[11].Count != 1 {
 		t.Errorf("it is %+v", h)
@@ -217,7 +220,7 @@ func TestPasswordsThatExpireByWeek(t *testing.T) {
 	if h.Weeks[0].Height != 100 || h.Weeks[1].Height != 50 || h.Weeks[2].Height != 0 {
 		t.Errorf("the bars are %d, %d and %d high", h.Weeks[0].Height, h.Weeks[1].Height, h.Weeks[2].Height)
 	}
-	if none := seen(snapshotOf(mounted(t, "m", nil, well("never").with(says{"password_expiry_time": nil})))).Expiries; none != nil {
+	if none := seen(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("never").With(fields{"password_expiry_time": nil})))).Expiries; none != nil {
 		t.Errorf("without a date it is %+v", none)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"golang.org/x/net/html"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 const lockedPage = "/integrations/oracle-financials/gl-prod"
@@ -69,7 +70,7 @@ func TestThePageOfAnIntegrationShowsEverythingThatIsKnown(t *testing.T) {
 func TestTheHistoryIsTheNewestFirst(t *testing.T) {
 	f := mixed(t)
 	got := elements(section(t, f.page(t, lockedPage), "History"), "li")
-	if len(got) != len(f.events) {
+	if len(got) != len(f.Events) {
 		t.Fatalf("it has %d events", len(got))
 	}
 	for i, want := range map[int]string{
@@ -87,9 +88,9 @@ func TestTheHistoryIsTheNewestFirst(t *testing.T) {
 func TestAHistoryThatFailsTakesNothingElseAway(t *testing.T) {
 	f := mixed(t)
 	whole := f.page(t, lockedPage)
-	f.events, f.fault = nil, errSilent
+	f.Events, f.HistoryErr = nil, pagetest.ErrTimeout
 	page := f.page(t, lockedPage)
-	if got := text(section(t, page, "History")); !strings.Contains(got, "could not be read from the engine") || !strings.Contains(got, errSilent.Error()) {
+	if got := text(section(t, page, "History")); !strings.Contains(got, "could not be read from the engine") || !strings.Contains(got, pagetest.ErrTimeout.Error()) {
 		t.Errorf("it says %q", got)
 	}
 	for _, heading := range []string{"The account is locked.", "Facts", "Modules", "Checklist", "Last data from the directory"} {
@@ -100,7 +101,7 @@ func TestAHistoryThatFailsTakesNothingElseAway(t *testing.T) {
 	if len(elements(section(t, page, "Expiry and schedule"), "figure")) != 2 {
 		t.Error("the time axes are gone")
 	}
-	f.fault = nil
+	f.HistoryErr = nil
 	if got := text(section(t, f.page(t, lockedPage), "History")); !strings.Contains(got, "The engine has no events") {
 		t.Errorf("without an event it says %q", got)
 	}
@@ -115,7 +116,7 @@ func TestWhatCannotBeReadIsLeftOut(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := healthy(t)
-			status := &f.snapshot.Mounts[0].Statuses[0]
+			status := &f.Mounts[0].Statuses[0]
 			status.Raw = json.RawMessage(said)
 			page := f.page(t, "/integrations/oracle-financials/"+status.Name)
 			facts := text(section(t, page, "Facts"))
@@ -131,7 +132,7 @@ func TestWhatCannotBeReadIsLeftOut(t *testing.T) {
 
 func TestNothingIsDrawnOfWhatIsNotKnown(t *testing.T) {
 	bare := estate.Mount{Path: "m", Up: true, Revision: "r", Generated: now, Statuses: []estate.Status{{Mount: "m", Name: "bare", State: "unchecked", Severity: "unknown"}}}
-	page := fixed{snapshot: snapshotOf(bare)}.page(t, "/integrations/m/bare")
+	page := fixtureOf(bare).page(t, "/integrations/m/bare")
 	part := section(t, page, "Expiry and schedule")
 	if len(elements(part, "figure")) != 0 || !strings.Contains(text(part), "not known") {
 		t.Errorf("it is %q", text(part))
@@ -146,9 +147,9 @@ func TestNothingIsDrawnOfWhatIsNotKnown(t *testing.T) {
 func TestALongHistoryIsFoldedAway(t *testing.T) {
 	for events, open := range map[int]int{0: 0, 1: 1, recentEvents: recentEvents, recentEvents + fewMore: recentEvents + fewMore, recentEvents + fewMore + 1: recentEvents, 100: recentEvents} {
 		f := mixed(t)
-		f.events = nil
+		f.Events = nil
 		for i := range events {
-			f.events = append(f.events, story()[i%9])
+			f.Events = append(f.Events, story()[i%9])
 		}
 		page := f.page(t, lockedPage)
 		all, folded := 0, 0

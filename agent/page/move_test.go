@@ -7,48 +7,22 @@ import (
 
 	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
-// signed is what is said of integrations with a signer: the token works.
-func signed(access string) says {
-	return says{"access": access, "token": says{
-		"signer": "fin", "state": "ok", "severity": "ok", "reason": "logged_in", "message": "Gets in, and every selected module answers.",
-		"last_success_time": in(-22 * time.Minute), "certificate_expiry_time": in(340 * day24),
-	}}
-}
-
-// readBy is who reads a password, the latest first; the first one an hour ago, and each other a day before the last.
-func readBy(names ...string) says {
-	var readers []says
-	for i, name := range names {
-		readers = append(readers, says{"display_name": name, "entity_id": "7d2f1c9e-0b57-4f4a-9d1e-3a5c0e6b8f21", "time": in(-time.Hour - time.Duration(i)*day24)})
-	}
-	return says{"usage": says{"since": in(-9 * day24), "password_last_read_time": in(-time.Hour), "password_readers": readers}}
-}
-
-// signer is one that gets tokens.
-func signer(name string) says {
-	return says{
-		"name": name, "url": "https://idcs-1f2e.identity.oraclecloud.com", "state": "ok", "last_success_time": in(-4 * time.Minute), "renew_before": 30 * 86400,
-		"message":           "Gets tokens; the certificate ends on 2027-10-29T09:41:00Z, and the engine makes the next one 30 days before.",
-		"allowed_usernames": []string{"svc_*"}, "allowed_server_hosts": []string{"fa-eqxz-prod.fa.ocs.oraclecloud.com"},
-		"certificates": []says{{"alias": name + "-1", "phase": "current", "not_after": in(340 * day24)}},
-	}
-}
-
 // moving is an estate with an integration at each step off its password.
-func moving(t testing.TB) fixed {
-	return fixed{snapshot: snapshotOf(reported(t, "oracle-financials", says{
-		"signers": []says{signer("fin")}, "access": says{"password": 2, "both": 4, "token": 1}, "password_end_time": "2027-03-31T00:00:00Z",
+func moving(t testing.TB) fixture {
+	return fixtureOf(pagetest.MountWith(t, "oracle-financials", fields{
+		"signers": []fields{pagetest.Signer("fin")}, "access": fields{"password": 2, "both": 4, "token": 1}, "password_end_time": "2027-03-31T00:00:00Z",
 	},
-		well("a-signer").with(says{"access": "password"}).with(readBy("approle", "kubernetes-erp")),
-		well("a-stranger").with(says{"access": "password", "username": "O'Hara", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com:8443"}),
-		well("b-token").with(signed("both")).with(says{"reason": "token_trouble", "severity": "warning", "token": says{"signer": "fin", "severity": "critical", "reason": "token_denied", "message": "The identity domain gives no token."}}),
-		well("c-readers").with(signed("both")).with(readBy("approle", "ldap-jo", "oidc-ann", "cron")),
-		well("d-wait").with(signed("both")).with(says{"usage": says{"since": in(-day24)}}),
-		well("e-remove").with(signed("both")).with(says{"usage": says{"since": in(-9 * day24), "password_last_read_time": in(-36 * day24)}}),
-		well("f-done").with(signed("token")).with(says{"password_expiry_time": nil}),
-	))}
+		pagetest.OK("a-signer").With(fields{"access": "password"}).With(pagetest.ReadBy("approle", "kubernetes-erp")),
+		pagetest.OK("a-stranger").With(fields{"access": "password", "username": "O'Hara", "server_url": "https://fa-us2.fa.ocs.oraclecloud.com:8443"}),
+		pagetest.OK("b-token").With(pagetest.Signed("both")).With(fields{"reason": "token_trouble", "severity": "warning", "token": fields{"signer": "fin", "severity": "critical", "reason": "token_denied", "message": "The identity domain gives no token."}}),
+		pagetest.OK("c-readers").With(pagetest.Signed("both")).With(pagetest.ReadBy("approle", "ldap-jo", "oidc-ann", "cron")),
+		pagetest.OK("d-wait").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-day24)}}),
+		pagetest.OK("e-remove").With(pagetest.Signed("both")).With(fields{"usage": fields{"since": pagetest.In(-9 * day24), "password_last_read_time": pagetest.In(-36 * day24)}}),
+		pagetest.OK("f-done").With(pagetest.Signed("token")).With(fields{"password_expiry_time": nil}),
+	))
 }
 
 func TestEachIntegrationHasItsNextStep(t *testing.T) {
@@ -97,7 +71,7 @@ func TestWhoReadsAPasswordIsNamed(t *testing.T) {
 }
 
 func TestHowFarTheMoveIs(t *testing.T) {
-	m := seen(moving(t).snapshot).Move
+	m := seen(moving(t).Snapshot()).Move
 	if got := []string{m.Figures[0].Count, m.Figures[1].Count, m.Figures[1].Of, m.Figures[2].Count}; strings.Join(got, " ") != "4 2 6 1" {
 		t.Errorf("with a working token, still read, of those with a password, done: %v", got)
 	}
@@ -114,28 +88,28 @@ func TestHowFarTheMoveIs(t *testing.T) {
 	if len(m.Parts) != 3 || width < 99.9 || width > 100.1 {
 		t.Errorf("the bar is %v", m.Parts)
 	}
-	if old := seen(healthy(t).snapshot).Move; old != nil {
+	if old := seen(healthy(t).Snapshot()).Move; old != nil {
 		t.Errorf("an engine without tokens has a move: %+v", old)
 	}
 }
 
 func TestTheEndOfPasswordsIsSaidBeforeAndAfterIt(t *testing.T) {
-	read, unread := well("a").with(says{"access": "password"}).with(readBy("x")), well("a").with(says{"access": "password"})
+	read, unread := pagetest.OK("a").With(fields{"access": "password"}).With(pagetest.ReadBy("x")), pagetest.OK("a").With(fields{"access": "password"})
 	for name, row := range map[string]struct {
 		end  any
-		one  says
+		one  fields
 		want string
 		tone tone
 	}{
-		"far":                    {in(90*day24 + time.Hour), read, "90 days until the reported deadline for password logins, on 21 February 2027.", toneQuiet},
-		"near":                   {in(59 * day24), read, "59 days until the reported deadline for password logins, on 21 January 2027.", toneWarning},
-		"tomorrow":               {in(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.", toneCritical},
-		"past":                   {in(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
-		"past, and nobody reads": {in(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneWarning},
-		"past, and all is done":  {in(-3 * day24), well("a").with(signed("token")), "The reported deadline for password logins passed on 20 November 2026.", toneOK},
+		"far":                    {pagetest.In(90*day24 + time.Hour), read, "90 days until the reported deadline for password logins, on 21 February 2027.", toneQuiet},
+		"near":                   {pagetest.In(59 * day24), read, "59 days until the reported deadline for password logins, on 21 January 2027.", toneWarning},
+		"tomorrow":               {pagetest.In(time.Hour), read, "The reported deadline for password logins is within a day, on 23 November 2026.", toneCritical},
+		"past":                   {pagetest.In(-3 * day24), read, "The reported deadline for password logins passed on 20 November 2026.", toneCritical},
+		"past, and nobody reads": {pagetest.In(-3 * day24), unread, "The reported deadline for password logins passed on 20 November 2026.", toneWarning},
+		"past, and all is done":  {pagetest.In(-3 * day24), pagetest.OK("a").With(pagetest.Signed("token")), "The reported deadline for password logins passed on 20 November 2026.", toneOK},
 		"no day":                 {nil, read, "No deadline for password logins is set.", toneQuiet},
 	} {
-		m := seen(snapshotOf(reported(t, "m", says{"password_end_time": row.end}, row.one))).Move
+		m := seen(snapshotOf(pagetest.MountWith(t, "m", fields{"password_end_time": row.end}, row.one))).Move
 		if m.End != row.want || m.EndTone != row.tone || m.NoEnd != (row.end == nil) {
 			t.Errorf("%s: %q, %s", name, m.End, m.EndTone)
 		}
@@ -143,16 +117,16 @@ func TestTheEndOfPasswordsIsSaidBeforeAndAfterIt(t *testing.T) {
 }
 
 func TestASignerInTroubleStandsForItsIntegrations(t *testing.T) {
-	var all []says
+	var all []fields
 	for _, name := range []string{"a", "b", "c"} {
-		all = append(all, well(name).with(signed("both")).with(says{
+		all = append(all, pagetest.OK(name).With(pagetest.Signed("both")).With(fields{
 			"reason": "token_trouble", "severity": "warning", "message": "The login works by password, but not by token.",
-			"token": says{"signer": "fin", "severity": "warning", "reason": "signer_trouble"},
+			"token": fields{"signer": "fin", "severity": "warning", "reason": "signer_trouble"},
 		}))
 	}
-	refused := signer("fin").with(says{"state": "refused", "message": "The identity domain gives no tokens."})
-	s := fixed{snapshot: snapshotOf(reported(t, "m", says{"signers": []says{refused, signer("hr")}}, all...))}
-	v := seen(s.snapshot)
+	refused := pagetest.Signer("fin").With(fields{"state": "refused", "message": "The identity domain gives no tokens."})
+	s := fixtureOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused, pagetest.Signer("hr")}}, all...))
+	v := seen(s.Snapshot())
 	if len(v.Troubles) != 1 || v.Troubles[0].Signer == nil || v.Troubles[0].Signer.Users != 3 {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
@@ -167,22 +141,22 @@ func TestASignerInTroubleStandsForItsIntegrations(t *testing.T) {
 	if !found {
 		t.Error("no table shows the signers with the end of their certificates")
 	}
-	alone := seen(snapshotOf(reported(t, "m", says{"signers": []says{refused}}, well("a"))))
+	alone := seen(snapshotOf(pagetest.MountWith(t, "m", fields{"signers": []fields{refused}}, pagetest.OK("a"))))
 	if alone.Headline != "1 signer has a problem." {
 		t.Errorf("the headline is %q", alone.Headline)
 	}
 }
 
 func TestThatPasswordsEndedIsOneTroubleOfAPod(t *testing.T) {
-	ended := says{"access": "both", "state": "rejected", "severity": "warning", "reason": "password_logins_ended", "message": "Oracle refused the password."}
-	v := seen(snapshotOf(mounted(t, "m", nil, well("a").with(ended), well("b").with(ended))))
+	ended := fields{"access": "both", "state": "rejected", "severity": "warning", "reason": "password_logins_ended", "message": "Oracle refused the password."}
+	v := seen(snapshotOf(pagetest.Mount(t, "m", nil, pagetest.OK("a").With(ended), pagetest.OK("b").With(ended))))
 	if len(v.Troubles) != 1 || v.Troubles[0].Item.OthersLink != "?mount=m&q=fa-eqxz-prod.fa.ocs.oraclecloud.com+password_logins_ended&severity=warning&state=rejected#integrations" {
 		t.Errorf("the troubles are %+v", v.Troubles)
 	}
 }
 
 func TestAnIntegrationWithoutAPasswordHasNoDateForOne(t *testing.T) {
-	v := seen(moving(t).snapshot)
+	v := seen(moving(t).Snapshot())
 	if v.Expiries.NoDate != 0 {
 		t.Errorf("%d are without a date", v.Expiries.NoDate)
 	}

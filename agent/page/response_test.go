@@ -3,7 +3,6 @@ package page
 import (
 	"compress/gzip"
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -17,14 +16,8 @@ import (
 	"golang.org/x/net/html"
 
 	"vault-plugin-secrets-oracle-financials/agent/estate"
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
-
-var errSilent = errors.New("Vault did not answer in time: check whether it is overloaded, and whether this machine can reach it") //nolint:staticcheck // it names Vault
-
-// notYet is an estate of which one mount is being read, and the other cannot be.
-func notYet() fixed {
-	return fixed{snapshot: snapshotOf(estate.Mount{Path: "oracle-financials"}, estate.Mount{Path: "b"}.Down("Vault is sealed: unseal it."))}
-}
 
 func lostPage(t *testing.T) *html.Node {
 	t.Helper()
@@ -32,30 +25,14 @@ func lostPage(t *testing.T) *html.Node {
 	if w.Code != http.StatusNotFound {
 		t.Fatalf("it answers %d", w.Code)
 	}
-	document, err := html.Parse(w.Body)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return document
-}
-
-// ask sends a request with headers.
-func (f fixed) ask(t *testing.T, method, target string, header map[string]string) *httptest.ResponseRecorder {
-	t.Helper()
-	r := httptest.NewRequest(method, target, nil)
-	for key, value := range header {
-		r.Header.Set(key, value)
-	}
-	w := httptest.NewRecorder()
-	f.handler().ServeHTTP(w, r)
-	return w
+	return mustParse(t, w.Body)
 }
 
 func TestEveryAnswerIsGuarded(t *testing.T) {
 	f := healthy(t)
 	style := f.assetName(t, "stylesheet")
 	for _, target := range []string{"/", "/integrations/oracle-financials/gl-prod", "/integrations/none", "/assets/" + style, "/assets/none.css", "/nowhere"} {
-		h := f.ask(t, http.MethodGet, target, nil).Header()
+		h := f.get(t, target).Header()
 		for key, want := range map[string]string{
 			"Content-Security-Policy": policy, "X-Content-Type-Options": "nosniff", "X-Frame-Options": "DENY", "Referrer-Policy": "no-referrer",
 			"Cross-Origin-Opener-Policy": "same-origin", "Cross-Origin-Resource-Policy": "same-origin",
@@ -82,7 +59,7 @@ func TestStatusOfAnAnswer(t *testing.T) {
 		"/integrations/": 404, "/integrations/gl-prod": 404, "/integrations/oracle-financials/": 404, "/integrations/oracle-financials/gl-prod/": 404,
 		"/integrations/oracle-financials/GL-PROD": 404, "/assets/": 404, "/assets/page.css": 404, "/assets/..%2f..%2fpage.go": 404, "/index.html": 404,
 	} {
-		if got := f.ask(t, http.MethodGet, target, nil); got.Code != want {
+		if got := f.get(t, target); got.Code != want {
 			t.Errorf("%s answers %d, not %d", target, got.Code, want)
 		}
 	}
@@ -95,7 +72,7 @@ func TestStatusOfAnAnswer(t *testing.T) {
 }
 
 // assetName is the name of what the page links to.
-func (f fixed) assetName(t *testing.T, rel string) string {
+func (f fixture) assetName(t *testing.T, rel string) string {
 	t.Helper()
 	for _, n := range elements(f.page(t, "/"), "link") {
 		if attr(n, "rel") == rel {
@@ -113,7 +90,7 @@ func TestAnAssetIsKeptForGood(t *testing.T) {
 		if !regexp.MustCompile(`^\w+\.[0-9a-f]{16}\.\w+$`).MatchString(name) {
 			t.Errorf("its name is %q", name)
 		}
-		got := f.ask(t, http.MethodGet, "/assets/"+name, nil)
+		got := f.get(t, "/assets/"+name)
 		if got.Code != 200 || got.Header().Get("Content-Type") != kind || !strings.Contains(got.Header().Get("Cache-Control"), "immutable") {
 			t.Errorf("%s answers %d, %v", name, got.Code, got.Header())
 		}
@@ -129,31 +106,22 @@ func TestAssetsAreFoundFromEveryDepth(t *testing.T) {
 	server := httptest.NewServer(f.handler())
 	defer server.Close()
 	for _, target := range []string{"/", "/integrations/oracle-financials/gl-prod", "/integrations/team-b/oracle-financials/gl-test", "/no/such/page"} {
-		for _, n := range elements(mustParse(t, f.ask(t, http.MethodGet, target, nil).Body), "link") {
+		for _, n := range elements(mustParse(t, f.get(t, target).Body), "link") {
 			base, _ := http.NewRequest(http.MethodGet, server.URL+target, nil)
 			link, err := base.URL.Parse(attr(n, "href"))
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := f.ask(t, http.MethodGet, link.Path, nil); got.Code != 200 {
+			if got := f.get(t, link.Path); got.Code != 200 {
 				t.Errorf("from %s, %s answers %d", target, link.Path, got.Code)
 			}
 		}
 	}
 }
 
-func mustParse(t *testing.T, r io.Reader) *html.Node {
-	t.Helper()
-	document, err := html.Parse(r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return document
-}
-
 func TestAPageIsCompressedWhereTheBrowserTakesIt(t *testing.T) {
 	f := healthy(t)
-	plain := f.ask(t, http.MethodGet, "/", nil).Body.String()
+	plain := f.get(t, "/").Body.String()
 	for accepted, packed := range map[string]bool{
 		"": false, "gzip": true, "br, gzip;q=0.8": true, "gzip;q=0": false, "gzip; q=0.0": false, "br": false, "deflate, gzip": true, "xgzip": false,
 	} {
@@ -176,7 +144,7 @@ func TestAPageIsCompressedWhereTheBrowserTakesIt(t *testing.T) {
 
 func TestAPageThatTheBrowserHasIsNotSentAgain(t *testing.T) {
 	f := healthy(t)
-	tag := f.ask(t, http.MethodGet, "/", nil).Header().Get("ETag")
+	tag := f.get(t, "/").Header().Get("ETag")
 	got := f.ask(t, http.MethodGet, "/", map[string]string{"If-None-Match": tag})
 	if tag == "" || got.Code != http.StatusNotModified || got.Body.Len() > 0 {
 		t.Errorf("%q answers %d", tag, got.Code)
@@ -184,13 +152,13 @@ func TestAPageThatTheBrowserHasIsNotSentAgain(t *testing.T) {
 	if other := mixed(t).ask(t, http.MethodGet, "/", map[string]string{"If-None-Match": tag}); other.Code != 200 {
 		t.Errorf("another page answers %d", other.Code)
 	}
-	if lost := f.ask(t, http.MethodGet, "/none", nil); lost.Header().Get("ETag") != "" {
+	if lost := f.get(t, "/none"); lost.Header().Get("ETag") != "" {
 		t.Error("a page that is not there has a tag")
 	}
 }
 
 // stuck is a history that never answers.
-type stuck struct{ fixed }
+type stuck struct{ fixture }
 
 func (stuck) History(ctx context.Context, _, _ string) ([]estate.Event, error) {
 	<-ctx.Done()
@@ -200,7 +168,7 @@ func (stuck) History(ctx context.Context, _, _ string) ([]estate.Event, error) {
 func TestAnEngineThatHangsKeepsThePageNoLongerThanItsPatience(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		f := healthy(t)
-		handler := NewAt(f, stuck{f}, hclog.NewNullLogger(), func() time.Time { return now })
+		handler := NewAt(f, stuck{f}, hclog.NewNullLogger(), pagetest.Now)
 		began, w := time.Now(), httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/integrations/oracle-financials/gl-prod", nil))
 		if took := time.Since(began); took != historyTimeout {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
+
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 // focused is what has the focus, as a reader of the page sees it.
@@ -38,7 +40,7 @@ func (b *tab) press(t testing.TB, key string) focused {
 // By Tab alone one reaches everything, in the order of the page, and sees where one is.
 func TestEverythingIsReachedByKeyboard(t *testing.T) {
 	t.Parallel()
-	root := mixed(t).serve(t)
+	root := serve(t, pagetest.Mixed(t))
 	for name, tt := range map[string]struct {
 		path string
 		as   look
@@ -83,7 +85,7 @@ func TestEverythingIsReachedByKeyboard(t *testing.T) {
 
 func TestTheLinkToTheContentSkipsTheHead(t *testing.T) {
 	t.Parallel()
-	b := open(t, mixed(t).serve(t), "/", desktop)
+	b := open(t, serve(t, pagetest.Mixed(t)), "/", desktop)
 	b.press(t, kb.Tab)
 	b.press(t, kb.Enter)
 	if f := b.press(t, kb.Tab); f.Words != "ap-prod" {

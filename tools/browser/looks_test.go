@@ -29,7 +29,7 @@ func TestPictures(t *testing.T) {
 			continue
 		}
 		t.Run(k.name, func(t *testing.T) {
-			b := open(t, k.scene(t).serve(t), k.path, desktop)
+			b := open(t, serve(t, k.agent(t)), k.path, desktop)
 			seen := map[string]look{}
 			for _, as := range []look{desktop, desktop.in(true), phone, phone.in(true), paper} {
 				b.emulate(t, as)

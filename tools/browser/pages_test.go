@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 // soak reports whether to test every page in every look and at every width.
@@ -13,7 +15,7 @@ func soak() bool { return os.Getenv("SOAK") != "" }
 // kind is a kind of page.
 type kind struct {
 	name  string
-	scene func(testing.TB) scene
+	agent func(testing.TB) pagetest.Agent
 	path  string
 	looks []look // the looks in which axe-core inspects the page without SOAK
 }
@@ -22,14 +24,16 @@ type kind struct {
 // only repeat the markup of others get none.
 func kinds() []kind {
 	const one = "/integrations/oracle-financials/"
-	silent := func(t testing.TB) scene { return scene{mounts: mixed(t).mounts, fault: errSilent} }
+	silent := func(t testing.TB) pagetest.Agent {
+		return pagetest.Agent{Mounts: pagetest.Mixed(t).Mounts, HistoryErr: pagetest.ErrTimeout}
+	}
 	return []kind{
 		{"empty", empty, "/", []look{desktop}},
-		{"unread", unread, "/", nil},
-		{"healthy", healthy, "/", nil},
-		{"mixed", mixed, "/", nil},
-		{"mixed-last-page", mixed, "/?size=25&sort=-state&page=2", []look{desktop}},
-		{"nothing-found", mixed, "/?q=nobody&severity=critical", nil},
+		{"unread", pagetest.Unread, "/", nil},
+		{"healthy", pagetest.Healthy, "/", nil},
+		{"mixed", pagetest.Mixed, "/", nil},
+		{"mixed-last-page", pagetest.Mixed, "/?size=25&sort=-state&page=2", []look{desktop}},
+		{"nothing-found", pagetest.Mixed, "/?q=nobody&severity=critical", nil},
 		{"fleet", fleet, "/", nil},
 		{"fleet-found", fleet, "/?q=treasury+prod+emea", []look{phone.in(true)}},
 		{"fleet-one", fleet, one + "gl-us-prod", []look{desktop.in(true)}},
@@ -40,16 +44,16 @@ func kinds() []kind {
 		{"moving-steps", moving, "/?step=open", []look{paper.in(true)}},
 		{"moving-one", moving, one + "fa-assets", nil},
 		{"moved-one", moving, one + "gl-prod", nil},
-		{"one", mixed, one + "gl-prod", nil},
-		{"one-well", mixed, one + "gl-us", nil},
-		{"one-long", mixed, one + longName, nil},
-		{"pair", mixed, one + "gl-pair", []look{phone.in(true)}},
-		{"unproved", mixed, one + "new-entity", nil},
-		{"stale", mixed, "/integrations/team-b/oracle-financials/gl-test", nil},
+		{"one", pagetest.Mixed, one + "gl-prod", nil},
+		{"one-well", pagetest.Mixed, one + "gl-us", nil},
+		{"one-long", pagetest.Mixed, one + pagetest.LongName, nil},
+		{"pair", pagetest.Mixed, one + "gl-pair", []look{phone.in(true)}},
+		{"unproved", pagetest.Mixed, one + "new-entity", nil},
+		{"stale", pagetest.Mixed, "/integrations/team-b/oracle-financials/gl-test", nil},
 		{"silent", silent, one + "gl-prod", nil},
 		{"hostile", hostile, "/", nil},
 		{"hostile-one", hostile, pathOf("team/"+nasty, nasty), nil},
-		{"lost", mixed, one + lostPath, []look{desktop}},
+		{"lost", pagetest.Mixed, one + lostPath, []look{desktop}},
 	}
 }
 
@@ -76,7 +80,7 @@ func TestEveryPageInTheBrowser(t *testing.T) {
 			if soak() {
 				looks, widths = []look{desktop, desktop.in(true), phone.in(true), paper.in(true)}, append(widths, 360, 768, 1272, 1920)
 			}
-			show(k.scene(t))
+			show(k.agent(t))
 			b.visit(t, k.path, desktop)
 			if h1 := ask[string](t, b, "document.querySelector('h1').innerText"); h1 == "" {
 				t.Error("it shows no heading")

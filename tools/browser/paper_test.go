@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+
+	"vault-plugin-secrets-oracle-financials/agent/page/pagetest"
 )
 
 var (
@@ -18,7 +20,7 @@ var (
 // On paper there is all that is known and nothing that can only be clicked; wide tables lie on their side.
 func TestPaper(t *testing.T) {
 	t.Parallel()
-	root := mixed(t).serve(t)
+	root := serve(t, pagetest.Mixed(t))
 	for name, tt := range map[string]struct {
 		path          string
 		atMost        int // sheets

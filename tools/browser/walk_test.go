@@ -11,7 +11,7 @@ import (
 )
 
 // link finds a link by its words.
-func link(says string) string { return `//a[normalize-space()="` + says + `"]` }
+func link(fields string) string { return `//a[normalize-space()="` + fields + `"]` }
 
 // column gives what the cells of a column of the list say.
 func column(t testing.TB, b *tab, label string) []string {
