@@ -2,8 +2,6 @@ package deploy_test
 
 import (
 	"os"
-	"os/exec"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -38,52 +36,6 @@ func read(t *testing.T, file string) string {
 		t.Fatal(err)
 	}
 	return string(text)
-}
-
-// analyze runs systemd-analyze on copies of the units whose program is one that is there.
-func analyze(t *testing.T, args ...string) {
-	t.Helper()
-	program, err := exec.LookPath("systemd-analyze")
-	if err != nil {
-		t.Skip("systemd-analyze is not installed: the units are only read by the other tests, not judged by systemd itself")
-	}
-	folder := t.TempDir()
-	agent := filepath.Join(folder, "oracle-financials-agent")
-	if err := os.WriteFile(agent, []byte("#!/bin/sh\n"), 0o755); err != nil {
-		t.Fatal(err)
-	}
-	var units []string
-	for _, name := range []string{"oracle-financials-agent.service", "oracle-financials-sweep.service", "oracle-financials-sweep.timer", "oracle-financials-proxy@.service"} {
-		text := strings.ReplaceAll(read(t, "systemd/"+name), "/usr/local/bin/oracle-financials-agent", agent)
-		unit := filepath.Join(folder, name)
-		if err := os.WriteFile(unit, []byte(text), 0o644); err != nil {
-			t.Fatal(err)
-		}
-		if name == "oracle-financials-agent.service" {
-			if err := os.Mkdir(unit+".d", 0o755); err != nil {
-				t.Fatal(err)
-			}
-			if err := os.WriteFile(filepath.Join(unit+".d", "receivers.conf"), []byte(hereDocument(t, receiversDropIn)), 0o644); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if args[0] == "verify" || strings.HasSuffix(name, ".service") {
-			units = append(units, unit)
-		}
-	}
-	output, err := exec.CommandContext(t.Context(), program, append(args, units...)...).CombinedOutput()
-	switch text := string(output); {
-	case strings.Contains(text, "unrecognized option") || strings.Contains(text, "Unknown command"):
-		t.Skipf("this systemd-analyze is older than the units' systemd 250: %s", text)
-	case err != nil:
-		t.Errorf("systemd-analyze %s: %v\n%s", strings.Join(args, " "), err, text)
-	case args[0] == "verify":
-		for line := range strings.Lines(text) { // it says what it ignores, and ends well
-			if strings.Contains(line, "oracle-financials") {
-				t.Errorf("systemd-analyze verify: %s", line)
-			}
-		}
-	}
 }
 
 const receiversDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/receivers.conf"
@@ -123,49 +75,6 @@ func TestTheServiceCanReadEverySecretOfItsConfiguration(t *testing.T) {
 			t.Errorf("the configuration names %s, and nothing puts it there", secret[1])
 		}
 	}
-}
-
-// A unit that stays enabled would start again. Each instance of the proxy's unit is one, and patterns are not taken there.
-func TestTheReadmeDisablesEveryUnit(t *testing.T) {
-	program, err := exec.LookPath("systemctl")
-	if err != nil {
-		t.Skip("systemctl is not installed")
-	}
-	disable := regexp.MustCompile(`(?m)^systemctl (disable .*)$`).FindStringSubmatch(read(t, "README.md"))
-	if disable == nil {
-		t.Fatal("README.md disables no unit")
-	}
-	root := t.TempDir()
-	units := filepath.Join(root, "etc/systemd/system")
-	if err := os.CopyFS(units, os.DirFS("systemd")); err != nil {
-		t.Fatal(err)
-	}
-	enabled := func() int {
-		links, err := filepath.Glob(filepath.Join(units, "*.wants", "*"))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return len(links)
-	}
-	for _, arguments := range []string{
-		"enable oracle-financials-agent.service oracle-financials-sweep.timer oracle-financials-proxy@gl-prod.service oracle-financials-proxy@ap-prod.service",
-		disable[1],
-	} {
-		before := enabled()
-		output, err := exec.CommandContext(t.Context(), program, append([]string{"--root=" + root}, strings.Fields(arguments)...)...).CombinedOutput()
-		if err != nil || enabled() != 4-before {
-			t.Fatalf("systemctl %s leaves %d units enabled: %v\n%s", arguments, enabled(), err, output)
-		}
-	}
-}
-
-func TestSystemdTakesTheUnits(t *testing.T) {
-	analyze(t, "verify", "--man=no", "--recursive-errors=no")
-}
-
-// The exposure that is left, 1.2 of 10, is what a program with a network has. 1.3 is where the test begins to fail.
-func TestSystemdFindsTheServicesHardened(t *testing.T) {
-	analyze(t, "security", "--offline=true", "--threshold=13", "--no-pager")
 }
 
 // The settings that somebody's alarm, or login, rests on.

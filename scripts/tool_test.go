@@ -1,3 +1,5 @@
+//go:build e2e
+
 // Package scripts has no code, only tests: of the shell scripts in this folder.
 package scripts_test
 

@@ -1,6 +1,9 @@
+//go:build e2e
+
 package prometheus_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -106,4 +109,33 @@ func succeeds(t *testing.T, cmd *exec.Cmd) string {
 		t.Fatalf("%s: %v\n%s%s", strings.Join(cmd.Args, " "), err, &stdout, &stderr)
 	}
 	return stdout.String()
+}
+
+// promtool reads every query, as the rule that would record it.
+func TestPrometheusUnderstandsTheDashboard(t *testing.T) {
+	t.Parallel()
+	type recording struct {
+		Record string `yaml:"record"`
+		Expr   string `yaml:"expr"`
+	}
+	type group struct {
+		Name  string      `yaml:"name"`
+		Rules []recording `yaml:"rules"`
+	}
+	rules := group{Name: "dashboard"}
+	for n, query := range queries(readDashboard(t)) {
+		rules.Rules = append(rules.Rules, recording{fmt.Sprintf("dashboard:query:%d", n), variable.ReplaceAllString(query, "any")})
+	}
+	content, err := yaml.Marshal(map[string][]group{"groups": {rules}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	file := filepath.Join(t.TempDir(), "dashboard.yaml")
+	if err := os.WriteFile(file, content, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	out := succeeds(t, exec.CommandContext(t.Context(), promtool(t), "check", "rules", file))
+	if want := fmt.Sprintf("%d rules found", len(rules.Rules)); !strings.Contains(out, want) {
+		t.Errorf("promtool said %q, want %q in it", out, want)
+	}
 }

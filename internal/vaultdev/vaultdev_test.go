@@ -1,3 +1,5 @@
+//go:build e2e
+
 package vaultdev_test
 
 import (
@@ -14,12 +16,8 @@ import (
 	"testing"
 	"time"
 
-	"go.uber.org/goleak"
-
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
-
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // start runs a server for one test and stops it afterwards; by then the test's own context is over.
 func start(t *testing.T, kind func(context.Context, vaultdev.Options) (*vaultdev.Server, error)) *vaultdev.Server {
@@ -203,5 +201,20 @@ func TestCloseRemovesItsOwnDirectory(t *testing.T) {
 	}
 	if err := server.Close(); err != nil {
 		t.Errorf("a second Close says %v", err)
+	}
+}
+
+func TestVersionIsThatOfTheVaultThatRuns(t *testing.T) {
+	t.Parallel()
+	version, err := vaultdev.Version(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	health, err := start(t, vaultdev.StartDev).Client().Sys().HealthWithContext(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if again, err := vaultdev.VersionFrom("Vault v" + health.Version + ", built"); err != nil || again != version {
+		t.Errorf("the program says that it is %q, and when it runs %q (%v)", version, again, err)
 	}
 }

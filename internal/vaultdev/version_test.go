@@ -6,21 +6,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestVersionIsThatOfTheVaultThatRuns(t *testing.T) {
-	t.Parallel()
-	version, err := vaultdev.Version(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	health, err := start(t, vaultdev.StartDev).Client().Sys().HealthWithContext(t.Context())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if again, err := vaultdev.VersionFrom("Vault v" + health.Version + ", built"); err != nil || again != version {
-		t.Errorf("the program says that it is %q, and when it runs %q (%v)", version, again, err)
-	}
-}
-
 func TestVersionIsReadFromWhatVaultSays(t *testing.T) {
 	t.Parallel()
 	for said, want := range map[string]string{

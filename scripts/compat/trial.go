@@ -66,7 +66,7 @@ func runTests(ctx context.Context, p pin, binary, tests string, out io.Writer) (
 		return result{}, fmt.Errorf("keep what the tests say: %w", err)
 	}
 	defer func() { err = errors.Join(err, log.Close()) }()
-	args := append([]string{"test", "-json", "-count=1", "-timeout", limit, "-run", tests}, packages()...)
+	args := append([]string{"test", "-tags", "e2e", "-json", "-count=1", "-timeout", limit, "-run", tests}, packages()...)
 	cmd := exec.CommandContext(ctx, "go", args...)
 	// The tests stop their Vaults before they end, if they are let.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
