@@ -15,7 +15,7 @@ import (
 
 // What befalls an account reaches the metrics at the next interval, and a scheduler by exit codes. The agent runs with
 // the shipped policy, in a process of its own.
-func TestAgentTellsWhatBefallsAnAccount(t *testing.T) {
+func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	t.Parallel()
 	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0, "failure_threshold": 1}).Want(http.StatusNoContent)

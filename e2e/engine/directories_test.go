@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestDomainTellsWhatOracleDoesNot(t *testing.T) {
+func TestSmokeLockoutIsReported(t *testing.T) {
 	t.Parallel()
 	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0}).Want(http.StatusNoContent)

@@ -11,7 +11,7 @@ import (
 )
 
 // The audit device is on, as on every Vault here; what it wrote is searched after the tests.
-func TestWrongPasswordIsRefusedAndNothingIsStored(t *testing.T) {
+func TestSmokeWrongPasswordIsRefused(t *testing.T) {
 	t.Parallel()
 	right := e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: right})
@@ -36,7 +36,7 @@ func TestWrongPasswordLeavesTheStoredOne(t *testing.T) {
 	}
 }
 
-func TestPeopleCannotLockAnAccountByWriting(t *testing.T) {
+func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	t.Parallel()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: e2etest.NewPassword()})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")

@@ -28,7 +28,7 @@ func TestForceIgnoresTheHoldButNoBudget(t *testing.T) {
 	}
 }
 
-func TestPasswordThatAgesIsExpiringThenExpired(t *testing.T) {
+func TestSmokeExpiryIsReported(t *testing.T) {
 	t.Parallel()
 	const day = 24 * time.Hour
 	password, set := e2etest.NewPassword(), time.Now().Add(-80*day)

@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestRotationIsProvedServedAndTold(t *testing.T) {
+func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 	t.Parallel()
 	for _, w := range e2etest.Ways() {
 		t.Run(string(w), func(t *testing.T) {

@@ -8,9 +8,41 @@ import (
 	"testing"
 	"time"
 
+	"vault-plugin-secrets-oracle-financials/account"
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
+
+func TestSmokeScheduledCheckFindsChangedPassword(t *testing.T) {
+	t.Parallel()
+	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	e2etest.SetElsewhere(t, pod, e2etest.User)
+	m.Write("policies/default", e2etest.Fields{"check_schedule": soonestSchedule("gl", time.Now())}).Want(http.StatusNoContent)
+
+	// Reading the status starts no check.
+	e2etest.Await(t, e2etest.DueLimit, "the scheduled check", func() bool { return m.Read("status/gl").Text("state") != "ok" })
+	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true, "refused_logins": 1})
+	if n := e2etest.Logins(pod, e2etest.User); n != 2 {
+		t.Errorf("the write and the scheduled check sent %d logins, want 2", n)
+	}
+}
+
+// soonestSchedule returns a cron expression under which the named integration is due within a few seconds, although cron
+// counts in minutes. The engine delays each check by an offset that depends on the name and on the gap between two cron
+// times, so soonestSchedule tries every pair of minutes.
+func soonestSchedule(name string, now time.Time) string {
+	soonest := account.Policy{CheckSchedule: "* * * * *"}
+	due := soonest.NextSlot(name, now)
+	for first := range 60 {
+		for second := range first {
+			policy := account.Policy{CheckSchedule: fmt.Sprintf("%d,%d * * * *", first, second)}
+			if at := policy.NextSlot(name, now); at.Before(due) {
+				soonest, due = policy, at
+			}
+		}
+	}
+	return soonest.CheckSchedule
+}
 
 func TestSweepFromOutsideRunsWhatIsDue(t *testing.T) {
 	t.Parallel()

@@ -32,7 +32,7 @@ func opens(t *testing.T, pod *oraclesim.Server, token e2etest.Answer) int {
 }
 
 // The guide about moving off passwords, from nothing to an integration without one, each step by whom it is for.
-func TestMoveOffPasswords(t *testing.T) {
+func TestSmokeTokensReplacePassword(t *testing.T) {
 	t.Parallel()
 	password := e2etest.NewPassword()
 	pod, signer := e2etest.Signing(t, password)

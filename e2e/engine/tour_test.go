@@ -51,7 +51,7 @@ func TestPluginIsRegisteredByItsHash(t *testing.T) {
 	}
 }
 
-func TestTourFromAllowedHostToInfo(t *testing.T) {
+func TestSmokeMountStoresVerifiedPassword(t *testing.T) {
 	t.Parallel()
 	password := e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: password})
