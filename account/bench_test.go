@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-// How long the hot decisions take, for benchstat:
+// The benchmarks time the most frequent decisions. To compare two versions:
 //
 //	go test -run '^$' -bench . -count 10 ./account | tee new.txt; benchstat old.txt new.txt
 

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// marks is a checklist in one line: account, role, privilege, API, modules, address.
+// marks returns a checklist as one character for each item: account, role, privilege, API, modules, address.
 func marks(c account.Checklist) string {
 	line := ""
 	for _, m := range []account.Mark{c.AccountActive, c.RoleAssigned, c.RESTPrivilege, c.APITested, c.ModulesAccessible, c.BaseURLConfirmed} {
@@ -27,32 +27,32 @@ func TestChecklistOf(t *testing.T) {
 		changes []accounttest.Change
 		want    string
 	}{
-		"logs in, every module answers":          {nil, "++++++"},
-		"no module has rows":                     {[]accounttest.Change{withModules(oracle.Empty, oracle.Empty)}, "++++++"},
-		"a module is forbidden":                  {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, "+-++-+"},
-		"all are":                                {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, "+----+"},
-		"a module is missing":                    {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, "+?++-+"},
-		"a module is in error":                   {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, "+?++?+"},
-		"never verified":                         {[]accounttest.Change{never}, "??????"},
-		"refused":                                {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, "???-??"},
-		"the address is none":                    {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, "+++++-"},
-		"the pod is down":                        {[]accounttest.Change{accounttest.WithFailures(9, account.ReasonTimeout)}, "++++++"},
-		"refused, and locked":                    {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView())}, "-??-??"},
-		"refused, and inactive":                  {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No))}, "-??-??"},
-		"refused, and expired":                   {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.ExpiredView)}, "-??-??"},
-		"refused, and no such user":              {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)}, "-??-??"},
-		"refused, and nothing is wrong":          {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, "+??-??"},
-		"refused, whether locked: not known":     {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, "???-??"},
-		"logs in, and expired":                   {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, "-+++++"},
-		"never verified, and active":             {[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(0))}, "+?????"},
-		"never verified, and the usual role":     {[]accounttest.Change{never, accounttest.WithView(withRoles(true, "X", "ORA_FINANCIAL_INTEGRATION_SPECIALIST_JOB"))}, "++????"},
-		"never verified, and its title":          {[]accounttest.Change{never, accounttest.WithView(withRoles(true, "Financial Integration Specialist"))}, "++????"},
-		"never verified, and another role":       {[]accounttest.Change{never, accounttest.WithView(withRoles(true, "Accountant"))}, "+?????"},
-		"never verified, and no role":            {[]accounttest.Change{never, accounttest.WithView(withRoles(true))}, "+-????"},
-		"never verified, and roles not known":    {[]accounttest.Change{never, accounttest.WithView(withRoles(false))}, "+?????"},
-		"a module is forbidden, usual role":      {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege), accounttest.WithView(withRoles(true, "Financial Integration Specialist"))}, "++++-+"},
-		"locked, and a login accepted since":     {[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), withAcceptance}, "++++++"},
-		"never verified, said another directory": {[]accounttest.Change{never, accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("x") }}, "??????"},
+		"logs in, every module answers":                 {nil, "++++++"},
+		"no module has rows":                            {[]accounttest.Change{withModules(oracle.Empty, oracle.Empty)}, "++++++"},
+		"a module is forbidden":                         {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, "+-++-+"},
+		"all modules are forbidden":                     {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, "+----+"},
+		"a module is missing":                           {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, "+?++-+"},
+		"a module is in error":                          {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, "+?++?+"},
+		"never verified":                                {[]accounttest.Change{never}, "??????"},
+		"refused":                                       {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, "???-??"},
+		"the address has no Oracle API":                 {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, "+++++-"},
+		"the pod is down":                               {[]accounttest.Change{accounttest.WithFailures(9, account.ReasonTimeout)}, "++++++"},
+		"refused, and locked":                           {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView())}, "-??-??"},
+		"refused, and inactive":                         {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No))}, "-??-??"},
+		"refused, and expired":                          {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.ExpiredView)}, "-??-??"},
+		"refused, and no such user":                     {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)}, "-??-??"},
+		"refused, and nothing is wrong":                 {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, "+??-??"},
+		"refused, whether locked: not known":            {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, "???-??"},
+		"logs in, and expired":                          {[]accounttest.Change{accounttest.WithView(accounttest.ExpiredView)}, "-+++++"},
+		"never verified, and active":                    {[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(0))}, "+?????"},
+		"never verified, and the usual role":            {[]accounttest.Change{never, accounttest.WithView(withRoles(true, "X", "ORA_FINANCIAL_INTEGRATION_SPECIALIST_JOB"))}, "++????"},
+		"never verified, and its title":                 {[]accounttest.Change{never, accounttest.WithView(withRoles(true, "Financial Integration Specialist"))}, "++????"},
+		"never verified, and another role":              {[]accounttest.Change{never, accounttest.WithView(withRoles(true, "Accountant"))}, "+?????"},
+		"never verified, and no role":                   {[]accounttest.Change{never, accounttest.WithView(withRoles(true))}, "+-????"},
+		"never verified, and roles not known":           {[]accounttest.Change{never, accounttest.WithView(withRoles(false))}, "+?????"},
+		"a module is forbidden, usual role":             {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege), accounttest.WithView(withRoles(true, "Financial Integration Specialist"))}, "++++-+"},
+		"locked, and a login accepted since":            {[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), withAcceptance}, "++++++"},
+		"never verified, reported by another directory": {[]accounttest.Change{never, accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("x") }}, "??????"},
 	}
 	for name, tt := range tests {
 		s := accounttest.Snapshot()

@@ -105,23 +105,23 @@ func TestAllow(t *testing.T) {
 			ledger: accounttest.Spent(engineRefused, personRefused, personRefused).PasswordWritten("", longWindow, accounttest.Start), policy: longWindow, by: account.ByEngine, after: time.Minute,
 			want: account.Decision{Denial: account.DenyPeopleBudget, Until: accounttest.Start.Add(-time.Hour).Add(3 * time.Hour)},
 		},
-		"a refusal of another password holds the stored one not back": {
+		"a refusal of another password does not hold the stored one": {
 			ledger: accounttest.Spent(otherRefused), policy: byDefault, by: account.ByEngine, after: time.Minute,
 			want: account.Decision{By: account.ByEngine},
 		},
-		"nor does it end the hold of the stored one": {
+		"a refusal of another password does not end the stored one's hold": {
 			ledger: accounttest.Spent(engineRefused, otherRefused), policy: byDefault, by: account.ByEngine, after: 22 * time.Hour,
 			want: account.Decision{Denial: account.DenyHeld, Until: accounttest.Start.Add(23 * time.Hour)},
 		},
-		"a window later people have theirs again": {
+		"people's budget is restored after a window": {
 			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused), policy: byDefault, by: account.ByPerson, after: time.Hour,
 			want: account.Decision{By: account.ByPerson},
 		},
-		"but for four in a row, whoever caused them": {
+		"four refusals in a row deny a person": {
 			ledger: accounttest.Spent(otherRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: account.ByPerson, after: 1000 * time.Hour,
 			want: account.Decision{Denial: account.DenyInARow},
 		},
-		"nor does the engine add a fifth": {
+		"four refusals in a row deny the engine": {
 			ledger: accounttest.Spent(engineRefused, otherRefused, otherRefused, otherRefused), policy: byDefault, by: account.BySettling, after: 1000 * time.Hour,
 			want: account.Decision{Denial: account.DenyInARow},
 		},
@@ -142,7 +142,7 @@ func TestAllow(t *testing.T) {
 	}
 }
 
-func TestTheNewPasswordIsTriedOnlyOnce(t *testing.T) {
+func TestNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	t.Parallel()
 	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused}
 	l := accounttest.Spent(refused, refused).PasswordWritten("", account.DefaultPolicy(), accounttest.Start)
@@ -154,7 +154,7 @@ func TestTheNewPasswordIsTriedOnlyOnce(t *testing.T) {
 	}
 }
 
-func TestAnAcceptedLoginClearsAndTimeDoesNot(t *testing.T) {
+func TestOnlyAcceptedLoginClearsCharges(t *testing.T) {
 	t.Parallel()
 	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused}
 	l := accounttest.Spent(refused, refused)
@@ -169,7 +169,7 @@ func TestAnAcceptedLoginClearsAndTimeDoesNot(t *testing.T) {
 	}
 }
 
-func TestRefundLeavesTheOthers(t *testing.T) {
+func TestRefundKeepsOtherCharges(t *testing.T) {
 	t.Parallel()
 	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused}
 	before := accounttest.Spent(refused)
@@ -179,8 +179,8 @@ func TestRefundLeavesTheOthers(t *testing.T) {
 	}
 }
 
-// Whatever happens in whatever order, the engine by itself never causes more refused or unanswered logins
-// in a row than its budget, and people never more than theirs in a window.
+// In any order of events, the engine alone never causes more refused or unanswered logins in a row than its budget, and operators
+// never cause more than theirs within a window.
 func TestBudgetsHoldInEveryOrder(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()
@@ -240,8 +240,8 @@ func TestBudgetsHoldInEveryOrder(t *testing.T) {
 	walk(account.Ledger{}, accounttest.Start, 4, 0, nil)
 }
 
-// limited is what a directory shows that locks after so many.
-func limited(attempts, lockAfter int) oracle.UserStatus {
+// withLockThreshold returns the status of a user with the given failed logins, whose account locks after lockAfter.
+func withLockThreshold(attempts, lockAfter int) oracle.UserStatus {
 	return accounttest.With(accounttest.Counted(attempts), func(v *oracle.UserStatus) { v.Rules.LockAfter = &lockAfter })
 }
 
@@ -286,7 +286,7 @@ func TestAllowByEvidence(t *testing.T) {
 		"locked for years":                         {after(accounttest.LockedView()), byDefault, 50000 * time.Hour, nobody(account.DenyLocked)},
 		"whether it is locked is not known":        {after(accounttest.Uncounted(oracle.Yes)), byDefault, time.Minute, both},
 		"one more refusal would lock":              {after(accounttest.Counted(4)), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
-		"two more would":                           {after(accounttest.Counted(3)), byDefault, time.Minute, both},
+		"two more refusals would lock":             {after(accounttest.Counted(3)), byDefault, time.Minute, both},
 		"more than would lock":                     {after(accounttest.Counted(7)), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
 		"one more would, and the hold runs":        {after(accounttest.Counted(4), accounttest.EngineRefused), byDefault, time.Minute, nobody(account.DenyLastAttempt)},
 		"one more would, and a password was written": {
@@ -327,13 +327,13 @@ func TestAllowByEvidence(t *testing.T) {
 	}
 }
 
-// For every threshold and count: nobody logs in where one more refusal would lock, and everybody else may.
-func TestNobodySpendsTheLastAttempt(t *testing.T) {
+// For every threshold and count, a login is denied as the last attempt exactly if one more refusal would lock the account.
+func TestLastAttemptBeforeLockIsDenied(t *testing.T) {
 	t.Parallel()
 	for _, lockAfter := range []int{0, 1, 2, 3, 5, 10} {
 		for attempts := range 12 {
-			for own := range 3 { // refused or not answered since the directory was asked
-				l := accounttest.See(account.Ledger{}, limited(attempts, lockAfter), accounttest.Start)
+			for own := range 3 { // logins refused or unanswered since the lookup
+				l := accounttest.See(account.Ledger{}, withLockThreshold(attempts, lockAfter), accounttest.Start)
 				for i := range own {
 					l = l.Charged(account.Charge{ID: fmt.Sprint(i), By: account.ByEngine, Time: accounttest.Start, Deadline: accounttest.Start})
 				}
@@ -354,8 +354,8 @@ func TestNobodySpendsTheLastAttempt(t *testing.T) {
 	}
 }
 
-// What the directory counted includes what was charged by then: only later logins are taken off.
-func TestOwnChargesAreTakenOffOnce(t *testing.T) {
+// The directory's count includes the logins charged before the lookup, so only later ones are subtracted.
+func TestAttemptsLeftCountsOwnChargesOnce(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused, accounttest.PersonRefused), accounttest.Counted(2), accounttest.Start)
 	if left, _ := (account.Snapshot{Ledger: l}).AttemptsLeft(); left != 3 {
@@ -375,7 +375,7 @@ func TestOwnChargesAreTakenOffOnce(t *testing.T) {
 	}
 }
 
-func TestAHoldBroughtAboutByADirectory(t *testing.T) {
+func TestHoldOfLockedAndUnlockedAccount(t *testing.T) {
 	t.Parallel()
 	p, now := account.DefaultPolicy(), accounttest.Start.Add(time.Minute)
 	if hold := account.HoldOf(accounttest.See(accounttest.Spent(), accounttest.LockedView(), accounttest.Start), p, now); !hold.Held || !hold.Until.IsZero() || !hold.Since.IsZero() {
@@ -390,8 +390,8 @@ func TestAHoldBroughtAboutByADirectory(t *testing.T) {
 	}
 }
 
-// Once a login tried it, an unlock is used up, however that ended.
-func TestAnUnlockIsTriedOnce(t *testing.T) {
+// A login after an unlock uses up the retry, whether it is refused or unanswered.
+func TestUnlockAllowsOneLogin(t *testing.T) {
 	t.Parallel()
 	p, now := account.DefaultPolicy(), accounttest.Start.Add(3*time.Hour)
 	active := accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), accounttest.Start), accounttest.Uncounted(oracle.Yes), accounttest.Start.Add(time.Hour))

@@ -12,20 +12,20 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-// brief is an event in one line.
+// brief formats an event as one line.
 func brief(e account.Event) string {
 	return fmt.Sprintf("%d day %d %s %s>%s %s v%d %s", e.Seq, e.Time.Sub(accounttest.Start)/account.Day, e.Kind, e.From, e.To, e.Reason, e.CredentialVersion, e.Actor)
 }
 
 type eventCase struct {
-	before, after []accounttest.Change // after on top of before
+	before, after []accounttest.Change // after is applied on top of before
 	day           int
 	kind          account.EventKind
-	act           bool // counted even when it moves nothing
+	act           bool // the event is counted even if the state does not change
 	want          []string
 }
 
-// refusedNow is a refused login on the day of the change.
+// refusedNow adds a refused login on the given day.
 func refusedNow(day int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		at := accounttest.Start.Add(time.Duration(day) * account.Day)
@@ -80,7 +80,7 @@ var eventCases = map[string]eventCase{
 		},
 	},
 	"a rotation was promoted":                   {nil, []accounttest.Change{newPassword}, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>ok logged_in v2 someone"}},
-	"a rotation came to nothing":                {nil, nil, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>ok logged_in v1 someone"}},
+	"a rotation changed nothing":                {nil, nil, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>ok logged_in v1 someone"}},
 	"a step of a rotation on the way":           {nil, nil, 1, account.EventRotation, false, nil},
 	"a rotation is not settled":                 {nil, []accounttest.Change{inPhase(account.PhaseUnresolved)}, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>unresolved rotation_unresolved v1 someone"}},
 	"a rotation is refused in its verification": {nil, []accounttest.Change{inPhase(account.PhaseUnverified), refusedNow(1)}, 1, account.EventRotation, true, []string{"2 day 1 rotation ok>rejected login_refused v1 someone"}},
@@ -91,7 +91,7 @@ var eventCases = map[string]eventCase{
 		[]string{"3 day 1 reconcile unresolved>ok logged_in v2 someone"},
 	},
 	"a person states what is stored already": {nil, nil, 1, account.EventReconcile, true, []string{"2 day 1 reconcile ok>ok logged_in v1 someone"}},
-	"the password expired under the one before": {
+	"the previous password expired before a write": {
 		nil,
 		[]accounttest.Change{newPassword, func(s *account.Snapshot) { s.Integration.PasswordSet = accounttest.Start.Add(91 * account.Day) }},
 		91, account.EventWrite, true,
@@ -132,7 +132,7 @@ func TestEventsOf(t *testing.T) {
 				alter(&before)
 			}
 			if len(tt.before) > 0 && before.Policy.Modified.IsZero() && before.ConfigModified.IsZero() || !before.Integration.PausedUntil.IsZero() {
-				before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // as it was stored then
+				before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(time.Hour)) // the state stored at that time
 				if before.Record.Login == account.LoginRefused {
 					before.Record.Reported = account.StateAfter(accounttest.Snapshot(), before, accounttest.Start.Add(account.Day))
 				}
@@ -191,7 +191,7 @@ func wanted() func(yield func(string) bool) {
 	}
 }
 
-func TestTheEventsOfACreate(t *testing.T) {
+func TestCreationEmitsOneEvent(t *testing.T) {
 	t.Parallel()
 	created, at := accounttest.Snapshot(), accounttest.Start.Add(time.Hour)
 	change := account.Change{At: at, Kind: account.EventWrite, Actor: "someone"}
@@ -293,8 +293,8 @@ func TestHistoryOf(t *testing.T) {
 	}
 }
 
-// Whatever is written and lost, what is read is what was stored with its number: the last of them, each once.
-func TestRecordAndHistoryTogetherTellWhatWasStored(t *testing.T) {
+// Whichever writes are lost, the history and the record together hold the latest committed events, each exactly once.
+func TestRecordAndHistoryKeepCommittedEvents(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		var history, record account.History // as stored
@@ -303,7 +303,7 @@ func TestRecordAndHistoryTogetherTellWhatWasStored(t *testing.T) {
 			first := int64(len(want)) + 1
 			added := numbered(first, first-1+int64(rapid.IntRange(0, 12).Draw(t, "events")))
 			for i := range added {
-				added[i].CredentialVersion = attempt // so that no attempt's event is another's
+				added[i].CredentialVersion = attempt // makes the events of different attempts distinct
 			}
 			kept, leaving := record.Recently("id", added...)
 			if len(kept.Events) > max(account.MaxRecent, len(added)) {

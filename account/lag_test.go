@@ -9,12 +9,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// A domain may go on showing a lock that is over by its own rules. Its clock may be five minutes behind.
-func TestALockIsOverByTheDomainsRules(t *testing.T) {
+// A domain may still show a lock that has expired under its own rules. Its clock may be five minutes behind.
+func TestLockExpiresByDomainRules(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		lasts *time.Duration
-		over  time.Duration // after the lock began; zero: not by time
+		over  time.Duration // when the lock ends, after it began; zero if it never expires
 	}{
 		"the policy says how long":     {new(30 * time.Minute), 35 * time.Minute},
 		"the policy cannot be read":    {nil, 24*time.Hour + 5*time.Minute},
@@ -48,12 +48,12 @@ func TestALockIsOverByTheDomainsRules(t *testing.T) {
 	}
 }
 
-// The login that lifts a lock may be refused for something that the domain does not count, such as a password that must be
-// changed: its 0 then gives the engine no other login.
-func TestTheLoginThatLiftsALockIsNotForgotten(t *testing.T) {
+// The first login after a lock may be refused for a reason that the domain does not count, such as a password that must be
+// changed. The domain's count of 0 must then not allow the engine another login.
+func TestRefusalAfterExpiredLockStaysCharged(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
-		counted bool // two looks around the login showed that the domain counted it
+		counted bool // lookups before and after the login showed that the domain counted it
 		shown   int
 		kept    string
 	}{
@@ -80,9 +80,9 @@ func TestTheLoginThatLiftsALockIsNotForgotten(t *testing.T) {
 	}
 }
 
-// After a release a refusal may come from the lag of Oracle's API. A policy that says since that there is none makes it an
-// ordinary one.
-func TestWithoutALagTheRefusalAfterAReleaseIsHeld(t *testing.T) {
+// A refusal after a release may be caused by the lag of Oracle's API. If the policy then sets unlock_delay to 0, the refusal
+// starts an ordinary hold.
+func TestRefusalAfterReleaseIsHeldWithoutUnlockDelay(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()
 	p.UnlockDelay, p.HoldPeriod = time.Hour, 10*time.Minute

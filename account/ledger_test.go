@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-func TestKeptShortensTheDeadline(t *testing.T) {
+func TestKeptShortensDeadline(t *testing.T) {
 	t.Parallel()
 	c := accounttest.Login("x", accounttest.Start)
 	tests := map[string]struct {
@@ -39,8 +39,8 @@ func TestKeptShortensTheDeadline(t *testing.T) {
 	}
 }
 
-// The longest bar counts, not the latest charge's.
-func TestEveryLoginUnderWayBars(t *testing.T) {
+// The latest deadline applies, even if it belongs to an earlier charge.
+func TestEveryLoginInFlightBlocksOthers(t *testing.T) {
 	t.Parallel()
 	long, short := accounttest.Login("x", accounttest.Start), accounttest.Login("y", accounttest.Start)
 	short.Deadline = accounttest.Start.Add(time.Second)
@@ -89,7 +89,7 @@ func TestKnowsRejected(t *testing.T) {
 	}
 }
 
-func TestNoPasswordIsNoRefusedOne(t *testing.T) {
+func TestEmptyFingerprintIsNeverRejected(t *testing.T) {
 	t.Parallel()
 	if l := (account.Ledger{}).Rejected("", accounttest.Start); len(l.Rejections) != 0 {
 		t.Errorf("noted %+v", l.Rejections)
@@ -119,7 +119,7 @@ func TestRejectionsAreBounded(t *testing.T) {
 	}
 }
 
-func TestAWrittenPasswordIsTriedUnlessItIsKnown(t *testing.T) {
+func TestWrittenPasswordIsTriedUnlessKnownRejected(t *testing.T) {
 	t.Parallel()
 	p, now := account.DefaultPolicy(), accounttest.Start.Add(time.Minute)
 	held := accounttest.Spent(accounttest.EngineRefused, accounttest.EngineRefused).Rejected("bad", accounttest.Start)
@@ -149,8 +149,8 @@ func TestAWrittenPasswordIsTriedUnlessItIsKnown(t *testing.T) {
 	}
 }
 
-// A new password does not bring the next try forward to where nobody may log in, or wait longer than the hold.
-func TestANewPasswordWaitsForWhateverEndsFirst(t *testing.T) {
+// If the operators' budget is spent, a new password is tried when that budget allows it or the hold ends, whichever is first.
+func TestNewPasswordWaitsForHoldOrBudgetWindow(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()
 	p.OperatorLoginWindow, p.HoldPeriod = 48*time.Hour, 24*time.Hour
@@ -164,7 +164,7 @@ func TestANewPasswordWaitsForWhateverEndsFirst(t *testing.T) {
 	}
 }
 
-func TestAcceptedKeepsWhatStillHolds(t *testing.T) {
+func TestAcceptedLoginKeepsOnlyValidEvidence(t *testing.T) {
 	t.Parallel()
 	full := accounttest.See(accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), accounttest.Start), accounttest.Counted(1), accounttest.Start)
 	l := full.PasswordWritten("new", account.DefaultPolicy(), accounttest.Start).Accepted()
@@ -195,7 +195,7 @@ func TestAcceptedKeepsWhatStillHolds(t *testing.T) {
 	}
 }
 
-func TestEmpty(t *testing.T) {
+func TestLedgerEmpty(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		ledger account.Ledger

@@ -11,14 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// judgement is an account, and what its message says and does not say.
-type judgement struct {
+// A messageCase describes an account, the phrases that its status message must contain, and one that it must not.
+type messageCase struct {
 	changes []accounttest.Change
 	says    []string
 	not     string
 }
 
-func judgesInWords(t *testing.T, tests map[string]judgement) {
+func checkMessages(t *testing.T, tests map[string]messageCase) {
 	t.Helper()
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
@@ -37,15 +37,15 @@ func judgesInWords(t *testing.T, tests map[string]judgement) {
 	}
 }
 
-// What a person has to do next, by what a directory shows.
-func TestMessagesSayWhatToDo(t *testing.T) {
+// Each message names the operator's next step, which depends on what the directory reports.
+func TestMessagesNameNextStep(t *testing.T) {
 	t.Parallel()
 	never := accounttest.WithLogin(account.LoginNever)
 	lockedBy := func(why oracle.LockReason) accounttest.Change {
 		return accounttest.WithView(accounttest.With(accounttest.LockedView(), func(v *oracle.UserStatus) { v.LockReason, v.LockedSince = why, accounttest.Start.Add(time.Minute) }))
 	}
 	const spends = "The engine does not log in again"
-	judgesInWords(t, map[string]judgement{
+	checkMessages(t, map[string]messageCase{
 		"locked after failed logins":   {[]accounttest.Change{withRefusals(2), lockedBy(oracle.LockedByPassword)}, []string{"The directory idm reported on 2026-03-02T08:00:00Z", "API_GL is locked since 2026-03-02T06:01:00Z, after failed logins (2 of them by the engine)", "unlock", "1h later"}, ""},
 		"locked, none of ours":         {[]accounttest.Change{lockedBy(oracle.LockedByPassword)}, []string{"after failed logins. Stop"}, "by the engine)"},
 		"locked by an administrator":   {[]accounttest.Change{lockedBy(oracle.LockedByAdministrator)}, []string{"by an administrator. Find out why, then unlock"}, "wrong password"},
@@ -68,31 +68,31 @@ func TestMessagesSayWhatToDo(t *testing.T) {
 		"many of somebody else's":      {[]accounttest.Change{accounttest.WithForeign(3)}, []string{"refused 3 logins"}, "before the account locks"},
 		"active again, budget spent":   {[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, []string{"action=release", spends + " by itself"}, "logs in at"},
 		"never verified":               {[]accounttest.Change{never}, []string{"The next scheduled check does it, or write check/gl"}, ""},
-		"never verified, held":         {[]accounttest.Change{withRefusals(1), never, accounttest.WithDirectory, keepsNever}, []string{"The next scheduled check does it"}, ""},
-		"never verified, spent":        {[]accounttest.Change{withRefusals(2), never, accounttest.WithDirectory, keepsNever}, []string{"reconcile/gl action=release"}, "scheduled"},
-		"not reached, and spent":       {[]accounttest.Change{withRefusals(2), never, keepsNever, accounttest.WithFailures(3, account.ReasonTimeout)}, []string{"did not answer in time", "write reconcile/gl action=release"}, ""},
-		"not reached, and held":        {[]accounttest.Change{withRefusals(1), never, keepsNever, accounttest.WithFailures(3, account.ReasonTimeout)}, []string{"did not answer in time"}, "action=release"},
+		"never verified, held":         {[]accounttest.Change{withRefusals(1), never, accounttest.WithDirectory, refusalsOfOtherPassword}, []string{"The next scheduled check does it"}, ""},
+		"never verified, spent":        {[]accounttest.Change{withRefusals(2), never, accounttest.WithDirectory, refusalsOfOtherPassword}, []string{"reconcile/gl action=release"}, "scheduled"},
+		"not reached, and spent":       {[]accounttest.Change{withRefusals(2), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout)}, []string{"did not answer in time", "write reconcile/gl action=release"}, ""},
+		"not reached, and held":        {[]accounttest.Change{withRefusals(1), never, refusalsOfOtherPassword, accounttest.WithFailures(3, account.ReasonTimeout)}, []string{"did not answer in time"}, "action=release"},
 		"not reached, last attempt":    {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout), accounttest.WithView(accounttest.Counted(4))}, []string{"did not answer in time", "No login is allowed now", "sign in once with the right password"}, ""},
 		"limited, last attempt":        {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege), accounttest.WithView(accounttest.Counted(4))}, []string{"has no privilege", "No login is allowed now"}, ""},
 		"never verified, last attempt": {[]accounttest.Change{never, accounttest.WithView(accounttest.Counted(4))}, []string{"one more failed login locks the account", "remove it from the integration"}, "scheduled"},
-		"never verified, no such user": {[]accounttest.Change{withRefusals(1), never, accounttest.WithView(accounttest.NoUserView), keepsNever}, []string{"does not know the user API_GL", "Correct username"}, "scheduled"},
+		"never verified, no such user": {[]accounttest.Change{withRefusals(1), never, accounttest.WithView(accounttest.NoUserView), refusalsOfOtherPassword}, []string{"does not know the user API_GL", "Correct username"}, "scheduled"},
 	})
 }
 
-// aged is a password that is older than the policy says it may be.
+// aged makes the password older than the policy allows.
 func aged(s *account.Snapshot) { s.Policy.PasswordMaxAge = time.Minute }
 
-// asStandby makes it the other account of a pair.
+// asStandby makes the account the standby of a pair.
 func asStandby(s *account.Snapshot) { s.Integration.Rotation.Standby = true }
 
-// keepsNever: what was refused was another password, which was never stored.
-func keepsNever(s *account.Snapshot) {
+// refusalsOfOtherPassword attributes all charges to a password that was never stored.
+func refusalsOfOtherPassword(s *account.Snapshot) {
 	for i := range s.Ledger.Charges {
 		s.Ledger.Charges[i].For = account.Subject{}
 	}
 }
 
-// Every denial is a sentence for the person who asked, and names a way out.
+// Every denial has a message that names a remedy.
 func TestDenied(t *testing.T) {
 	t.Parallel()
 	until := accounttest.Start.Add(time.Hour)
@@ -119,29 +119,28 @@ func TestDenied(t *testing.T) {
 	}
 }
 
-// standing changes where the rotation stands.
-func standing(alter func(*account.RotationStatus)) accounttest.Change {
+// withRotation modifies the rotation status.
+func withRotation(alter func(*account.RotationStatus)) accounttest.Change {
 	return func(s *account.Snapshot) { alter(&s.Integration.Rotation) }
 }
 
-// stoppedBy is an integration whose rotations failed too often, for a reason.
+// stoppedBy returns the changes for an integration whose rotations stopped after ten failures with the given cause.
 func stoppedBy(why account.Failure, detail string) []accounttest.Change {
-	return []accounttest.Change{accounttest.WithDirectory, rotatesMonthly, afterTenFailures, standing(func(r *account.RotationStatus) { r.Error, r.Detail = why, detail })}
+	return []accounttest.Change{accounttest.WithDirectory, rotatesMonthly, afterTenFailures, withRotation(func(r *account.RotationStatus) { r.Error, r.Detail = why, detail })}
 }
 
 func standbyHasPrevious(s *account.Snapshot) { s.Standby.Integration.Rotation.Previous = true }
 
-// What a person has to do next about a rotation.
-func TestMessagesOfRotations(t *testing.T) {
+func TestRotationMessages(t *testing.T) {
 	t.Parallel()
 	unresolved, unverified := inPhase(account.PhaseUnresolved), inPhase(account.PhaseUnverified)
-	previous := standing(func(r *account.RotationStatus) { r.Previous = true })
-	kept := standing(func(r *account.RotationStatus) { r.Kept = 1 })
-	served := standing(func(r *account.RotationStatus) { r.Served = true })
-	refusedOnce := standing(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
+	previous := withRotation(func(r *account.RotationStatus) { r.Previous = true })
+	kept := withRotation(func(r *account.RotationStatus) { r.Kept = 1 })
+	served := withRotation(func(r *account.RotationStatus) { r.Served = true })
+	refusedOnce := withRotation(func(r *account.RotationStatus) { r.Refusals, r.RefusedAt = 1, accounttest.Start.Add(150*time.Minute) })
 	refused := accounttest.WithLogin(account.LoginRefused)
 	unlockedNow := accounttest.WithLedger(account.Ledger{Lifted: accounttest.Start.Add(170 * time.Minute)})
-	judgesInWords(t, map[string]judgement{
+	checkMessages(t, map[string]messageCase{
 		"not settled": {
 			[]accounttest.Change{unresolved},
 			[]string{"after a rotation of API_GL that began on 2026-03-02T07:00:00Z", "neither the new password nor the one before works", "The engine keeps every one that may be", "reconcile/gl action=use_pending", "use_current", "action=adopt", "Each of these logs in once"},
@@ -153,14 +152,14 @@ func TestMessagesOfRotations(t *testing.T) {
 		"not settled, and locked":            {[]accounttest.Change{unresolved, accounttest.WithView(accounttest.LockedView())}, []string{"the account is locked"}, "neither"},
 		"not settled, one more would lock":   {[]accounttest.Change{unresolved, accounttest.WithView(accounttest.Counted(4))}, []string{"one more failed login locks"}, "neither"},
 		"not settled, and unlocked recently": {[]accounttest.Change{unresolved, unlockedNow}, []string{"no login is allowed now"}, "neither"},
-		"not settled, of a pair":             {[]accounttest.Change{ofThePair(account.PhaseUnresolved), previous}, []string{"after a rotation of API_GL_2 that began", "reconcile/gl account=standby action=use_pending"}, "use_previous"},
-		"not settled, of a pair, and more":   {[]accounttest.Change{ofThePair(account.PhaseUnresolved), standbyHasPrevious}, []string{"use_previous (the one that worked before that), or set one by hand"}, ""},
+		"not settled, of a pair":             {[]accounttest.Change{pairInPhase(account.PhaseUnresolved), previous}, []string{"after a rotation of API_GL_2 that began", "reconcile/gl account=standby action=use_pending"}, "use_previous"},
+		"not settled, of a pair, and more":   {[]accounttest.Change{pairInPhase(account.PhaseUnresolved), standbyHasPrevious}, []string{"use_previous (the one that worked before that), or set one by hand"}, ""},
 		"not verified":                       {[]accounttest.Change{unverified}, []string{"Oracle reported that it set a new password for API_GL", "applications still read the one before", "The engine tries it now", "reconcile/gl action=release"}, "account="},
 		"not verified, and served":           {[]accounttest.Change{unverified, served}, []string{"applications already read the new one"}, "the one before"},
 		"not verified, refused once":         {[]accounttest.Change{unverified, refusedOnce}, []string{"The engine tries it at 2026-03-02T09:30:00Z"}, ""},
 		"not verified, the budget is spent":  {[]accounttest.Change{unverified, accounttest.WithLedger(accounttest.HeldTwice), accounttest.WithLogin(account.LoginAccepted)}, []string{"The engine does not log in by itself", "action=release to try now"}, ""},
-		"not verified, of a pair":            {[]accounttest.Change{ofThePair(account.PhaseUnverified)}, []string{"set a new password for API_GL_2", "reconcile/gl account=standby action=release"}, ""},
-		"the standby needs a hand":           {[]accounttest.Change{accounttest.BesideStandby(refused)}, []string{"The login works, but the standby account of the pair has a problem", "read standby in status/gl"}, ""},
+		"not verified, of a pair":            {[]accounttest.Change{pairInPhase(account.PhaseUnverified)}, []string{"set a new password for API_GL_2", "reconcile/gl account=standby action=release"}, ""},
+		"the standby has a problem":          {[]accounttest.Change{accounttest.BesideStandby(refused)}, []string{"The login works, but the standby account of the pair has a problem", "read standby in status/gl"}, ""},
 		"stopped":                            {stoppedBy(account.DirectorySilent, ""), []string{"The login works, but the engine stopped rotating after 10 failed rotations in a row", "the directory idm did not answer: read directories/idm. Solve that, then write rotate/gl."}, ""},
 		"stopped, with Oracle's words":       {stoppedBy(account.PolicyRefused, "HTTP 400: too short."), []string{"adjust password_policy or password_length in the policy (HTTP 400: too short). Solve that, then write rotate/gl."}, ".."},
 		"stopped, without a directory":       {[]accounttest.Change{rotatesMonthly, afterTenFailures}, []string{"the pod did not answer the query about the user"}, "directories/"},
@@ -172,10 +171,10 @@ func TestMessagesOfRotations(t *testing.T) {
 	})
 }
 
-// Who renews a password that expires.
-func TestMessagesOfAnExpiringPassword(t *testing.T) {
+// The message says whether an operator or the engine renews the password.
+func TestExpiringPasswordMessages(t *testing.T) {
 	t.Parallel()
-	way := standing(func(r *account.RotationStatus) { r.Method, r.KnownUser = account.MethodDirectory, true })
+	way := withRotation(func(r *account.RotationStatus) { r.Method, r.KnownUser = account.MethodDirectory, true })
 	monthly := func(s *account.Snapshot) {
 		rotatesMonthly(s)
 		s.Integration.BecameCurrent = accounttest.Start.Add(55 * account.Day)
@@ -202,8 +201,8 @@ func TestMessagesOfAnExpiringPassword(t *testing.T) {
 	}
 }
 
-// named is what each reason names to look at or to do next; the others only say what was the case.
-var named = map[account.Failure]string{
+// expectedAdvice holds the next step that each failure's message must name. Other failures only state the cause.
+var expectedAdvice = map[account.Failure]string{
 	account.NoWay: "self_managed", account.NeverLoggedIn: "run a check first", account.LoginsCharged: "solve that first",
 	account.LoginHeldBack: "read the status", account.TooManyCandidates: "wait until", account.GeneratorFailed: "password_policy",
 	account.DirectorySilent: "read directories/idm", account.DirectoryRefused: "Use REST Service - Identity Integration",
@@ -211,13 +210,13 @@ var named = map[account.Failure]string{
 	account.OutcomeUnknown: "read the status", account.SharedAccount: "its own user",
 }
 
-func TestEveryFailureHasASentence(t *testing.T) {
+func TestEveryRotationFailureHasMessage(t *testing.T) {
 	t.Parallel()
 	seen := map[string]account.Failure{}
 	for _, why := range account.Failures() {
 		for _, directory := range []string{"idm", ""} {
 			if directory == "" && why == account.DirectoryForbids {
-				continue // there is one that does
+				continue // this failure cannot occur without a directory
 			}
 			words := account.RefusedToRotate(account.Integration{Name: "gl", Directory: directory}, why)
 			first := []rune(words + " ")[0]
@@ -231,8 +230,8 @@ func TestEveryFailureHasASentence(t *testing.T) {
 				t.Errorf("%s and %s say the same", why, other)
 			}
 			seen[words] = why
-			if directory != "" && !strings.Contains(words, named[why]) {
-				t.Errorf("%s does not name %q: %q", why, named[why], words)
+			if directory != "" && !strings.Contains(words, expectedAdvice[why]) {
+				t.Errorf("%s does not name %q: %q", why, expectedAdvice[why], words)
 			}
 		}
 	}
@@ -245,8 +244,8 @@ func TestEveryFailureHasASentence(t *testing.T) {
 	}
 }
 
-// A decision that bars a login because of a rotation says from when on it does not.
-func TestDeniedForARotation(t *testing.T) {
+// The message for a login that a rotation blocks says when the block ends, if that is known.
+func TestDeniedDuringRotation(t *testing.T) {
 	t.Parallel()
 	until := account.Denied(account.Decision{Denial: account.DenyRotating, Until: accounttest.Start})
 	if !strings.Contains(until, "2026-03-02T06:00:00Z") {

@@ -10,13 +10,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// blind is a ledger whose directory has not shown that it sees the pod's logins.
-func blind(l account.Ledger) account.Ledger {
+// withUnprovenDirectory returns l with a directory that has not yet shown that it sees the pod's logins.
+func withUnprovenDirectory(l account.Ledger) account.Ledger {
 	l.DirectorySeesLogins = false
 	return l
 }
 
-func TestSighted(t *testing.T) {
+func TestObserved(t *testing.T) {
 	t.Parallel()
 	byDefault, noSecondTry := account.DefaultPolicy(), account.DefaultPolicy()
 	noSecondTry.HoldPeriod = 0
@@ -29,7 +29,7 @@ func TestSighted(t *testing.T) {
 	}
 	wasCounted := func(charges ...account.Charge) account.Ledger {
 		l := accounttest.See(accounttest.Spent(charges...), accounttest.Counted(len(charges)), accounttest.Start.Add(10*time.Second)) // past the margin of the last one
-		l.DirectoryCountedRefusal = true                                                                                              // as two looks around one showed
+		l.DirectoryCountedRefusal = true                                                                                              // as lookups before and after a login would show
 		return l
 	}
 	noCount := accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.LoginAttempts = nil })
@@ -44,47 +44,47 @@ func TestSighted(t *testing.T) {
 		at           time.Time
 		kept         string
 		locked, idle bool // seen locked, seen inactive
-		lifted       bool // now
+		lifted       bool // Ledger.Lifted is the time of this observation
 	}{
-		"unlocked by one that never showed that it counts": {blind(wasLocked(accounttest.EngineRefused, accounttest.EngineRefused)), accounttest.Counted(0), byDefault, hour, "ab", false, false, true},
-		"unlocked by such a one, nothing was refused":      {blind(accounttest.See(accounttest.Spent(accounttest.EngineUnanswered), accounttest.LockedView(), accounttest.Start.Add(time.Minute))), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
-		"count 0 from such a one":                          {blind(wasCounted(accounttest.EngineRefused)), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false},
-		"count 0 from such a one, nothing was refused":     {blind(accounttest.Spent(accounttest.EngineUnanswered)), accounttest.Counted(0), byDefault, hour, "a", false, false, false},
-		"nothing known before":                             {account.Ledger{}, accounttest.Counted(0), byDefault, hour, "", false, false, false},
-		"locked":                                           {accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
-		"locked still":                                     {wasLocked(accounttest.EngineRefused), accounttest.LockedView(), byDefault, dayLater, "a", true, false, false},
-		"unlocked: the charges drop to 0":                  {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "", false, false, true},
-		"unlocked: the charges drop to 1":                  {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, hour, "b", false, false, true},
-		"unlocked: it counts as many":                      {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(2), byDefault, hour, "ab", false, false, true},
-		"unlocked: it counts more":                         {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(4), byDefault, hour, "ab", false, false, true},
-		"unlocked: it does not count":                      {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), noCount, byDefault, hour, "ab", false, false, true},
-		"unlocked while the hold runs":                     {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), byDefault, accounttest.Start.Add(time.Second), "", false, false, true},
-		"unlocked, and the hold never ends":                {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, hour, "", false, false, true},
-		"unlocked: people's charges drop as well":          {wasLocked(accounttest.PersonRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "", false, false, true},
-		"it does not say whether it is locked":             {wasLocked(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", true, false, false},
-		"no such user after it was locked":                 {wasLocked(accounttest.EngineRefused), accounttest.NoUserView, byDefault, dayLater, "a", true, false, false},
-		"unlocked, and not active":                         {wasLocked(accounttest.EngineRefused), inactive, byDefault, hour, "", false, true, false},
-		"count 0, the hold has ended":                      {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
-		"count 0, the hold runs":                           {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "a", false, false, false},
-		"count 0, the hold of the last one runs":           {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "ab", false, false, false},
-		"count 0 of two, the hold has ended":               {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
-		"count 0, the hold never ends":                     {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, accounttest.Start.Add(5000 * time.Hour), "a", false, false, false},
-		"count 0, nothing was refused":                     {accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, hour, "", false, false, false},
-		"count 0, nothing was refused, no hold":            {accounttest.Spent(accounttest.EngineUnanswered), accounttest.Counted(0), noSecondTry, hour, "", false, false, false},
-		"count 0 from one that did not count this one":     {accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false},
-		"count 0 of one refused and one unanswered":        {wasCounted(accounttest.EngineRefused, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
-		"count 0, and it does not say whether locked":      {wasCounted(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", false, false, false},
-		"count 1, the hold has ended":                      {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, dayLater, "ab", false, false, false},
-		"it does not count, the hold has ended":            {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, dayLater, "a", false, false, false},
-		"a password was set":                               {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), setAt(30 * time.Minute), byDefault, hour, "ab", false, false, false},
-		"inactive":                                         {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), byDefault, hour, "a", false, true, false},
-		"active again: the charges stay":                   {wasInactive(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "ab", false, false, true},
-		"active again, and the count is 0":                 {wasInactive(accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
-		"active always":                                    {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "a", false, false, false},
-		"it does not say whether it is active":             {wasInactive(accounttest.EngineRefused), accounttest.Uncounted(oracle.NotKnown), byDefault, hour, "a", false, true, false},
-		"locked and inactive":                              {accounttest.Spent(accounttest.EngineRefused), lockedInactive, byDefault, hour, "a", true, true, false},
-		"active again, still locked":                       {accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
-		"both at once":                                     {accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), accounttest.Counted(0), byDefault, hour, "", false, false, true},
+		"unlocked, unproven directory":                      {withUnprovenDirectory(wasLocked(accounttest.EngineRefused, accounttest.EngineRefused)), accounttest.Counted(0), byDefault, hour, "ab", false, false, true},
+		"unlocked, unproven directory, nothing was refused": {withUnprovenDirectory(accounttest.See(accounttest.Spent(accounttest.EngineUnanswered), accounttest.LockedView(), accounttest.Start.Add(time.Minute))), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
+		"count 0, unproven directory":                       {withUnprovenDirectory(wasCounted(accounttest.EngineRefused)), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false},
+		"count 0, unproven directory, nothing was refused":  {withUnprovenDirectory(accounttest.Spent(accounttest.EngineUnanswered)), accounttest.Counted(0), byDefault, hour, "a", false, false, false},
+		"nothing known before":                              {account.Ledger{}, accounttest.Counted(0), byDefault, hour, "", false, false, false},
+		"locked":                                            {accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
+		"locked still":                                      {wasLocked(accounttest.EngineRefused), accounttest.LockedView(), byDefault, dayLater, "a", true, false, false},
+		"unlocked: the charges drop to 0":                   {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "", false, false, true},
+		"unlocked: the charges drop to 1":                   {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, hour, "b", false, false, true},
+		"unlocked: it counts as many":                       {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(2), byDefault, hour, "ab", false, false, true},
+		"unlocked: it counts more":                          {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(4), byDefault, hour, "ab", false, false, true},
+		"unlocked: it does not count":                       {wasLocked(accounttest.EngineRefused, accounttest.EngineRefused), noCount, byDefault, hour, "ab", false, false, true},
+		"unlocked while the hold runs":                      {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), byDefault, accounttest.Start.Add(time.Second), "", false, false, true},
+		"unlocked, and the hold never ends":                 {wasLocked(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, hour, "", false, false, true},
+		"unlocked: people's charges drop as well":           {wasLocked(accounttest.PersonRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "", false, false, true},
+		"it does not say whether it is locked":              {wasLocked(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", true, false, false},
+		"no such user after it was locked":                  {wasLocked(accounttest.EngineRefused), accounttest.NoUserView, byDefault, dayLater, "a", true, false, false},
+		"unlocked, and not active":                          {wasLocked(accounttest.EngineRefused), inactive, byDefault, hour, "", false, true, false},
+		"count 0, the hold has ended":                       {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
+		"count 0, the hold runs":                            {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "a", false, false, false},
+		"count 0, the hold of the last one runs":            {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater.Add(-1), "ab", false, false, false},
+		"count 0 of two, the hold has ended":                {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
+		"count 0, the hold never ends":                      {wasCounted(accounttest.EngineRefused), accounttest.Counted(0), noSecondTry, accounttest.Start.Add(5000 * time.Hour), "a", false, false, false},
+		"count 0, nothing was refused":                      {accounttest.Spent(accounttest.EngineUnanswered, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, hour, "", false, false, false},
+		"count 0, nothing was refused, no hold":             {accounttest.Spent(accounttest.EngineUnanswered), accounttest.Counted(0), noSecondTry, hour, "", false, false, false},
+		"count 0, the refusal was never counted":            {accounttest.Spent(accounttest.EngineRefused), accounttest.Counted(0), byDefault, dayLater, "a", false, false, false},
+		"count 0 of one refused and one unanswered":         {wasCounted(accounttest.EngineRefused, accounttest.EngineUnanswered), accounttest.Counted(0), byDefault, dayLater, "", false, false, false},
+		"count 0, and it does not say whether locked":       {wasCounted(accounttest.EngineRefused), lockUnknown, byDefault, dayLater, "a", false, false, false},
+		"count 1, the hold has ended":                       {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Counted(1), byDefault, dayLater, "ab", false, false, false},
+		"it does not count, the hold has ended":             {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, dayLater, "a", false, false, false},
+		"a password was set":                                {wasCounted(accounttest.EngineRefused, accounttest.EngineRefused), setAt(30 * time.Minute), byDefault, hour, "ab", false, false, false},
+		"inactive":                                          {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.No), byDefault, hour, "a", false, true, false},
+		"active again: the charges stay":                    {wasInactive(accounttest.EngineRefused, accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "ab", false, false, true},
+		"active again, and the count is 0":                  {wasInactive(accounttest.EngineRefused), accounttest.Counted(0), byDefault, hour, "a", false, false, true},
+		"active always":                                     {accounttest.Spent(accounttest.EngineRefused), accounttest.Uncounted(oracle.Yes), byDefault, hour, "a", false, false, false},
+		"it does not say whether it is active":              {wasInactive(accounttest.EngineRefused), accounttest.Uncounted(oracle.NotKnown), byDefault, hour, "a", false, true, false},
+		"locked and inactive":                               {accounttest.Spent(accounttest.EngineRefused), lockedInactive, byDefault, hour, "a", true, true, false},
+		"active again, still locked":                        {accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), accounttest.LockedView(), byDefault, hour, "a", true, false, false},
+		"both at once":                                      {accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), accounttest.Counted(0), byDefault, hour, "", false, false, true},
 		"unlocked first": {
 			accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), lockedInactive, accounttest.Start), inactive, accounttest.Start), accounttest.Counted(0), byDefault, hour, "", false, false, true,
 		},
@@ -112,14 +112,14 @@ func TestSighted(t *testing.T) {
 	}
 }
 
-// What is asked while a login may still be counted, or before something that changes the account, is nothing.
-func TestSightedDropsWhatMayBeOlder(t *testing.T) {
+// An observation is discarded if a login may still be counted after it, or if the ledger has changed since the lookup began.
+func TestObservedDiscardsStaleLookup(t *testing.T) {
 	t.Parallel()
 	byDefault := account.DefaultPolicy()
 	ended := accounttest.Start.Add(30 * time.Second) // the deadline of the last login
 	tests := map[string]struct {
 		before account.Ledger
-		behind int64 // generations since the directory was asked
+		behind int64 // ledger revisions since the lookup began
 		at     time.Time
 		drops  bool
 	}{
@@ -143,7 +143,7 @@ func TestSightedDropsWhatMayBeOlder(t *testing.T) {
 	}
 }
 
-func TestAnUnlockForgetsRefusedPasswords(t *testing.T) {
+func TestUnlockForgetsRefusedPasswords(t *testing.T) {
 	t.Parallel()
 	l := accounttest.Spent(accounttest.EngineRefused).Rejected("p", accounttest.Start)
 	if got := accounttest.See(l, accounttest.Counted(1), accounttest.Start.Add(time.Second)); len(got.Rejections) != 1 {
@@ -158,7 +158,7 @@ func TestAnUnlockForgetsRefusedPasswords(t *testing.T) {
 	}
 }
 
-func TestSeenByAnotherDirectory(t *testing.T) {
+func TestChangeOfDirectoryDiscardsObservations(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start), accounttest.Counted(1), accounttest.Start.Add(time.Minute))
 	l.DirectoryCountedRefusal = true
@@ -181,8 +181,8 @@ func TestSeenByAnotherDirectory(t *testing.T) {
 	}
 }
 
-// That a directory counted is known of the refused logins that are charged, and of no later ones.
-func TestWhatWasCountedIsForgottenWithTheCharges(t *testing.T) {
+// DirectoryCountedRefusal applies only to the refusals that are charged, so it is cleared together with them.
+func TestCountedRefusalIsClearedWithCharges(t *testing.T) {
 	t.Parallel()
 	l := accounttest.Spent(accounttest.EngineRefused)
 	if got := accounttest.See(l, accounttest.Counted(3), accounttest.Start); got.DirectoryCountedRefusal {
@@ -200,9 +200,9 @@ func TestWhatWasCountedIsForgottenWithTheCharges(t *testing.T) {
 	}
 }
 
-// A login of a process that died is known by its charge alone: where a directory's count drops the charge, the pod is
-// still asked without the password first.
-func TestADroppedChargeLeavesAPing(t *testing.T) {
+// The only trace of a login whose process died is its charge. If a directory's count removes the charge, the next login must
+// still be preceded by a ping.
+func TestDroppedPendingChargeStillRequiresPing(t *testing.T) {
 	t.Parallel()
 	later := accounttest.Start.Add(time.Hour)
 	for name, l := range map[string]account.Ledger{
@@ -218,8 +218,8 @@ func TestADroppedChargeLeavesAPing(t *testing.T) {
 	}
 }
 
-// A policy that could not be read just now is still in force.
-func TestRulesOutliveAViewWithoutThem(t *testing.T) {
+// If a lookup cannot read the password policy, the rules from the previous lookup still apply.
+func TestRulesSurviveLookupWithoutPolicy(t *testing.T) {
 	t.Parallel()
 	bare := func(v oracle.UserStatus) oracle.UserStatus {
 		return accounttest.With(v, func(v *oracle.UserStatus) { v.Rules = oracle.Rules{} })
@@ -228,7 +228,7 @@ func TestRulesOutliveAViewWithoutThem(t *testing.T) {
 	if got := account.Allow(l, account.DefaultPolicy(), account.ByEngine, accounttest.Start.Add(2*time.Hour)); got.Denial != account.DenyLastAttempt {
 		t.Errorf("the guard says %+v", got)
 	}
-	l = accounttest.See(l, limited(4, 10), accounttest.Start.Add(2*time.Hour))
+	l = accounttest.See(l, withLockThreshold(4, 10), accounttest.Start.Add(2*time.Hour))
 	if left, _ := (account.Snapshot{Ledger: l}).AttemptsLeft(); left != 6 {
 		t.Errorf("with another policy %d are left", left)
 	}
@@ -237,7 +237,7 @@ func TestRulesOutliveAViewWithoutThem(t *testing.T) {
 	}
 }
 
-func TestUnseen(t *testing.T) {
+func TestUnansweredLookupSuspendsEvidence(t *testing.T) {
 	t.Parallel()
 	l := accounttest.See(accounttest.Spent(accounttest.EngineRefused), accounttest.LockedView(), accounttest.Start.Add(time.Minute))
 	gone := l.NotAnswered()

@@ -25,13 +25,13 @@ func TestDefaultPolicy(t *testing.T) {
 	}
 }
 
-// validation is a change of the default policy, and what is wrong with it then; nothing for a good policy.
+// A validation is a change of the default policy and the expected error, which is empty for a valid policy.
 type validation struct {
 	change func(*account.Policy)
 	want   string
 }
 
-func validates(t *testing.T, tests map[string]validation) {
+func checkValidation(t *testing.T, tests map[string]validation) {
 	t.Helper()
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -67,7 +67,7 @@ func TestValidate(t *testing.T) {
 		people   = "operator_login_budget must be 1 or 2, because Oracle locks an account after about five failed logins"
 	)
 	type policy = account.Policy
-	validates(t, map[string]validation{
+	checkValidation(t, map[string]validation{
 		"the shortest period":                {func(p *policy) { p.CheckPeriod = time.Minute }, ""},
 		"the longest period":                 {func(p *policy) { p.CheckPeriod = account.MaxPeriod }, ""},
 		"a period too short":                 {func(p *policy) { p.CheckPeriod = time.Minute - 1 }, period},
@@ -120,7 +120,7 @@ func TestValidate(t *testing.T) {
 	})
 }
 
-// Engine and people together stay below the five refused logins that lock an account.
+// The budgets of the engine and of operators together stay below the five refused logins that lock an account.
 func TestBudgetsTogetherDoNotLock(t *testing.T) {
 	t.Parallel()
 	const locks = 5
@@ -153,19 +153,19 @@ func TestExpiry(t *testing.T) {
 	}
 }
 
-// A stored time shows by the key whether it was computed from this schedule.
+// The key shows whether a stored check time was computed from the current schedule.
 func TestScheduleKey(t *testing.T) {
 	t.Parallel()
 	seen := map[string]bool{}
-	for _, p := range []account.Policy{every(time.Hour), every(61 * time.Minute), every(time.Hour + 1), by("0 * * * *"), by("0 */1 * * *"), by("1h0m0s")} {
+	for _, p := range []account.Policy{checkingEvery(time.Hour), checkingEvery(61 * time.Minute), checkingEvery(time.Hour + 1), checkingBy("0 * * * *"), checkingBy("0 */1 * * *"), checkingBy("1h0m0s")} {
 		if seen[p.ScheduleKey()] {
 			t.Errorf("key %q is not the schedule's own", p.ScheduleKey())
 		}
 		seen[p.ScheduleKey()] = true
 	}
-	same := every(time.Hour)
+	same := checkingEvery(time.Hour)
 	same.FailureThreshold, same.ExpiryWarning = 9, 0
-	if same.ScheduleKey() != every(time.Hour).ScheduleKey() {
+	if same.ScheduleKey() != checkingEvery(time.Hour).ScheduleKey() {
 		t.Error("the key depends on more than the schedule")
 	}
 }
@@ -186,7 +186,7 @@ func TestValidateRotation(t *testing.T) {
 		length = "password_length must be from 16 to 64"
 	)
 	type policy = account.Policy
-	validates(t, map[string]validation{
+	checkValidation(t, map[string]validation{
 		"the shortest period":                   {func(p *policy) { p.RotationPeriod = time.Minute }, ""},
 		"the longest period":                    {func(p *policy) { p.RotationPeriod = account.MaxPeriod }, ""},
 		"a period too short":                    {func(p *policy) { p.RotationPeriod = time.Minute - 1 }, period},
@@ -227,10 +227,10 @@ func TestValidateRotation(t *testing.T) {
 		"a name too long":                       {func(p *policy) { p.PasswordPolicy = strings.Repeat("p", 129) }, name},
 		"a name with a space":                   {func(p *policy) { p.PasswordPolicy = "oracle fusion" }, name},
 		"a name with a new line":                {func(p *policy) { p.PasswordPolicy = "oracle\n" }, name},
-		"a name that climbs":                    {func(p *policy) { p.PasswordPolicy = "../../core/master" }, name},
+		"a name that begins with ..":            {func(p *policy) { p.PasswordPolicy = "../../core/master" }, name},
 		"a name of two dots":                    {func(p *policy) { p.PasswordPolicy = ".." }, name},
 		"a name that begins with a dash":        {func(p *policy) { p.PasswordPolicy = "-policy" }, name},
-		"a name that climbs inside":             {func(p *policy) { p.PasswordPolicy = "a/../b" }, name},
+		"a name with .. inside":                 {func(p *policy) { p.PasswordPolicy = "a/../b" }, name},
 		"a name with an empty part":             {func(p *policy) { p.PasswordPolicy = "a//b" }, name},
 		"a name that ends in a slash":           {func(p *policy) { p.PasswordPolicy = "a/" }, name},
 		"a name with a letter beyond ASCII":     {func(p *policy) { p.PasswordPolicy = "ünï" }, name},
@@ -243,8 +243,8 @@ func TestValidateRotation(t *testing.T) {
 	})
 }
 
-// A policy that an earlier version stored rotates nothing, and keeps the length that is the default.
-func TestAPolicyOfAnEarlierVersionRotatesNothing(t *testing.T) {
+// A policy stored without the rotation fields rotates nothing and keeps the default password length.
+func TestPolicyWithoutRotationFieldsRotatesNothing(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()
 	if err := json.Unmarshal([]byte(`{"check_period":7200000000000,"check_schedule":"","password_max_age":0,"failure_threshold":3}`), &p); err != nil {
@@ -255,8 +255,8 @@ func TestAPolicyOfAnEarlierVersionRotatesNothing(t *testing.T) {
 	}
 }
 
-// The names under which the rotation fields are stored: a later version has to find them.
-func TestRotationFieldsAreStoredUnderTheContractsNames(t *testing.T) {
+// Later versions must be able to read the rotation fields under these names.
+func TestRotationFieldsKeepStoredNames(t *testing.T) {
 	t.Parallel()
 	p := account.DefaultPolicy()
 	const stored = `{"rotation_period":1,"rotation_schedule":"s","rotation_window":2,"rotate_before_expiry":3,

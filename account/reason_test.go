@@ -6,8 +6,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// TestLookingAReasonUpAllocatesNothing, because each check and each line of a report does it many times.
-func TestLookingAReasonUpAllocatesNothing(t *testing.T) {
+// Each check and each line of a report looks up reasons many times.
+func TestReasonLookupDoesNotAllocate(t *testing.T) {
 	reasons := account.Reasons()
 	if allocations := testing.AllocsPerRun(100, func() {
 		for _, reason := range reasons {

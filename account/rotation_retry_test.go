@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-func TestRetriesComeLaterEachTimeAndStop(t *testing.T) {
+func TestRetryBacksOffAndStops(t *testing.T) {
 	t.Parallel()
 	var r account.Retry
 	now := accounttest.Start
@@ -33,7 +33,7 @@ func TestRetriesComeLaterEachTimeAndStop(t *testing.T) {
 	}
 }
 
-// What goes on being looked at after the engine has stopped is looked at every six hours, however often.
+// After the retries have stopped, the delay stays at six hours, however many failures follow.
 func TestRetryDelaysAreBounded(t *testing.T) {
 	t.Parallel()
 	for _, failures := range []int{account.MaxRotationRetries, 100, math.MaxInt32} {
@@ -68,7 +68,7 @@ func TestRetryJitter(t *testing.T) {
 
 func TestRetryDue(t *testing.T) {
 	t.Parallel()
-	const longest = 6*time.Hour*5/4 + 5*time.Minute // with jitter, and as far as a clock may differ
+	const longest = 6*time.Hour*5/4 + 5*time.Minute // with the most jitter and the allowed clock skew
 	for name, test := range map[string]struct {
 		retry account.Retry
 		want  time.Time
@@ -85,7 +85,7 @@ func TestRetryDue(t *testing.T) {
 	}
 }
 
-func TestRetryIsStored(t *testing.T) {
+func TestRetryJSON(t *testing.T) {
 	t.Parallel()
 	text, err := json.Marshal(account.Retry{Failures: 2, NotBefore: accounttest.Start, Stopped: true})
 	if want := `{"failures":2,"not_before":"2026-03-02T06:00:00Z","stopped":true}`; err != nil || string(text) != want {
@@ -99,7 +99,7 @@ func TestRetryIsStored(t *testing.T) {
 	}
 }
 
-// Whatever the jitter, each delay is longer than the one before, until the bound; and a row ends.
+// With any jitter, each delay is longer than the previous one until it nears the limit, and retries stop after ten failures.
 func TestRetryProperties(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {

@@ -38,7 +38,7 @@ func TestRules(t *testing.T) {
 	for name, tt := range tests {
 		s := accounttest.Snapshot()
 		accounttest.WithView(oracle.UserStatus{Found: oracle.Yes, CannotExpire: tt.cannotExpire, Rules: tt.rules})(&s)
-		for _, stale := range []bool{false, true} { // a policy is not the account: an accepted login does not age it
+		for _, stale := range []bool{false, true} { // the password policy still applies when the user's status is outdated
 			if stale {
 				s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start)
 			}
@@ -72,7 +72,7 @@ func TestPasswordSet(t *testing.T) {
 		"of another integration":              {func(s *account.Snapshot) { s.Integration.ID = "other" }, false},
 		"before a login was accepted":         {func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("p", s.Policy, accounttest.Start) }, false},
 		"nothing was seen":                    {func(s *account.Snapshot) { s.Ledger.Observation = nil }, false},
-		"said another directory":              {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false},
+		"reported by another directory":       {func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }, false},
 		"set elsewhere, and refused":          {func(s *account.Snapshot) { withRefusals(1)(s); accounttest.WithView(setAt(time.Hour))(s) }, false},
 		"refused, and set before it was ours": {func(s *account.Snapshot) { withRefusals(1)(s); accounttest.WithView(setAt(-20 * account.Day))(s) }, true},
 		"refused, and it logged in since": {func(s *account.Snapshot) {
@@ -95,8 +95,8 @@ func TestPasswordSet(t *testing.T) {
 	}
 }
 
-// With a directory a held account is still looked at by schedule; without one it waits.
-func TestDueAtWithADirectory(t *testing.T) {
+// With a directory, an account on hold is still looked up on schedule. Without one, it waits for the hold to end.
+func TestDueAtWithDirectory(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(90 * time.Minute)
 	slot := accounttest.Snapshot().Record.Slot

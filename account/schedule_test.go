@@ -10,23 +10,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-// maxCronSpread is what the contract promises: a tenth of the gap, and never more than this.
+// maxCronSpread is the documented limit for the delay after a cron slot, which is otherwise a tenth of the gap between slots.
 const maxCronSpread = 15 * time.Minute
 
-// by is the built-in policy with another schedule.
-func by(cron string) account.Policy {
+// checkingBy returns the default policy with a cron schedule for checks.
+func checkingBy(cron string) account.Policy {
 	p := account.DefaultPolicy()
 	p.CheckPeriod, p.CheckSchedule = 0, cron
 	return p
 }
 
-func every(d time.Duration) account.Policy {
+func checkingEvery(d time.Duration) account.Policy {
 	p := account.DefaultPolicy()
 	p.CheckPeriod = d
 	return p
 }
 
-// names gives n names as people number them.
+// names returns n numbered names of the given format.
 func names(form string, n int) []string {
 	list := make([]string, n)
 	for i := range list {
@@ -35,36 +35,36 @@ func names(form string, n int) []string {
 	return list
 }
 
-func TestNextSlotOfAPeriod(t *testing.T) {
+func TestNextSlotByPeriod(t *testing.T) {
 	t.Parallel()
 	for _, period := range []time.Duration{account.MinPeriod, 61*time.Second + 7, time.Hour, account.Day, 90 * account.Day, account.MaxPeriod} {
 		for _, name := range append(names("int-%d", 500), "", "GL", strings.Repeat("x", 1000), "ünï") {
-			next := every(period).NextSlot(name, accounttest.Start)
+			next := checkingEvery(period).NextSlot(name, accounttest.Start)
 			if after := next.Sub(accounttest.Start); after <= period-period/10 || after > period {
 				t.Errorf("%q checks after %v of a period of %v", name, after, period)
 			}
-			if again := every(period).NextSlot(name, accounttest.Start); !again.Equal(next) {
+			if again := checkingEvery(period).NextSlot(name, accounttest.Start); !again.Equal(next) {
 				t.Errorf("%q: %v, and asked again %v", name, next, again)
 			}
-			moved := every(period).NextSlot(name, accounttest.Start.Add(12345*time.Second))
+			moved := checkingEvery(period).NextSlot(name, accounttest.Start.Add(12345*time.Second))
 			if moved.Sub(accounttest.Start) != next.Sub(accounttest.Start)+12345*time.Second {
 				t.Errorf("%q: the distance depends on the base", name)
 			}
 		}
 	}
-	if next := every(time.Hour).NextSlot("a", accounttest.Start.In(time.FixedZone("", 3600))); next.Location() != time.UTC {
+	if next := checkingEvery(time.Hour).NextSlot("a", accounttest.Start.In(time.FixedZone("", 3600))); next.Location() != time.UTC {
 		t.Errorf("next is in %v", next.Location())
 	}
 }
 
-// Of 10,000 integrations each twentieth of the spread gets its share, whatever the names look like: a pod and
-// Vault's storage see a stream, not a wave.
+// Checks of 10,000 integrations are spread evenly over 20 intervals, whatever their names look like, so that neither a pod nor
+// Vault's storage sees a burst.
 func TestNextSlotSpreadsEvenly(t *testing.T) {
 	t.Parallel()
 	const n, parts = 10_000, 20
 	for name, policy := range map[string]account.Policy{
-		"a minute": every(time.Minute), "an hour": every(time.Hour), "a day": every(account.Day), "a week": every(7 * account.Day),
-		"hourly by cron": by("0 * * * *"), "daily by cron": by("0 6 * * *"),
+		"a minute": checkingEvery(time.Minute), "an hour": checkingEvery(time.Hour), "a day": checkingEvery(account.Day), "a week": checkingEvery(7 * account.Day),
+		"hourly by cron": checkingBy("0 * * * *"), "daily by cron": checkingBy("0 6 * * *"),
 	} {
 		for _, form := range []string{"int-%d", "%05d", "fusion/prod/%d/gl", "INT_%04X", "%d-oracle-financials-integration-user"} {
 			t.Run(name+" "+form, func(t *testing.T) {
@@ -100,10 +100,10 @@ func TestNextSlotSpreadsEvenly(t *testing.T) {
 	}
 }
 
-func TestNextSlotOfACron(t *testing.T) {
+func TestNextSlotByCron(t *testing.T) {
 	t.Parallel()
 	bases := []time.Time{accounttest.Start, accounttest.Start.Add(-time.Nanosecond), accounttest.Start.Add(time.Nanosecond)}
-	for i := range 100 { // odd steps over some days, so that bases fall before, into and after spreads
+	for i := range 100 { // irregular steps over some days, so that bases fall before, inside and after spreads
 		bases = append(bases, accounttest.Start.Add(time.Duration(i)*(47*time.Minute+13*time.Second+17)))
 	}
 	for _, text := range []string{
@@ -117,7 +117,7 @@ func TestNextSlotOfACron(t *testing.T) {
 			}
 			for _, name := range names("int-%d", 8) {
 				for _, base := range bases {
-					at := by(text).NextSlot(name, base)
+					at := checkingBy(text).NextSlot(name, base)
 					if !at.After(base) || at.Location() != time.UTC {
 						t.Fatalf("%q from %v: %v", name, base, at)
 					}
@@ -129,7 +129,7 @@ func TestNextSlotOfACron(t *testing.T) {
 					if following := schedule.Next(base); slot.After(following) {
 						t.Errorf("%q from %v: %v leaves out the slot %v", name, base, at, following)
 					}
-					if again := by(text).NextSlot(name, at.Add(-time.Nanosecond)); !again.Equal(at) {
+					if again := checkingBy(text).NextSlot(name, at.Add(-time.Nanosecond)); !again.Equal(at) {
 						t.Errorf("%q: asked right before %v, it is %v", name, at, again)
 					}
 				}
@@ -138,7 +138,7 @@ func TestNextSlotOfACron(t *testing.T) {
 	}
 }
 
-// slotOf is the last slot of a schedule at or before a time.
+// slotOf returns the last slot of a schedule at or before the given time.
 func slotOf(at time.Time, next func(time.Time) time.Time) time.Time {
 	slot := next(at.Add(-maxCronSpread - time.Second))
 	for following := next(slot); !following.After(at); following = next(slot) {
@@ -147,7 +147,7 @@ func slotOf(at time.Time, next func(time.Time) time.Time) time.Time {
 	return slot
 }
 
-// From check to check no slot is left out and none is served twice.
+// Consecutive checks neither skip nor repeat a slot.
 func TestNextSlotServesEachSlotOnce(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{"*/7 * * * *", "0 */2 * * *", "15 6 * * 1-5", "0 0 1,2,15 * *"} {
@@ -156,9 +156,9 @@ func TestNextSlotServesEachSlotOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, name := range names("int-%d", 8) {
-			at, slot := accounttest.Start, slotOf(by(text).NextSlot(name, accounttest.Start), schedule.Next)
+			at, slot := accounttest.Start, slotOf(checkingBy(text).NextSlot(name, accounttest.Start), schedule.Next)
 			for range 100 {
-				at = by(text).NextSlot(name, at)
+				at = checkingBy(text).NextSlot(name, at)
 				if served := slotOf(at, schedule.Next); !served.Equal(slot) {
 					t.Fatalf("%s for %q: %v serves the slot %v, want %v", text, name, at, served, slot)
 				}
@@ -168,9 +168,9 @@ func TestNextSlotServesEachSlotOnce(t *testing.T) {
 	}
 }
 
-func TestNextSlotOfNoSchedule(t *testing.T) {
+func TestNextSlotOfInvalidScheduleIsZero(t *testing.T) {
 	t.Parallel()
-	if next := by("not a schedule").NextSlot("a", accounttest.Start); !next.IsZero() {
+	if next := checkingBy("not a schedule").NextSlot("a", accounttest.Start); !next.IsZero() {
 		t.Errorf("next = %v, want none", next)
 	}
 }
@@ -184,7 +184,7 @@ func TestParseCron(t *testing.T) {
 		"*/15 * * * *":      "2026-03-02T06:15:00Z",
 		"0 0 29 2 *":        "2028-02-29T00:00:00Z",
 		"0 6 * JAN MON":     "2027-01-04T06:00:00Z",
-		"0 0 13 * FRI":      "2026-03-06T00:00:00Z", // either the day or the weekday, as cron has it
+		"0 0 13 * FRI":      "2026-03-06T00:00:00Z", // either the day or the weekday matches, as in cron
 		"5,10-12/2 6 ? * ?": "2026-03-02T06:05:00Z",
 	} {
 		schedule, err := account.ParseCron(text)
@@ -198,7 +198,7 @@ func TestParseCron(t *testing.T) {
 	}
 }
 
-func TestParseCronRefuses(t *testing.T) {
+func TestParseCronRejectsInvalidExpression(t *testing.T) {
 	t.Parallel()
 	const rule, never = "must be a cron expression of five fields in UTC", "matches no date"
 	for text, words := range map[string]string{
@@ -217,7 +217,7 @@ func TestParseCronRefuses(t *testing.T) {
 }
 
 // robfig/cron v3.0.1 looks for a space after a time zone and panics where there is none.
-func TestParseCronRefusesWhatPanicsTheParser(t *testing.T) {
+func TestParseCronRejectsTimeZoneWithoutPanic(t *testing.T) {
 	t.Parallel()
 	for _, text := range []string{
 		"TZ=0", "CRON_TZ=0", "TZ=", "TZ=UTC", "TZ=UTC * * * * *", "CRON_TZ=Asia/Tokyo 0 6 * * *", "TZ=UTC 6 * * *", "TZ=0\t*\t*\t*\t*", "TZ=\t0 * * * *", "TZ=../../etc/passwd * * * *",
@@ -228,8 +228,8 @@ func TestParseCronRefusesWhatPanicsTheParser(t *testing.T) {
 	}
 }
 
-// FuzzParseCron: nothing panics, and what is accepted has a next time after each time, which Validate and
-// NextSlot see as well.
+// FuzzParseCron checks that nothing panics, that an accepted schedule always has a next time, and that Validate and NextSlot
+// agree with ParseCron.
 func FuzzParseCron(f *testing.F) {
 	for _, seed := range []string{
 		"* * * * *", "0 6 * * 1-5", "*/15 * * * *", "0 0 29 2 *", "0 0 30 2 *", "TZ=0", "CRON_TZ=", "TZ=UTC * * * * *", "CRON_TZ=UTC 0 6 * * *",
@@ -241,7 +241,7 @@ func FuzzParseCron(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text string, after int64) {
 		base := accounttest.Start.Add(time.Duration(uint64(after) % uint64(40*365*account.Day)))
 		schedule, err := account.ParseCron(text)
-		if invalid := by(text).Validate(); (err == nil) != (invalid == nil) && text != "" {
+		if invalid := checkingBy(text).Validate(); (err == nil) != (invalid == nil) && text != "" {
 			t.Errorf("ParseCron(%q): %v, Validate: %v", text, err, invalid)
 		}
 		if err != nil {
@@ -255,14 +255,14 @@ func FuzzParseCron(f *testing.F) {
 			}
 			slot = next
 		}
-		if at := by(text).NextSlot("a", base); !at.After(base) {
+		if at := checkingBy(text).NextSlot("a", base); !at.After(base) {
 			t.Errorf("%q: the slot after %v is %v", text, base, at)
 		}
 	})
 }
 
-// What crontab(5) calls Sunday is one: 0 and 7, alone and at the end of a range.
-func TestSundayIsSeven(t *testing.T) {
+// As in crontab(5), both 0 and 7 mean Sunday, alone and at the end of a range.
+func TestParseCronAcceptsSevenAsSunday(t *testing.T) {
 	t.Parallel()
 	for text, days := range map[string]string{
 		"0 2 * * 7": "Sun", "0 2 * * 0": "Sun", "0 2 * * sun": "Sun", "0 2 * * 6,7": "Sun Sat", "0 2 * * 5-7": "Sun Fri Sat",
@@ -294,8 +294,8 @@ func TestSundayIsSeven(t *testing.T) {
 	}
 }
 
-// When the sweep begins a rotation, and when a check comes first. The rotation is due a day after start.
-func TestDueOfTheSchedule(t *testing.T) {
+// The rotation is overdue a day after Start. Each case says whether it begins then, or a check comes first.
+func TestDueChoosesRotationOrCheck(t *testing.T) {
 	t.Parallel()
 	const day = account.Day
 	scheduled := func(s *account.Snapshot) {
@@ -345,8 +345,7 @@ func TestDueOfTheSchedule(t *testing.T) {
 	}
 }
 
-// After a pause, and after the delay of what failed.
-func TestWhenARotationIsDueLater(t *testing.T) {
+func TestRotationWaitsForPauseAndRetryDelay(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	failed := func(s *account.Snapshot) {
@@ -377,8 +376,8 @@ func TestWhenARotationIsDueLater(t *testing.T) {
 	}
 }
 
-// A refused password is followed at once by one that was kept, unless that was tried.
-func TestDueOfWhatIsKept(t *testing.T) {
+// After the stored password is refused, a kept candidate is tried at once, unless it was already tried.
+func TestKeptPasswordIsDueAfterRefusal(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(account.Day)
 	stored := account.Subject{IntegrationID: "id", LoginRevision: 1}

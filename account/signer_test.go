@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-func TestWhatASignerDoesNext(t *testing.T) {
+func TestSignerNext(t *testing.T) {
 	t.Parallel()
 	now, year := accounttest.Start, accounttest.Start.Add(365*account.Day)
 	current := account.SigningKey{Alias: "one", Phase: account.KeyCurrent, NotAfter: year}
@@ -27,13 +27,13 @@ func TestWhatASignerDoesNext(t *testing.T) {
 		step   account.SignerStep
 		at     time.Time // zero: at once
 	}{
-		"no key":                                     {nil, nil, account.MakeKey, time.Time{}},
-		"a good one":                                 {[]account.SigningKey{current}, nil, account.MakeKey, year.Add(-30 * account.Day)},
-		"a next one, never tried":                    {[]account.SigningKey{current, next}, nil, account.TryKey, time.Time{}},
-		"a next one, refused a minute ago":           {[]account.SigningKey{current, tried}, nil, account.TryKey, now.Add(59 * time.Minute)},
-		"refused by a clock that was ahead":          {[]account.SigningKey{current, ahead}, nil, account.TryKey, time.Time{}},
-		"the first one, whose application is coming": {[]account.SigningKey{next}, bare, account.SignerIdle, time.Time{}},
-		"a directory imports it first":               {[]account.SigningKey{current, next}, withDirectory, account.ImportKey, time.Time{}},
+		"no key":                                    {nil, nil, account.MakeKey, time.Time{}},
+		"a good one":                                {[]account.SigningKey{current}, nil, account.MakeKey, year.Add(-30 * account.Day)},
+		"a next one, never tried":                   {[]account.SigningKey{current, next}, nil, account.TryKey, time.Time{}},
+		"a next one, refused a minute ago":          {[]account.SigningKey{current, tried}, nil, account.TryKey, now.Add(59 * time.Minute)},
+		"refused by a clock that was ahead":         {[]account.SigningKey{current, ahead}, nil, account.TryKey, time.Time{}},
+		"the first key, without an application yet": {[]account.SigningKey{next}, bare, account.SignerIdle, time.Time{}},
+		"a directory imports it first":              {[]account.SigningKey{current, next}, withDirectory, account.ImportKey, time.Time{}},
 		"refused, and no integration asks": {[]account.SigningKey{current}, func(s *account.Signer) {
 			s.Health = account.SignerHealth{State: account.SignerRefused, Since: now.Add(-time.Minute)}
 		}, account.TryKey, now.Add(59 * time.Minute)},
@@ -55,8 +55,8 @@ func TestWhatASignerDoesNext(t *testing.T) {
 	}
 }
 
-// The key before stays until no token lives that it got.
-func TestAPromotedKey(t *testing.T) {
+// The previous key is kept until all tokens that it obtained have expired.
+func TestPromotionRetiresPreviousKey(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Signer(), accounttest.Start
 	s.Keys = append(s.Keys, account.SigningKey{Alias: "two", Phase: account.KeyNext, Tried: now})
@@ -72,7 +72,7 @@ func TestAPromotedKey(t *testing.T) {
 	}
 }
 
-func TestHowASignerIs(t *testing.T) {
+func TestSignerHealthAfter(t *testing.T) {
 	t.Parallel()
 	hour := accounttest.Start.Add(time.Hour)
 	well := account.SignerHealth{State: account.SignerOK, LastSuccess: accounttest.Start}
@@ -103,7 +103,7 @@ func TestHowASignerIs(t *testing.T) {
 	}
 }
 
-func TestWhomASignerNames(t *testing.T) {
+func TestSignerPermits(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Signer()
 	for _, tt := range []struct {
@@ -115,7 +115,7 @@ func TestWhomASignerNames(t *testing.T) {
 		{"CFO", "https://pod.example", account.ErrUserNotSigned},
 		{"API_GL", "https://other.example", account.ErrHostNotSigned},
 	} {
-		if got := s.Permits(tt.user, tt.url); got != tt.want { //nolint:errorlint // it is one of two, never wrapped
+		if got := s.Permits(tt.user, tt.url); got != tt.want { //nolint:errorlint // Permits never wraps its errors
 			t.Errorf("%s on %s: %v", tt.user, tt.url, got)
 		}
 	}

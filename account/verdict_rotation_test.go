@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// inPhase is a rotation that was begun an hour after start.
+// inPhase adds a rotation in the given phase that began an hour after Start.
 func inPhase(phase account.Phase) accounttest.Change {
 	return func(s *account.Snapshot) {
 		s.Integration.Rotation.Method, s.Integration.Rotation.Phase = account.MethodDirectory, phase
@@ -17,19 +17,19 @@ func inPhase(phase account.Phase) accounttest.Change {
 	}
 }
 
-// justSent starts a rotation an hour after the start, whose request has not been answered yet.
+// justSent adds a rotation that began an hour after Start and whose request has not been answered yet.
 func justSent(s *account.Snapshot) {
 	inPhase(account.PhaseSent)(s)
 	s.Integration.Rotation.Deadline = s.Integration.Rotation.Begun.Add(account.SetTime)
 }
 
-// rotatesMonthly is an integration with a schedule and a way to set its password.
+// rotatesMonthly gives the integration a rotation period of 30 days and a method to set its password.
 func rotatesMonthly(s *account.Snapshot) {
 	s.Integration.Rotation.Method, s.Integration.Rotation.KnownUser = account.MethodDirectory, true
 	s.Integration.BecameCurrent, s.Policy.RotationPeriod = accounttest.Start, 30*account.Day
 }
 
-// afterTenFailures is a rotation that the engine tries no more.
+// afterTenFailures records ten failed rotations, after which the engine stops retrying.
 func afterTenFailures(s *account.Snapshot) {
 	for range account.MaxRotationRetries {
 		s.Integration.Rotation.Retry = s.Integration.Rotation.Retry.Failed(accounttest.Start.Add(time.Hour), 1)
@@ -42,8 +42,8 @@ func otherAccount(s *account.Snapshot) {
 	s.Integration.Rotation.Pair, s.Integration.Rotation.Standby = true, true
 }
 
-// ofThePair is a phase as both accounts of a pair show it.
-func ofThePair(phase account.Phase) accounttest.Change {
+// pairInPhase makes the integration a pair whose accounts both show the given phase.
+func pairInPhase(phase account.Phase) accounttest.Change {
 	return func(s *account.Snapshot) {
 		inPhase(phase)(s)
 		accounttest.BesideStandby(inPhase(phase))(s)
@@ -60,7 +60,7 @@ var rotationVerdicts = map[string]verdictRow{
 	"not settled goes before a refusal": {
 		[]accounttest.Change{inPhase(account.PhaseUnresolved), withRefusals(2)}, account.Day, "unresolved", "critical", "rotation_unresolved", "confirmed",
 	},
-	"not settled is no pause": {
+	"a pause does not hide an unsettled rotation": {
 		[]accounttest.Change{inPhase(account.PhaseUnresolved), accounttest.WithPause(2 * account.Day)}, account.Day, "unresolved", "critical", "rotation_unresolved", "confirmed",
 	},
 	"set, as Oracle said, and not verified": {
@@ -89,8 +89,8 @@ var rotationVerdicts = map[string]verdictRow{
 		[]accounttest.Change{inPhase(account.PhaseSent), func(s *account.Snapshot) { s.Integration.Rotation.Wait.Failures = 1 }},
 		account.Day, "unverified", "critical", "rotation_unsettled", "inferred",
 	},
-	"a prepared rotation is nobody's trouble": {[]accounttest.Change{inPhase(account.PhasePrepared)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"sent under eight seconds ago":            {[]accounttest.Change{justSent}, time.Hour + 8*time.Second - 1, "ok", "ok", "logged_in", "confirmed"},
+	"a prepared rotation is ok":    {[]accounttest.Change{inPhase(account.PhasePrepared)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"sent under eight seconds ago": {[]accounttest.Change{justSent}, time.Hour + 8*time.Second - 1, "ok", "ok", "logged_in", "confirmed"},
 	"sent eight seconds ago": {
 		[]accounttest.Change{justSent}, time.Hour + 8*time.Second, "unverified", "warning", "rotation_unconfirmed", "none",
 	},
@@ -98,7 +98,7 @@ var rotationVerdicts = map[string]verdictRow{
 	"no rotation is tried any more": {
 		[]accounttest.Change{rotatesMonthly, afterTenFailures}, account.Day, "ok", "warning", "rotation_stopped", "confirmed",
 	},
-	"nothing is tried any more, nor was it to be": {
+	"retries stopped, and no rotation is scheduled": {
 		[]accounttest.Change{afterTenFailures}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"rotations fail, and go on being tried": {
@@ -120,7 +120,7 @@ var rotationVerdicts = map[string]verdictRow{
 	"the standby is refused": {
 		[]accounttest.Change{accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))}, account.Day, "ok", "warning", "standby_trouble", "confirmed",
 	},
-	"the standby is only warned of": {
+	"the standby has only a warning": {
 		[]accounttest.Change{accounttest.BesideStandby(withModules(oracle.Accessible, oracle.Missing))}, account.Day, "ok", "ok", "logged_in", "confirmed",
 	},
 	"the standby was never verified": {
@@ -132,17 +132,17 @@ var rotationVerdicts = map[string]verdictRow{
 	"the standby is refused, and the current account, too": {
 		[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))}, account.Day, "rejected", "critical", "login_refused", "confirmed",
 	},
-	"the standby is refused, and the current account has less": {
+	"the standby is refused, and the current account is limited": {
 		[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing), accounttest.BesideStandby(accounttest.WithLogin(account.LoginRefused))}, account.Day, "limited", "warning", "module_not_found", "confirmed",
 	},
-	"a standby has no warning of a standby's": {
+	"a standby itself gets no standby warning": {
 		[]accounttest.Change{otherAccount, accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed",
 	},
 }
 
-// A standby's password ages by itself, in the shadow of a fresh one: what is shown of the pair changes then, at the
-// same instant whoever asks.
-func TestAStandbyThatExpiresIsDated(t *testing.T) {
+// The standby's password ages independently of the current one. The pair's state changes when it expires, at the same time
+// however often the state is computed.
+func TestStandbyExpiryChangesStateAtFixedTime(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	s.Integration.PasswordSet = accounttest.Start.Add(60 * account.Day)
@@ -169,8 +169,7 @@ func TestAStandbyThatExpiresIsDated(t *testing.T) {
 	}
 }
 
-// The standby's verdict is its own, beside the current one's.
-func TestTheVerdictsOfAPair(t *testing.T) {
+func TestPairAccountsHaveSeparateVerdicts(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		current, other   []accounttest.Change

@@ -26,7 +26,7 @@ type verdictRow struct {
 	confidence account.Confidence
 }
 
-// withOthersRefused: since the last accepted login so many were refused that tried other passwords than the stored one.
+// withOthersRefused adds n refused logins since the last accepted one, all with passwords other than the stored one.
 func withOthersRefused(by account.Initiator, n int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		s.Ledger = accounttest.Spent(slices.Repeat([]account.Charge{{By: by, State: account.ChargeRefused, Other: true}}, n)...)
@@ -46,32 +46,32 @@ var verdicts = map[string]verdictRow{
 	"a record of a deleted integration of the same name says nothing": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.Record.Of.IntegrationID = "other" }}, account.Day, "unchecked", "unknown", "never_checked", "none",
 	},
-	"the last instant before the warning":         {nil, 76*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
-	"the first instant of the warning":            {nil, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
-	"the last instant before the date":            {nil, 90*account.Day - 1, "expiring", "warning", "password_expiring", "inferred"},
-	"past the date and still logs in":             {nil, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
-	"refused within its age":                      {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90*account.Day - 1, "rejected", "critical", "login_refused", "confirmed"},
-	"refused past its age":                        {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
-	"a module is forbidden":                       {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
-	"all modules are forbidden":                   {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, account.Day, "limited", "critical", "all_modules_forbidden", "confirmed"},
-	"a module is missing":                         {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, account.Day, "limited", "warning", "module_not_found", "confirmed"},
-	"a module is in error":                        {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, account.Day, "limited", "warning", "module_error", "confirmed"},
-	"limited goes before expiring":                {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, 80 * account.Day, "limited", "warning", "module_not_found", "confirmed"},
-	"two failures are weather":                    {[]accounttest.Change{accounttest.WithFailures(2, account.ReasonTimeout)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"three failures are a state":                  {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
-	"no connection":                               {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonNoConnection)}, account.Day, "unreachable", "critical", "no_connection", "confirmed"},
-	"tls":                                         {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTLSFailure)}, account.Day, "unreachable", "critical", "tls_failure", "confirmed"},
-	"throttled":                                   {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "critical", "throttled", "confirmed"},
-	"unavailable":                                 {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)}, account.Day, "unreachable", "critical", "unavailable", "confirmed"},
-	"html":                                        {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)}, account.Day, "unreachable", "critical", "unexpected_content", "confirmed"},
-	"one firewall block":                          {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
-	"three firewall blocks":                       {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonFirewall)}, account.Day, "unreachable", "critical", "blocked_by_firewall", "confirmed"},
-	"one 403 that is not Fusion's":                {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonBlocked)}, account.Day, "unreachable", "critical", "request_forbidden", "confirmed"},
-	"storage fails":                               {[]accounttest.Change{withFailingStorage}, account.Day, "unchecked", "warning", "storage_failing", "none"},
-	"storage fails, never verified":               {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginNever)}, account.Day, "unchecked", "warning", "storage_failing", "none"},
-	"storage fails, refused":                      {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
-	"a pod without the API is one at once":        {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, account.Day, "unreachable", "critical", "no_oracle_api", "confirmed"},
-	"a refused password stays refused while down": {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
+	"the last instant before the warning":          {nil, 76*account.Day - 1, "ok", "ok", "logged_in", "confirmed"},
+	"the first instant of the warning":             {nil, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
+	"the last instant before the date":             {nil, 90*account.Day - 1, "expiring", "warning", "password_expiring", "inferred"},
+	"past the date and still logs in":              {nil, 90 * account.Day, "expiring", "critical", "password_past_expiry", "inferred"},
+	"refused within its age":                       {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90*account.Day - 1, "rejected", "critical", "login_refused", "confirmed"},
+	"refused past its age":                         {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused)}, 90 * account.Day, "expired", "critical", "login_refused_past_age", "inferred"},
+	"a module is forbidden":                        {[]accounttest.Change{withModules(oracle.Accessible, oracle.NoPrivilege)}, account.Day, "limited", "warning", "module_forbidden", "confirmed"},
+	"all modules are forbidden":                    {[]accounttest.Change{withModules(oracle.NoPrivilege, oracle.NoPrivilege)}, account.Day, "limited", "critical", "all_modules_forbidden", "confirmed"},
+	"a module is missing":                          {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, account.Day, "limited", "warning", "module_not_found", "confirmed"},
+	"a module is in error":                         {[]accounttest.Change{withModules(oracle.Accessible, oracle.ModuleInError)}, account.Day, "limited", "warning", "module_error", "confirmed"},
+	"limited goes before expiring":                 {[]accounttest.Change{withModules(oracle.Accessible, oracle.Missing)}, 80 * account.Day, "limited", "warning", "module_not_found", "confirmed"},
+	"two failures are tolerated":                   {[]accounttest.Change{accounttest.WithFailures(2, account.ReasonTimeout)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"three failures make it unreachable":           {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "unreachable", "critical", "timeout", "confirmed"},
+	"no connection":                                {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonNoConnection)}, account.Day, "unreachable", "critical", "no_connection", "confirmed"},
+	"tls":                                          {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonTLSFailure)}, account.Day, "unreachable", "critical", "tls_failure", "confirmed"},
+	"throttled":                                    {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonThrottled)}, account.Day, "unreachable", "critical", "throttled", "confirmed"},
+	"unavailable":                                  {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnavailable)}, account.Day, "unreachable", "critical", "unavailable", "confirmed"},
+	"html":                                         {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonUnexpected)}, account.Day, "unreachable", "critical", "unexpected_content", "confirmed"},
+	"one firewall block":                           {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonFirewall)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
+	"three firewall blocks":                        {[]accounttest.Change{accounttest.WithFailures(3, account.ReasonFirewall)}, account.Day, "unreachable", "critical", "blocked_by_firewall", "confirmed"},
+	"one 403 that is not Fusion's":                 {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonBlocked)}, account.Day, "unreachable", "critical", "request_forbidden", "confirmed"},
+	"storage fails":                                {[]accounttest.Change{withFailingStorage}, account.Day, "unchecked", "warning", "storage_failing", "none"},
+	"storage fails, never verified":                {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginNever)}, account.Day, "unchecked", "warning", "storage_failing", "none"},
+	"storage fails, refused":                       {[]accounttest.Change{withFailingStorage, accounttest.WithLogin(account.LoginRefused)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
+	"a pod without the API is unreachable at once": {[]accounttest.Change{accounttest.WithFailures(1, account.ReasonNoOracleAPI)}, account.Day, "unreachable", "critical", "no_oracle_api", "confirmed"},
+	"a refused password stays refused while down":  {[]accounttest.Change{accounttest.WithLogin(account.LoginRefused), accounttest.WithFailures(3, account.ReasonTimeout)}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
 	"the host is not allowed any more": {
 		[]accounttest.Change{func(s *account.Snapshot) { s.HostAllowed = false }}, account.Day, "unreachable", "warning", "host_not_allowed", "confirmed",
 	},
@@ -95,7 +95,7 @@ var verdicts = map[string]verdictRow{
 	"so many of other passwords refused that nobody logs in": {
 		[]accounttest.Change{withOthersRefused(account.ByPerson, 4)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
-	"the engine's budget spent on other passwords": { // that a rotation set, and that never logged in
+	"the engine's budget spent on other passwords": { // passwords that a rotation set and that never logged in
 		[]accounttest.Change{withOthersRefused(account.ByEngine, 2)}, account.Day, "ok", "warning", "logins_held", "inferred",
 	},
 	"some of other passwords refused":  {[]accounttest.Change{withOthersRefused(account.ByPerson, 3)}, account.Day, "ok", "ok", "logged_in", "confirmed"},
@@ -138,7 +138,7 @@ func TestJudge(t *testing.T) {
 	}
 }
 
-func TestEveryStateAndReasonHasARow(t *testing.T) {
+func TestEveryStateAndReasonHasTestCase(t *testing.T) {
 	t.Parallel()
 	states, reasons := map[account.State]bool{}, map[account.Reason]bool{}
 	for _, tt := range allVerdicts() {
@@ -156,8 +156,8 @@ func TestEveryStateAndReasonHasARow(t *testing.T) {
 	}
 }
 
-// Whoever asks, however often and however late, gets the same count and the same dates.
-func TestAdvanceDoesNotDependOnWhoAsks(t *testing.T) {
+// The reported state has the same sequence number and dates however often and however late it is computed.
+func TestStateAtDoesNotDependOnCallFrequency(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	s.Integration.PausedUntil, s.Integration.PauseReason = accounttest.Start.Add(3*account.Day), "freeze"
@@ -171,13 +171,13 @@ func TestAdvanceDoesNotDependOnWhoAsks(t *testing.T) {
 	if once != often {
 		t.Errorf("asked once: %+v\nasked often: %+v", once, often)
 	}
-	// paused, ok, expiring, and past its date, which is a reason of its own.
+	// The four states are paused, ok, expiring, and past the expiry date, which is a separate reason.
 	if once.Seq != 4 || !once.Since.Equal(accounttest.Start.Add(76*account.Day)) || once.State != account.StateExpiring {
 		t.Errorf("got %+v", once)
 	}
 }
 
-func TestAChangedPolicyIsDatedByItself(t *testing.T) {
+func TestStateChangeIsDatedByPolicyChange(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	changed := accounttest.Start.Add(5 * account.Day)
@@ -231,7 +231,7 @@ func TestDueAt(t *testing.T) {
 	}
 }
 
-// allVerdicts is the table of states, with and without a directory, and with a rotation.
+// allVerdicts returns all verdict cases: plain, with a directory, with a rotation and with tokens.
 func allVerdicts() map[string]verdictRow {
 	all := maps.Clone(verdicts)
 	maps.Copy(all, directoryVerdicts)
@@ -240,7 +240,7 @@ func allVerdicts() map[string]verdictRow {
 	return all
 }
 
-// setAt is a view of a password that was set so long after start.
+// setAt returns the status of a user with one failed login, whose password was set d after Start.
 func setAt(d time.Duration) oracle.UserStatus {
 	return accounttest.With(accounttest.Counted(1), func(v *oracle.UserStatus) { v.PasswordSet = accounttest.Start.Add(d) })
 }
@@ -249,14 +249,14 @@ func agesIn(d time.Duration) oracle.UserStatus {
 	return accounttest.With(accounttest.Counted(0), func(v *oracle.UserStatus) { v.Rules.MaxAge = &d })
 }
 
-// warnsFor is a directory whose passwords live 30 days, and that warns for the given number of days.
+// warnsFor adds a directory whose passwords live 30 days, and that warns for the given number of days.
 func warnsFor(days time.Duration) accounttest.Change {
 	view := agesIn(30 * account.Day)
 	view.Rules.Warning = new(days * account.Day)
 	return accounttest.WithView(view)
 }
 
-// withoutPolicy is a directory that shows a healthy user, but no password policy.
+// withoutPolicy adds a directory that shows a healthy user, but no password policy.
 func withoutPolicy(s *account.Snapshot) {
 	view := accounttest.Counted(0)
 	view.Rules = oracle.Rules{}
@@ -265,7 +265,7 @@ func withoutPolicy(s *account.Snapshot) {
 
 func withFailingStorage(s *account.Snapshot) { s.StorageFailing = true }
 
-// withAcceptance is an integration with an accepted login since the view.
+// withAcceptance adds an accepted login after the last lookup.
 func withAcceptance(s *account.Snapshot) { s.Ledger = s.Ledger.Accepted() }
 
 var directoryVerdicts = map[string]verdictRow{
@@ -291,13 +291,13 @@ var directoryVerdicts = map[string]verdictRow{
 	"active again, the API may lag": {
 		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "confirmed",
 	},
-	"active again, and the engine has spent its budget": { // then no login comes when the delay ends
+	"active again, and the engine has spent its budget": { // so no login follows the delay
 		[]accounttest.Change{withRefusals(2), accounttest.WithView(accounttest.Uncounted(oracle.No)), accounttest.WithView(accounttest.Uncounted(oracle.Yes))}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 	"unlocked, and nothing was refused": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(0))}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
 	},
-	"unlocked, and one more would lock": { // so that no login comes
+	"unlocked, and one more would lock": { // so no login follows
 		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(4))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred",
 	},
 	"unlocked, never verified, and one more would lock": {
@@ -318,8 +318,8 @@ var directoryVerdicts = map[string]verdictRow{
 	"no such user":                     {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.NoUserView)}, accounttest.Shortly, "rejected", "critical", "no_such_user", "confirmed"},
 	"no such user, and it logs in":     {[]accounttest.Change{accounttest.WithView(accounttest.NoUserView)}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
 	"set by somebody else":             {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(time.Hour))}, accounttest.Shortly, "rejected", "critical", "password_set_elsewhere", "inferred"},
-	"set as the clocks differ":         {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5 * time.Minute))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
-	"set just past how clocks differ":  {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5*time.Minute + 1))}, accounttest.Shortly, "rejected", "critical", "password_set_elsewhere", "inferred"},
+	"set within the clock skew":        {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5 * time.Minute))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
+	"set just beyond the clock skew":   {[]accounttest.Change{withRefusals(1), accounttest.WithView(setAt(5*time.Minute + 1))}, accounttest.Shortly, "rejected", "critical", "password_set_elsewhere", "inferred"},
 	"set elsewhere, and it logs in":    {[]accounttest.Change{accounttest.WithView(setAt(time.Hour))}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
 	"the directory counts the refusal": {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1))}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
 	"it counts, and the last one logged in": {
@@ -341,7 +341,7 @@ var directoryVerdicts = map[string]verdictRow{
 	"unlocked, and the login is under way": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), accounttest.WithView(accounttest.Counted(3)), underWay(accounttest.Shortly - time.Second)}, accounttest.Shortly, "rejected", "critical", "unlocked_waiting", "inferred",
 	},
-	"nobody else's are":                             {[]accounttest.Change{accounttest.WithView(accounttest.Counted(0)), accounttest.WithForeign(0)}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
+	"no foreign failed logins":                      {[]accounttest.Change{accounttest.WithView(accounttest.Counted(0)), accounttest.WithForeign(0)}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
 	"somebody else's are refused, and ours":         {[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(3)), accounttest.WithForeign(2)}, accounttest.Shortly, "rejected", "critical", "wrong_password", "inferred"},
 	"somebody else's are refused, and it expires":   {[]accounttest.Change{accounttest.WithForeign(2)}, 76 * account.Day, "expiring", "warning", "password_expiring", "inferred"},
 	"somebody else's are refused, and it is paused": {[]accounttest.Change{accounttest.WithForeign(2), accounttest.WithPause(2 * account.Day)}, account.Day, "paused", "ok", "paused", "confirmed"},
@@ -359,10 +359,10 @@ var directoryVerdicts = map[string]verdictRow{
 	"locked, and a password was written since": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.PasswordWritten("new", s.Policy, accounttest.Start) }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
-	"locked, said another directory": {
+	"locked, reported by another directory": {
 		[]accounttest.Change{accounttest.WithView(accounttest.LockedView()), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed",
 	},
-	"wrong password, said another directory": {
+	"wrong password, reported by another directory": {
 		[]accounttest.Change{withRefusals(1), accounttest.WithView(accounttest.Counted(1)), func(s *account.Snapshot) { s.Ledger = s.Ledger.ObservedBy("other") }}, accounttest.Shortly, "rejected", "critical", "login_refused", "confirmed",
 	},
 
@@ -384,8 +384,8 @@ var directoryVerdicts = map[string]verdictRow{
 	"an older view's date is no evidence": {[]accounttest.Change{accounttest.WithView(setAt(-80 * account.Day)), withAcceptance}, accounttest.Shortly, "ok", "ok", "logged_in", "confirmed"},
 }
 
-// What a directory does not say is never taken for a "no".
-func TestWhatIsNotKnownIsNoVerdict(t *testing.T) {
+// A fact that the directory does not report is never treated as false.
+func TestUnknownFactsDoNotChangeVerdict(t *testing.T) {
 	t.Parallel()
 	for name, forget := range map[string]func(*oracle.UserStatus){
 		"found":       func(v *oracle.UserStatus) { v.Found = oracle.NotKnown },
@@ -409,7 +409,7 @@ func TestWhatIsNotKnownIsNoVerdict(t *testing.T) {
 	}
 }
 
-// seenAt is a view that is as old as that.
+// seenAt moves the last observation to the given time after Start.
 func seenAt(age time.Duration) accounttest.Change {
 	return func(s *account.Snapshot) {
 		again := *s.Ledger.Observation
@@ -418,14 +418,14 @@ func seenAt(age time.Duration) accounttest.Change {
 	}
 }
 
-// underWay is a login that began then.
+// underWay adds a login in flight that began at the given time after Start.
 func underWay(since time.Duration) accounttest.Change {
 	return func(s *account.Snapshot) {
 		s.Ledger = s.Ledger.Charged(accounttest.Login("x", accounttest.Start.Add(since)))
 	}
 }
 
-// withRefusals is an integration that Oracle refused that often, an hour apart, the last at start+1h.
+// withRefusals adds n refused logins with the stored password, an hour apart, the last an hour after Start.
 func withRefusals(n int) accounttest.Change {
 	return func(s *account.Snapshot) {
 		s.Record.Login, s.Record.LastSuccess, s.Record.Modules = account.LoginRefused, time.Time{}, nil

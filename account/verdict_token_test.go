@@ -20,7 +20,7 @@ func tokenDenied(t *account.TokenAccess) {
 
 func signerRefused(t *account.TokenAccess) { t.Signer.Health.State = account.SignerRefused }
 
-// passwordRefused is a refusal of the stored password that the guard has counted.
+// passwordRefused charges a refused login with the stored password.
 func passwordRefused(s *account.Snapshot) {
 	refused := account.Charge{By: account.ByEngine, State: account.ChargeRefused, For: s.Integration.Subject(), Time: accounttest.Start}
 	s.Ledger = accounttest.Spent()
@@ -54,9 +54,9 @@ var verdictsOnTokens = map[string]verdictRow{
 	"both are refused":                          {[]accounttest.Change{accounttest.WithToken(tokenRefused), passwordRefused}, account.Day, "rejected", "critical", "login_refused", "confirmed"},
 }
 
-// Where password logins have ended, nothing is held or rotated any more, and access by tokens is checked on. The password is tried
-// once more when a lock would be over, unless the user's tokens are refused by then.
-func TestTheEndOfPasswordLoginsIsNotSuffered(t *testing.T) {
+// When Oracle has ended password logins, there are no more holds or rotations, and token access is still checked. The password is
+// tried once more after a lock would have expired, unless the user's tokens are refused by then.
+func TestEndedPasswordLoginsStopRotationButNotTokenChecks(t *testing.T) {
 	t.Parallel()
 	s, now := accounttest.Snapshot(), accounttest.Start.Add(account.Day)
 	accounttest.WithDirectory(&s)
@@ -94,8 +94,8 @@ func TestTheEndOfPasswordLoginsIsNotSuffered(t *testing.T) {
 	}
 }
 
-// A refused token is tried again an hour later, by a fresh one, and never in a loop.
-func TestARefusedTokenWaitsAnHour(t *testing.T) {
+// After a token is refused, the next check with a new token waits an hour, so that there is no loop.
+func TestRefusedTokenIsRetriedAfterOneHour(t *testing.T) {
 	t.Parallel()
 	for name, trouble := range map[string]func(*account.TokenAccess){"refused": tokenRefused, "denied": tokenDenied} {
 		s := accounttest.Snapshot()
@@ -108,8 +108,8 @@ func TestARefusedTokenWaitsAnHour(t *testing.T) {
 	}
 }
 
-// Refused tokens stand with refused logins, because nobody knows whether Oracle counts them: four in a row end both. They
-// cost no budget of the password's, and an accepted one takes them back, and nothing else.
+// Refused tokens are charged like refused logins, because Oracle may count them: four in a row block both. They do not use the
+// password's budget, and an accepted token clears only the token charges.
 func TestRefusedTokensAreCharged(t *testing.T) {
 	t.Parallel()
 	p, now := account.DefaultPolicy(), accounttest.Start
@@ -139,8 +139,8 @@ func TestRefusedTokensAreCharged(t *testing.T) {
 	}
 }
 
-// What was refused before the pod accepted a token stands in no token's way, and in that of passwords as before.
-func TestAnAcceptedTokenLetsOthersThrough(t *testing.T) {
+// Refusals before an accepted token do not block further tokens, but they still block passwords.
+func TestAcceptedTokenUnblocksOnlyTokens(t *testing.T) {
 	t.Parallel()
 	now := accounttest.Start.Add(time.Hour)
 	four := accounttest.Spent()
@@ -159,8 +159,8 @@ func TestAnAcceptedTokenLetsOthersThrough(t *testing.T) {
 	}
 }
 
-// A domain that gives tokens again is a reason to try the pod again, an hour after the last refusal at the soonest.
-func TestASignerThatIsWellAgain(t *testing.T) {
+// When the domain issues tokens again, the pod is retried early, but at least an hour after the last refusal.
+func TestRecoveredSignerAdvancesTokenCheck(t *testing.T) {
 	t.Parallel()
 	s := accounttest.Snapshot()
 	checked := s.Record.LastCheck

@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account"
 )
 
-// Signer is one whose current certificate ends in a year, and that gets tokens.
+// Signer returns a healthy signer whose current certificate expires a year after Start.
 func Signer() account.Signer {
 	return account.Signer{
 		ID: "signer", URL: "https://domain.example", ClientID: "app", Scope: "scope",
@@ -17,7 +17,7 @@ func Signer() account.Signer {
 	}
 }
 
-// WithToken gives the integration access by tokens beside its password; the last check with one found every module well.
+// WithToken adds token access to the integration's password. The last check with a token had the same module results.
 func WithToken(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
 		s.Token = &account.TokenAccess{Name: "fin", Signer: Signer()}
@@ -30,7 +30,7 @@ func WithToken(changes ...func(*account.TokenAccess)) Change {
 	}
 }
 
-// TokenOnly gives it access by tokens alone.
+// TokenOnly is like WithToken, but removes the password.
 func TokenOnly(changes ...func(*account.TokenAccess)) Change {
 	return func(s *account.Snapshot) {
 		WithToken(changes...)(s)

@@ -18,7 +18,7 @@
 //	// … use sim.URL() with sim.CACertPEM() …
 //	logins := sim.Pod().Logins("INT_GL") // one refused login, with ReasonExpired
 //
-// The implementation is in subpackages, and names.go re-exports the names that tests use. Package users has the accounts, policy the
+// The implementation is in subpackages, and aliases.go re-exports the names that tests use. Package users has the accounts, policy the
 // password rules, fusion the pod's API, domain the identity domain, fault the failures, and control the control port. Package pod
 // combines them.
 //

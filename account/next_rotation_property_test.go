@@ -10,13 +10,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-// crons are dense and rare, regular and not.
+// crons holds frequent and rare schedules, both regular and irregular.
 var crons = []string{
 	"* * * * *", "*/7 * * * *", "0 * * * *", "30 2 * * *", "0 2 * * 1-5", "0 0 1 * *", "0 0 1,2,15 * *", "0 0 1 1 *", "* 0 1 1 *", "0 0 29 2 *",
 	"59 23 31 12 *", "0 6 13 * 5", "0 0 31 1,12 *",
 }
 
-func lasting(rt *rapid.T, label string, shortest, longest time.Duration) time.Duration {
+func drawDuration(rt *rapid.T, label string, shortest, longest time.Duration) time.Duration {
 	d := time.Duration(rapid.Int64Range(int64(shortest), int64(longest)).Draw(rt, label))
 	if rapid.IntRange(0, 9).Draw(rt, label+" is extreme") == 0 {
 		d = rapid.SampledFrom([]time.Duration{shortest, longest}).Draw(rt, label)
@@ -24,22 +24,22 @@ func lasting(rt *rapid.T, label string, shortest, longest time.Duration) time.Du
 	return d
 }
 
-// anyRotation draws a policy that Validate permits.
+// anyRotation draws a valid policy.
 func anyRotation(rt *rapid.T) account.Policy {
 	longest := rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 365 * account.Day, account.MaxPeriod}).Draw(rt, "scale")
 	p := account.DefaultPolicy()
 	switch rapid.IntRange(0, 2).Draw(rt, "schedule") {
 	case 0:
-		p.RotationPeriod = lasting(rt, "period", account.MinPeriod, longest)
+		p.RotationPeriod = drawDuration(rt, "period", account.MinPeriod, longest)
 	case 1:
 		p.RotationSchedule = rapid.SampledFrom(crons).Draw(rt, "cron")
 		if rapid.Bool().Draw(rt, "has a window") {
-			p.RotationWindow = lasting(rt, "window", time.Hour, max(2*time.Hour, longest))
+			p.RotationWindow = drawDuration(rt, "window", time.Hour, max(2*time.Hour, longest))
 		}
 	}
 	if rapid.Bool().Draw(rt, "before expiry") {
-		p.ExpiryWarning, p.PasswordMaxAge = 0, lasting(rt, "age", 2*account.MinPeriod, account.MaxPeriod)
-		p.RotateBeforeExpiry = lasting(rt, "ahead", account.MinPeriod, p.PasswordMaxAge-account.MinPeriod)
+		p.ExpiryWarning, p.PasswordMaxAge = 0, drawDuration(rt, "age", 2*account.MinPeriod, account.MaxPeriod)
+		p.RotateBeforeExpiry = drawDuration(rt, "ahead", account.MinPeriod, p.PasswordMaxAge-account.MinPeriod)
 	}
 	if err := p.Validate(); err != nil {
 		rt.Fatalf("the test draws a policy that is refused: %v", err)
@@ -47,18 +47,18 @@ func anyRotation(rt *rapid.T) account.Policy {
 	return p
 }
 
-// anyBasis draws what may be known of a password, as far as a clock that never steps would store it, and a now.
+// anyBasis draws a password's rotation basis and a current time, as a clock that never jumps would produce them.
 func anyBasis(rt *rapid.T) (account.RotationBasis, time.Time) {
 	b := account.RotationBasis{Name: rapid.SampledFrom(someNames()).Draw(rt, "name"), Rotated: rapid.Bool().Draw(rt, "rotated")}
 	year := rapid.SampledFrom([]int{1970, 2026, 2027, 2095, 2099, 9800, 9999}).Draw(rt, "year")
-	b.Last = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(lasting(rt, "last", 0, 364*account.Day))
-	now := b.Last.Add(lasting(rt, "since", 0, rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
+	b.Last = time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC).Add(drawDuration(rt, "last", 0, 364*account.Day))
+	now := b.Last.Add(drawDuration(rt, "since", 0, rapid.SampledFrom([]time.Duration{time.Hour, account.Day, 100 * 365 * account.Day}).Draw(rt, "since when")))
 	if rapid.Bool().Draw(rt, "expires") {
-		b.Set = b.Last.Add(-lasting(rt, "set", 0, 400*account.Day))
-		b.Expiry = b.Set.Add(lasting(rt, "life", 0, account.MaxPeriod))
+		b.Set = b.Last.Add(-drawDuration(rt, "set", 0, 400*account.Day))
+		b.Expiry = b.Set.Add(drawDuration(rt, "life", 0, account.MaxPeriod))
 	}
 	if rapid.Bool().Draw(rt, "is held back") {
-		b.NotBefore = now.Add(lasting(rt, "not before", -account.Day, 30*account.Day))
+		b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 30*account.Day))
 	}
 	return b, now
 }
@@ -89,12 +89,12 @@ func TestNextRotationProperties(t *testing.T) {
 		if _, err := next.MarshalJSON(); err != nil {
 			rt.Fatalf("%v cannot be stored: %v", next, err)
 		}
-		bounds(rt, p, b, now, next)
+		checkBounds(rt, p, b, now, next)
 	})
 }
 
-// bounds holds a next rotation against each of the policy's reasons, by the contract's own words.
-func bounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, next time.Time) {
+// checkBounds checks next against the documented limits of the policy's period, cron schedule and window.
+func checkBounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, next time.Time) {
 	from := b.Last
 	if b.NotBefore.After(from) {
 		from = b.NotBefore
@@ -117,7 +117,7 @@ func bounds(rt *rapid.T, p account.Policy, b account.RotationBasis, now, next ti
 	}
 }
 
-// slotsOf gives the first slot after a time, also where the parser gives up.
+// slotsOf returns a function that finds the first slot after a time, even beyond the years that the parser searches.
 func slotsOf(rt *rapid.T, cron string) func(time.Time) time.Time {
 	schedule, err := account.ParseCron(cron)
 	if err != nil {
@@ -132,8 +132,8 @@ func slotsOf(rt *rapid.T, cron string) func(time.Time) time.Time {
 	}
 }
 
-// naive walks slot by slot, as people would.
-func naive(rt *rapid.T, p account.Policy, b account.RotationBasis, now time.Time) time.Time {
+// nextByWalking computes the next rotation by trying one slot after another.
+func nextByWalking(rt *rapid.T, p account.Policy, b account.RotationBasis, now time.Time) time.Time {
 	after, from := slotsOf(rt, p.RotationSchedule), now
 	if b.NotBefore.After(now) {
 		from = b.NotBefore
@@ -152,35 +152,35 @@ func naive(rt *rapid.T, p account.Policy, b account.RotationBasis, now time.Time
 	}
 }
 
-// The window is found at once, and it is the one that walking from slot to slot finds.
-func TestNextRotationFindsTheSlotThatWalkingFinds(t *testing.T) {
+// NextRotation jumps to the first open window. It must be the one that a walk over all slots finds.
+func TestNextRotationMatchesSlotBySlotSearch(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		b, _ := anyBasis(rt)
-		b.Last, b.Set, b.Expiry = accounttest.Start.Add(lasting(rt, "last", 0, account.Day)), time.Time{}, time.Time{}
-		p := rotatingBy(rapid.SampledFrom(crons[1:9]).Draw(rt, "cron"), lasting(rt, "window", time.Hour, 3*account.Day))
-		now := b.Last.Add(lasting(rt, "since", 0, 40*account.Day))
+		b.Last, b.Set, b.Expiry = accounttest.Start.Add(drawDuration(rt, "last", 0, account.Day)), time.Time{}, time.Time{}
+		p := rotatingBy(rapid.SampledFrom(crons[1:9]).Draw(rt, "cron"), drawDuration(rt, "window", time.Hour, 3*account.Day))
+		now := b.Last.Add(drawDuration(rt, "since", 0, 40*account.Day))
 		if b.NotBefore = (time.Time{}); rapid.Bool().Draw(rt, "is held back") {
-			b.NotBefore = now.Add(lasting(rt, "not before", -account.Day, 5*account.Day))
+			b.NotBefore = now.Add(drawDuration(rt, "not before", -account.Day, 5*account.Day))
 		}
-		if got, want := p.NextRotation(b, now), naive(rt, p, b, now); !got.Equal(want) {
+		if got, want := p.NextRotation(b, now), nextByWalking(rt, p, b, now); !got.Equal(want) {
 			rt.Fatalf("%v, and by walking %v", got, want)
 		}
 	})
 }
 
-// As time goes on the next rotation never moves back, and without a window what is due stays due.
+// As time passes, the next rotation never moves earlier. Without a window, a rotation that is due stays due.
 func TestNextRotationNeverMovesBack(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
 		b, now := anyBasis(rt)
 		if rapid.IntRange(0, 3).Draw(rt, "clock") == 0 {
-			now = b.Last.Add(-lasting(rt, "clock behind", 0, 30*account.Day))
+			now = b.Last.Add(-drawDuration(rt, "clock behind", 0, 30*account.Day))
 		}
 		next := p.NextRotation(b, now)
 		due := rotationDue(p, b, now)
-		later := now.Add(lasting(rt, "later", 0, 100*account.Day))
+		later := now.Add(drawDuration(rt, "later", 0, 100*account.Day))
 		moved := p.NextRotation(b, later)
 		if !moved.IsZero() && (next.IsZero() || moved.Before(next)) {
 			rt.Fatalf("at %v it is %v, at %v it is %v", now, next, later, moved)
@@ -191,9 +191,9 @@ func TestNextRotationNeverMovesBack(t *testing.T) {
 	})
 }
 
-// Whatever a directory shows of the password, and however slow it is to show it, no rotation is followed by another
-// at once: only a slot of a cron schedule may come right after a rotation that was late.
-func TestARotationIsNotFollowedByAnotherAtOnce(t *testing.T) {
+// No rotation follows another at once, whatever dates the directory reports and however late. The only exception is a cron slot
+// right after a late rotation.
+func TestRotationsAreNeverBackToBack(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		p := anyRotation(rt)
@@ -238,7 +238,7 @@ func TestRotationGapProperties(t *testing.T) {
 	})
 }
 
-// Of 1,000 integrations each twentieth of the spread gets its share, also where the spread is days wide.
+// Rotations of 1,000 integrations are spread evenly over 20 intervals, even if the spread is days wide.
 func TestRotationsSpreadEvenly(t *testing.T) {
 	t.Parallel()
 	const n, parts = 1000, 20

@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/account/accounttest"
 )
 
-// rotating is the built-in policy with a rotation schedule.
+// rotating returns the default policy, modified by change.
 func rotating(change func(*account.Policy)) account.Policy {
 	p := account.DefaultPolicy()
 	change(&p)
@@ -28,26 +28,26 @@ func rotatingBefore(expiry time.Duration) account.Policy {
 	return rotating(func(p *account.Policy) { p.RotateBeforeExpiry = expiry })
 }
 
-// someNames are spread over the whole width of a spread.
+// someNames returns enough integration names to cover the whole spread.
 func someNames() []string {
 	return append(names("int-%d", 200), "", "GL", strings.Repeat("x", 1000), "ünï")
 }
 
-// on is an instant of March 2026, which begins on a Sunday.
+// on returns a time in March 2026, which begins on a Sunday.
 func on(day, hour, minute int) time.Time {
 	return time.Date(2026, 3, day, hour, minute, 0, 0, time.UTC)
 }
 
-// plan is one question about the next rotation. With 200 names the answers lie from first to, but not including,
-// end; a zero end means that all of them are first.
-type plan struct {
+// A rotationCase is a test case for NextRotation. For all of someNames, the results must lie in [first, end). If end is zero,
+// they must equal first.
+type rotationCase struct {
 	policy     account.Policy
 	basis      account.RotationBasis
 	now        time.Time
 	first, end time.Time
 }
 
-func (p plan) check(t *testing.T) {
+func (p rotationCase) check(t *testing.T) {
 	t.Helper()
 	var earliest, latest time.Time
 	for _, name := range someNames() {
@@ -75,8 +75,8 @@ func (p plan) check(t *testing.T) {
 	}
 }
 
-// early is what a spread of a tenth leaves: from a tenth before an instant up to it, itself included.
-func early(p plan, at time.Time, tenthOf time.Duration) plan {
+// early returns p with the expected range of an early spread: from tenthOf/10 before at, up to and including at.
+func early(p rotationCase, at time.Time, tenthOf time.Duration) rotationCase {
 	p.first, p.end = at.Add(1-tenthOf/10), at.Add(1)
 	return p
 }
@@ -92,17 +92,17 @@ func TestNextRotation(t *testing.T) {
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
 	const quarter = 15 * time.Minute
-	tests := map[string]plan{
+	tests := map[string]rotationCase{
 		"nothing is scheduled":                     {policy: account.DefaultPolicy(), basis: at(accounttest.Start), now: accounttest.Start},
 		"automated rotation is disabled":           {policy: disabled, basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day)},
 		"there is no password yet":                 {policy: rotatingEvery(account.Day), now: accounttest.Start},
-		"a schedule that is none":                  {policy: rotatingBy("monthly", 0), basis: at(accounttest.Start), now: accounttest.Start},
-		"a period":                                 early(plan{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start}, accounttest.Start.Add(account.Day), account.Day),
-		"a missed period stays due":                early(plan{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day)}, accounttest.Start.Add(account.Day), account.Day),
-		"the longest period":                       early(plan{policy: rotatingEvery(account.MaxPeriod), basis: at(accounttest.Start), now: accounttest.Start}, accounttest.Start.Add(account.MaxPeriod), account.MaxPeriod),
-		"a period in another zone":                 early(plan{policy: rotatingEvery(account.Day), basis: at(accounttest.Start.In(time.FixedZone("", 3600))), now: accounttest.Start}, accounttest.Start.Add(account.Day), account.Day),
+		"an invalid schedule":                      {policy: rotatingBy("monthly", 0), basis: at(accounttest.Start), now: accounttest.Start},
+		"a period":                                 early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start}, accounttest.Start.Add(account.Day), account.Day),
+		"a missed period stays due":                early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start), now: accounttest.Start.Add(100 * account.Day)}, accounttest.Start.Add(account.Day), account.Day),
+		"the longest period":                       early(rotationCase{policy: rotatingEvery(account.MaxPeriod), basis: at(accounttest.Start), now: accounttest.Start}, accounttest.Start.Add(account.MaxPeriod), account.MaxPeriod),
+		"a period in another zone":                 early(rotationCase{policy: rotatingEvery(account.Day), basis: at(accounttest.Start.In(time.FixedZone("", 3600))), now: accounttest.Start}, accounttest.Start.Add(account.Day), account.Day),
 		"a period during a pause":                  {policy: rotatingEvery(account.Day), basis: pausedUntil(on(20, 12, 0)), now: on(10, 0, 0), first: on(20, 12, 0)},
-		"a period after a pause":                   early(plan{policy: rotatingEvery(account.Day), basis: pausedUntil(on(2, 12, 0)), now: on(2, 7, 0)}, accounttest.Start.Add(account.Day), account.Day),
+		"a period after a pause":                   early(rotationCase{policy: rotatingEvery(account.Day), basis: pausedUntil(on(2, 12, 0)), now: on(2, 7, 0)}, accounttest.Start.Add(account.Day), account.Day),
 		"a cron":                                   {night, at(accounttest.Start), accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
 		"a cron in another zone":                   {night, at(accounttest.Start.In(time.FixedZone("", -36000))), accounttest.Start, on(3, 2, 0), on(3, 2, 15)},
 		"a cron over a weekend":                    {weekdays, at(on(6, 2, 20)), on(6, 2, 20), on(9, 2, 0), on(9, 2, 15)},
@@ -141,7 +141,7 @@ func TestNextRotation(t *testing.T) {
 func TestNextRotationBeforeExpiry(t *testing.T) {
 	t.Parallel()
 	const day, fortnight = account.Day, 14 * account.Day
-	// lives is a password that was set so long before start, and lives so long from then on.
+	// lives returns the basis for a password that was set the given time before Start and has the given lifetime.
 	lives := func(before, life time.Duration) account.RotationBasis {
 		return account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-before), Expiry: accounttest.Start.Add(life - before)}
 	}
@@ -159,34 +159,34 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 	disabled := rotatingBefore(fortnight)
 	disabled.DisableAutomatedRotation = true
 	before := rotatingBefore(fortnight)
-	tests := map[string]plan{
-		"a password that expires":                   early(plan{policy: before, basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+	tests := map[string]rotationCase{
+		"a password that expires":                   early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
 		"a password that never does":                {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start}, now: accounttest.Start},
-		"a password whose age nobody knows":         early(plan{policy: before, basis: account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}, now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"an expiry that is no reason":               {policy: account.DefaultPolicy(), basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
+		"a password whose age nobody knows":         early(rotationCase{policy: before, basis: account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}, now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"an expiry without rotate_before_expiry":    {policy: account.DefaultPolicy(), basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
 		"automated rotation is disabled":            {policy: disabled, basis: lives(0, 90*day), now: accounttest.Start.Add(91 * day)},
-		"missed, and expired meanwhile":             early(plan{policy: before, basis: lives(0, 90*day), now: accounttest.Start.Add(100 * day)}, accounttest.Start.Add(76*day), fortnight),
-		"imported in the middle of its life":        early(plan{policy: before, basis: lives(45*day, 90*day), now: accounttest.Start}, accounttest.Start.Add(31*day), fortnight),
+		"missed, and expired meanwhile":             early(rotationCase{policy: before, basis: lives(0, 90*day), now: accounttest.Start.Add(100 * day)}, accounttest.Start.Add(76*day), fortnight),
+		"imported in the middle of its life":        early(rotationCase{policy: before, basis: lives(45*day, 90*day), now: accounttest.Start}, accounttest.Start.Add(31*day), fortnight),
 		"imported near its end":                     {policy: before, basis: lives(80*day, 90*day), now: accounttest.Start, first: accounttest.Start},
 		"imported when it had expired":              {policy: before, basis: lives(100*day, 90*day), now: accounttest.Start, first: accounttest.Start},
 		"imported near its end, in a pause":         {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-80 * day), Expiry: accounttest.Start.Add(10 * day), NotBefore: accounttest.Start.Add(day)}, now: accounttest.Start, first: accounttest.Start.Add(day)},
-		"nearly the whole life ahead of its end":    early(plan{policy: rotatingBefore(89 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(day), day),
-		"a directory that lets it live as long":     early(plan{policy: before, basis: lives(0, fortnight), now: accounttest.Start}, accounttest.Start.Add(7*day), 7*day),
-		"a directory that lets it live a bit more":  early(plan{policy: before, basis: lives(0, fortnight+time.Minute-1), now: accounttest.Start}, accounttest.Start.Add(7*day+30*time.Second), 7*day),
-		"the shortest life that is long enough":     early(plan{policy: before, basis: lives(0, fortnight+time.Minute), now: accounttest.Start}, accounttest.Start.Add(time.Minute), time.Minute),
-		"a directory that lets it live two days":    early(plan{policy: before, basis: lives(0, 2*day), now: accounttest.Start}, accounttest.Start.Add(day), day),
+		"nearly the whole life ahead of its end":    early(rotationCase{policy: rotatingBefore(89 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(day), day),
+		"a directory that lets it live as long":     early(rotationCase{policy: before, basis: lives(0, fortnight), now: accounttest.Start}, accounttest.Start.Add(7*day), 7*day),
+		"a directory that lets it live a bit more":  early(rotationCase{policy: before, basis: lives(0, fortnight+time.Minute-1), now: accounttest.Start}, accounttest.Start.Add(7*day+30*time.Second), 7*day),
+		"the shortest life that is long enough":     early(rotationCase{policy: before, basis: lives(0, fortnight+time.Minute), now: accounttest.Start}, accounttest.Start.Add(time.Minute), time.Minute),
+		"a directory that lets it live two days":    early(rotationCase{policy: before, basis: lives(0, 2*day), now: accounttest.Start}, accounttest.Start.Add(day), day),
 		"a life that ended before it began":         {policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(day), Expiry: accounttest.Start.Add(-day)}, now: accounttest.Start, first: accounttest.Start},
-		"rotated, and the directory shows it":       early(plan{policy: before, basis: ofRotation(lives(-time.Second, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day+time.Second), fortnight),
-		"rotated, and set once more since":          early(plan{policy: before, basis: ofRotation(lives(-10*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(86*day), fortnight),
-		"rotated, and nobody knows when it was set": early(plan{policy: before, basis: ofRotation(account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"rotated, and the directory shows it":       early(rotationCase{policy: before, basis: ofRotation(lives(-time.Second, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day+time.Second), fortnight),
+		"rotated, and set once more since":          early(rotationCase{policy: before, basis: ofRotation(lives(-10*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(86*day), fortnight),
+		"rotated, and nobody knows when it was set": early(rotationCase{policy: before, basis: ofRotation(account.RotationBasis{Last: accounttest.Start, Expiry: accounttest.Start.Add(90 * day)}), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
 		"rotated, and it never expires":             {policy: before, basis: ofRotation(account.RotationBasis{Last: accounttest.Start, Set: accounttest.Start.Add(-90 * day)}), now: accounttest.Start},
-		"rotated, and the directory is slow":        early(plan{policy: before, basis: ofRotation(lives(90*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"rotated by the year, and it is slow":       early(plan{policy: before, basis: ofRotation(lives(5000*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"a period that is shorter":                  early(plan{policy: withPeriod(30 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(30*day), 30*day),
-		"a period that is longer":                   early(plan{policy: withPeriod(365 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"a slot that is later, and outside windows": early(plan{policy: withWindow, basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
-		"the oldest password":                       early(plan{policy: rotatingBefore(account.MaxPeriod / 2), basis: lives(0, account.MaxPeriod), now: accounttest.Start}, accounttest.Start.Add(account.MaxPeriod/2), account.MaxPeriod/2),
-		"set when time began":                       early(plan{policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day)}, now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"rotated, and the directory is slow":        early(rotationCase{policy: before, basis: ofRotation(lives(90*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"rotated by the year, and it is slow":       early(rotationCase{policy: before, basis: ofRotation(lives(5000*day, 90*day)), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"a period that is shorter":                  early(rotationCase{policy: withPeriod(30 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(30*day), 30*day),
+		"a period that is longer":                   early(rotationCase{policy: withPeriod(365 * day), basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"a slot that is later, and outside windows": early(rotationCase{policy: withWindow, basis: lives(0, 90*day), now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
+		"the oldest password":                       early(rotationCase{policy: rotatingBefore(account.MaxPeriod / 2), basis: lives(0, account.MaxPeriod), now: accounttest.Start}, accounttest.Start.Add(account.MaxPeriod/2), account.MaxPeriod/2),
+		"set when time began":                       early(rotationCase{policy: before, basis: account.RotationBasis{Last: accounttest.Start, Set: time.Unix(-1<<40, 0), Expiry: accounttest.Start.Add(90 * day)}, now: accounttest.Start}, accounttest.Start.Add(76*day), fortnight),
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -196,8 +196,9 @@ func TestNextRotationBeforeExpiry(t *testing.T) {
 	}
 }
 
-// What a clock stored that was ahead is rotated at once instead of in years, but still inside the window.
-func TestNextRotationAfterAClockThatWasAhead(t *testing.T) {
+// If a clock that was far ahead stored the last rotation, the next one is due at once instead of in years, but still inside the
+// window.
+func TestNextRotationAfterFutureTimestamp(t *testing.T) {
 	t.Parallel()
 	ahead := account.RotationBasis{Last: accounttest.Start.Add(5 * 365 * account.Day), Rotated: true}
 	ahead.Set, ahead.Expiry = ahead.Last, ahead.Last.Add(90*account.Day)
@@ -207,7 +208,7 @@ func TestNextRotationAfterAClockThatWasAhead(t *testing.T) {
 	bitMore := account.RotationBasis{Last: accounttest.Start.Add(5*time.Minute + 1)}
 	disabled := rotatingEvery(account.Day)
 	disabled.DisableAutomatedRotation = true
-	tests := map[string]plan{
+	tests := map[string]rotationCase{
 		"a period":                       {policy: rotatingEvery(account.Day), basis: ahead, now: accounttest.Start, first: accounttest.Start},
 		"the longest period":             {policy: rotatingEvery(account.MaxPeriod), basis: ahead, now: accounttest.Start, first: accounttest.Start},
 		"a cron":                         {policy: rotatingBy("0 2 * * *", 0), basis: ahead, now: accounttest.Start, first: accounttest.Start},
@@ -217,7 +218,7 @@ func TestNextRotationAfterAClockThatWasAhead(t *testing.T) {
 		"in a pause":                     {policy: rotatingEvery(account.Day), basis: paused, now: accounttest.Start, first: accounttest.Start.Add(time.Hour)},
 		"no schedule":                    {policy: account.DefaultPolicy(), basis: ahead, now: accounttest.Start},
 		"disabled":                       {policy: disabled, basis: ahead, now: accounttest.Start},
-		"a clock that differs a bit":     early(plan{policy: rotatingEvery(account.Day), basis: bit, now: accounttest.Start}, bit.Last.Add(account.Day), account.Day),
+		"a clock that differs a bit":     early(rotationCase{policy: rotatingEvery(account.Day), basis: bit, now: accounttest.Start}, bit.Last.Add(account.Day), account.Day),
 		"a clock that differs more":      {policy: rotatingEvery(account.Day), basis: bitMore, now: accounttest.Start, first: accounttest.Start},
 		"a password that never expires":  {policy: rotatingBefore(account.Day), basis: bitMore, now: accounttest.Start},
 		"a bit, and a slot between both": {rotatingBy("3 6 * * *", 0), bit, accounttest.Start, on(3, 6, 3), on(3, 6, 18)},
@@ -247,7 +248,7 @@ func TestRotationGap(t *testing.T) {
 		"a period":                                {rotatingEvery(30 * day), accounttest.Start, 30 * day},
 		"a period and an expiry":                  {both, accounttest.Start, 30 * day},
 		"only an expiry":                          {rotatingBefore(14 * day), accounttest.Start, 76 * day},
-		"a schedule that is none":                 {rotatingBy("monthly", 0), accounttest.Start, 0},
+		"an invalid schedule":                     {rotatingBy("monthly", 0), accounttest.Start, 0},
 		"every night":                             {rotatingBy("0 2 * * *", 0), accounttest.Start, day},
 		"every night, at the slot":                {rotatingBy("0 6 * * *", 0), accounttest.Start, day},
 		"every minute":                            {rotatingBy("* * * * *", 0), accounttest.Start.Add(30 * time.Second), time.Minute},

@@ -1,4 +1,4 @@
-// Package accounttest has what the tests of package account, and of those above it, say of an account.
+// Package accounttest provides snapshots, ledgers and directory results for the tests of package account and of its callers.
 package accounttest
 
 import (
@@ -8,11 +8,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// Start is when the tests begin.
+// Start is the time at which the tests begin.
 var Start = time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC)
 
-// Spent is a ledger after logins that ended so, an hour apart, the last at start. A directory has shown that it
-// sees them.
+// Spent returns a ledger with the given logins, an hour apart, the last at Start. Their IDs are a, b, c and so on. The ledger's
+// directory is known to see the pod's logins.
 func Spent(logins ...account.Charge) account.Ledger {
 	l := account.Ledger{DirectorySeesLogins: true}
 	for i, c := range logins {
@@ -27,12 +27,12 @@ func Spent(logins ...account.Charge) account.Ledger {
 	return l
 }
 
-// Login is a login that is charged.
+// Login returns the charge for a login that the engine begins at the given time.
 func Login(id string, at time.Time) account.Charge {
 	return account.Charge{ID: id, By: account.ByEngine, Time: at, Deadline: at.Add(30 * time.Second)}
 }
 
-// Logins that were charged.
+// Charges for Spent, by initiator and outcome.
 var (
 	EngineRefused    = account.Charge{By: account.ByEngine, State: account.ChargeRefused}
 	EngineUnanswered = account.Charge{By: account.ByEngine, State: account.ChargeUnanswered}
@@ -40,7 +40,7 @@ var (
 	PersonRefused    = account.Charge{By: account.ByPerson, State: account.ChargeRefused}
 )
 
-// Kept lists the IDs of the charges: spent names them a, b, c by age.
+// Kept returns the IDs of the ledger's charges as one string, such as "ab".
 func Kept(l account.Ledger) string {
 	ids := ""
 	for _, c := range l.Charges {
@@ -49,22 +49,22 @@ func Kept(l account.Ledger) string {
 	return ids
 }
 
-// Shortly is after the view of WithView.
+// Shortly is a time after Start, just under an hour after the lookup of WithView.
 const Shortly = 3*time.Hour - time.Second
 
-// What a directory shows.
+// User statuses that a directory can report.
 var (
 	ExpiredView    = With(Counted(0), func(v *oracle.UserStatus) { v.Expired = oracle.Yes })
 	MustChangeView = With(Counted(0), func(v *oracle.UserStatus) { v.MustChange = oracle.Yes })
 	NoUserView     = oracle.UserStatus{Found: oracle.No}
 )
 
-// WithForeign is an integration whose directory counted refused logins of others.
+// WithForeign records that the directory counted n failed logins by other clients.
 func WithForeign(n int) Change {
 	return func(s *account.Snapshot) { s.Record.ForeignFailures = &n }
 }
 
-// BesideStandby gives the integration another account, whose rotation is the pair's.
+// BesideStandby makes the integration a pair, and applies changes to its standby account.
 func BesideStandby(changes ...Change) Change {
 	return func(s *account.Snapshot) {
 		other := Snapshot()
@@ -78,7 +78,7 @@ func BesideStandby(changes ...Change) Change {
 	}
 }
 
-// Snapshot is a healthy integration whose password was set at start, checked an hour later.
+// Snapshot returns a healthy integration whose password was set at Start and checked an hour later.
 func Snapshot() account.Snapshot {
 	p := account.DefaultPolicy()
 	checked := Start.Add(time.Hour)
@@ -97,36 +97,35 @@ func Snapshot() account.Snapshot {
 	return s
 }
 
-// Findings are the answers of two modules.
+// Findings returns the results for the modules GL and AP.
 func Findings(gl, ap oracle.ModuleResult) []oracle.Finding {
 	return []oracle.Finding{{Module: oracle.GeneralLedger, Result: gl}, {Module: oracle.Payables, Result: ap}}
 }
 
-// Change is one thing in which an integration differs from one that is well.
+// A Change modifies a snapshot, usually the healthy one that Snapshot returns.
 type Change func(*account.Snapshot)
 
-// WithLogin is an integration whose last login ended so.
+// WithLogin sets the result of the last login.
 func WithLogin(l account.LoginKnown) Change {
 	return func(s *account.Snapshot) { s.Record.Login = l }
 }
 
-// WithFailures is an integration that could not be asked that often.
+// WithFailures records n checks in a row that failed for the given cause.
 func WithFailures(n int, cause account.Reason) Change {
 	return func(s *account.Snapshot) { s.Record.Failures, s.Record.Cause = n, cause }
 }
 
-// WithPause is an integration that is paused for so long.
+// WithPause pauses the integration until the given time after Start.
 func WithPause(until time.Duration) Change {
 	return func(s *account.Snapshot) {
 		s.Integration.PausedUntil, s.Integration.PauseReason = Start.Add(until), "month end"
 	}
 }
 
-// DirectoryID is the directory that says what the tests' views say.
+// DirectoryID is the ID of the directory in all observations of this package.
 const DirectoryID = "dir"
 
-// Counted is what a directory that counts shows of a user with whom nothing is wrong but that many refused
-// logins; five lock.
+// Counted returns an identity domain's status of a healthy user with the given number of failed logins. Five lock the account.
 func Counted(attempts int) oracle.UserStatus {
 	return oracle.UserStatus{
 		Found: oracle.Yes, Active: oracle.Yes, Locked: oracle.No, Expired: oracle.No, MustChange: oracle.No,
@@ -134,23 +133,23 @@ func Counted(attempts int) oracle.UserStatus {
 	}
 }
 
-// Uncounted is what Fusion SCIM shows: whether there is such a user, and whether it is active.
+// Uncounted returns Fusion SCIM's status of a user, which shows only that the user exists and whether it is active.
 func Uncounted(active oracle.Fact) oracle.UserStatus {
 	return oracle.UserStatus{Found: oracle.Yes, Active: active}
 }
 
-// LockedView is what a directory shows of a locked user.
+// LockedView returns the status of a user who is locked after five failed logins.
 func LockedView() oracle.UserStatus {
 	return With(Counted(5), func(v *oracle.UserStatus) { v.Locked = oracle.Yes })
 }
 
-// With is a view with one thing changed.
+// With returns a copy of v, modified by alter.
 func With(v oracle.UserStatus, alter func(*oracle.UserStatus)) oracle.UserStatus {
 	alter(&v)
 	return v
 }
 
-// See is the ledger after the directory said so.
+// See returns the ledger after the directory reported v at the given time, under the default policy.
 func See(l account.Ledger, v oracle.UserStatus, at time.Time) account.Ledger {
 	return SeeUnder(l, v, account.DefaultPolicy(), at)
 }
@@ -160,7 +159,7 @@ func WithDirectory(s *account.Snapshot) {
 	s.Integration.Directory, s.Integration.DirectoryID = "idm", DirectoryID
 }
 
-// WithView is an integration whose directory last said so, two hours after start.
+// WithView gives the integration a directory that reported v two hours after Start.
 func WithView(v oracle.UserStatus) Change {
 	return func(s *account.Snapshot) {
 		WithDirectory(s)
@@ -168,7 +167,7 @@ func WithView(v oracle.UserStatus) Change {
 	}
 }
 
-// Login ledgers, by what they deny to the engine that settles, a day after start.
+// Ledgers for which the guard restricts logins a day after Start.
 var (
 	InFlightNow = account.Ledger{}.Charged(account.Charge{ID: "x", By: account.ByEngine, Time: Start.Add(account.Day), Deadline: Start.Add(account.Day + 30*time.Second)})
 	HeldOnce    = Spent(EngineRefused)
@@ -177,22 +176,22 @@ var (
 	LiftedLate  = account.Ledger{Lifted: Start.Add(account.Day - 20*time.Minute)}
 )
 
-// WithLedger is an integration with this ledger.
+// WithLedger sets the integration's ledger.
 func WithLedger(l account.Ledger) Change { return func(s *account.Snapshot) { s.Ledger = l } }
 
-// What a directory comes to.
+// Results of failed lookups.
 var (
 	LookUpRefused    = oracle.LookUp{Login: oracle.LoginRefused, Answer: oracle.Answer{Outcome: oracle.Refused, Delivery: oracle.Answered, HTTPStatus: 401}}
 	LookUpForbidden  = oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.Forbidden, Delivery: oracle.Answered, HTTPStatus: 403}}
 	LookUpUnanswered = oracle.LookUp{Login: oracle.LoginUnanswered, Answer: oracle.Answer{Outcome: oracle.Timeout, Delivery: oracle.Unanswered}}
 )
 
-// LookUpOf is a directory that answers so.
+// LookUpOf returns a successful lookup that reports v.
 func LookUpOf(v oracle.UserStatus) oracle.LookUp {
 	return oracle.LookUp{Login: oracle.LoginAccepted, Answer: oracle.Answer{Outcome: oracle.OK, Delivery: oracle.Answered, HTTPStatus: 200}, Status: v}
 }
 
-// SeeUnder is See under another policy.
+// SeeUnder is like See, but under the policy p.
 func SeeUnder(l account.Ledger, v oracle.UserStatus, p account.Policy, at time.Time) account.Ledger {
 	return l.Observed(account.Observation{
 		Directory: DirectoryID, IntegrationID: "id", CredentialVersion: 1,
