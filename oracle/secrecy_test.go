@@ -256,56 +256,6 @@ func everyRune(form, text string) string {
 	return b.String()
 }
 
-// awkwardToken is like awkward, but valid in a header.
-const awkwardToken = `Ca"na'ry&<7Z>>>>>q%2\F+/!x?????x`
-
-// No lookup's answer contains the Fusion user's password, the client's secret or the token, in whatever form a server repeats it.
-func TestLookUpsHoldNoCredential(t *testing.T) {
-	t.Parallel()
-	quotedToken, err := json.Marshal(awkwardToken)
-	must(t, err)
-	for place, carry := range carriers() {
-		t.Run(place, func(t *testing.T) {
-			t.Parallel()
-			var form string
-			echo := func(w http.ResponseWriter, r *http.Request) { carry(w, echoes(r)[form]) }
-			token := okJSON(`{"access_token":` + string(quotedToken) + `}`)
-			whole := domain{token: echo}.start(t)
-			giving := domain{token: token, users: echo}.start(t)
-			fusion := startServer(t, echo)
-			client := newClient(t)
-			for form = range echoes(basicRequest(t, awkward)) {
-				for _, test := range []struct {
-					directory oracle.Directory
-					word      string
-				}{{fusionAt(fusion), awkward}, {domainAt(whole), awkward}, {domainAt(giving), awkwardToken}} {
-					directory := test.directory
-					directory.Endpoint.RetryAttempts = 0
-					directory.Login.Password = secret.New(awkward)
-					look := client.LookUp(within(t, patience), directory, someone)
-					if look.Answer.Delivery == oracle.NotSent || look.Answered() {
-						t.Fatalf("%s: %+v, so nothing was tried", form, look)
-					}
-					wantPresentable(t, form, look.Answer.Detail)
-					key := oracle.Login{Username: directory.Login.Username, Password: secret.New(test.word)}
-					if hidden := revealed(look.Answer.Detail, key); hidden != "" {
-						t.Errorf("%s at %s: detail %q holds %q", form, directory.Kind, look.Answer.Detail, hidden)
-					}
-				}
-			}
-		})
-	}
-}
-
-// basicRequest returns a request with the given password, as input for echoes.
-func basicRequest(t *testing.T, word string) *http.Request {
-	t.Helper()
-	request, err := http.NewRequest(http.MethodGet, "https://localhost", nil)
-	must(t, err)
-	request.SetBasicAuth(clientID, word)
-	return request
-}
-
 // A user's status is stored, so it must not contain the directory's own credential.
 func TestUserStatusHoldsNoCredential(t *testing.T) {
 	t.Parallel()

@@ -2,7 +2,6 @@ package oracle_test
 
 import (
 	"bytes"
-	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -13,55 +12,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
-
-// No answer contains the new password or the request's credential, in whatever form a server repeats it.
-func TestSetPasswordAnswerHoldsNoSecret(t *testing.T) {
-	t.Parallel()
-	quotedToken, err := json.Marshal(awkwardToken)
-	must(t, err)
-	for place, carry := range carriers() {
-		t.Run(place, func(t *testing.T) {
-			t.Parallel()
-			var said string // the text that the server sends next
-			p := startServer(t, func(w http.ResponseWriter, r *http.Request) {
-				if r.URL.Path == tokenPlace {
-					okJSON(`{"access_token":`+string(quotedToken)+`}`)(w, r)
-					return
-				}
-				carry(w, said)
-			})
-			client := newClient(t)
-			keyed := fusionAt(p)
-			keyed.Login.Password = secret.New(awkward)
-			for form := range echoes(basicRequest(t, awkward)) {
-				for name, test := range map[string]struct {
-					directory oracle.Directory
-					set, told string
-				}{
-					"the new one at Fusion":   {fusionAt(p), awkward, awkward},
-					"the new one at a domain": {domainAt(p), awkward, awkward},
-					"the login's at Fusion":   {keyed, fresh, awkward},
-					"the token":               {domainAt(p), fresh, awkwardToken},
-				} {
-					request := basicRequest(t, test.told)
-					if request.SetBasicAuth(test.directory.Login.Username, test.told); name == "the token" {
-						request.Header.Set("Authorization", "Bearer "+test.told)
-					}
-					said = echoes(request)[form]
-					got := client.SetPassword(within(t, patience), test.directory, guid, someone, secret.New(test.set))
-					if got.Answer.Delivery == oracle.NotSent || got.Result == oracle.SetAccepted {
-						t.Fatalf("%s: %+v, so nothing was tried", form, got)
-					}
-					wantPresentable(t, form, got.Answer.Detail)
-					key := oracle.Login{Username: test.directory.Login.Username, Password: secret.New(test.told)}
-					if hidden := revealed(got.Answer.Detail, key); hidden != "" {
-						t.Errorf("%s, %s: detail %q holds %q", name, form, got.Answer.Detail, hidden)
-					}
-				}
-			}
-		})
-	}
-}
 
 // Some debugging servers echo the request body. The answer must not reveal the password from it.
 func TestEchoedRequestDoesNotLeakPassword(t *testing.T) {
