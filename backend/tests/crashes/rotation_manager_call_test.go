@@ -1,7 +1,6 @@
 package crashes_test
 
 import (
-	"context"
 	"errors"
 	"net/http"
 	"strings"
@@ -168,8 +167,12 @@ func TestTheManagersCallFailsOnlyWhenNothingCouldBeSeen(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()
-	m.Storage = unreadable{m.Storage}
-	m.Restart()
+	m.WrapStorage(func(op *mounttest.Op) error {
+		if op.IsWrite() {
+			return op.Do()
+		}
+		return mounttest.ErrStorage
+	})
 	call := func() error {
 		_, err := m.Backend.HandleRequest(t.Context(), &logical.Request{Operation: logical.RotationOperation, Path: "policies/default", Storage: m.Storage})
 		return err
@@ -183,12 +186,3 @@ func TestTheManagersCallFailsOnlyWhenNothingCouldBeSeen(t *testing.T) {
 		t.Errorf("a performance standby answered %v", err)
 	}
 }
-
-// unreadable is storage that cannot be read.
-type unreadable struct{ logical.Storage }
-
-func (unreadable) Get(context.Context, string) (*logical.StorageEntry, error) {
-	return nil, mounttest.ErrStorage
-}
-
-func (unreadable) List(context.Context, string) ([]string, error) { return nil, mounttest.ErrStorage }

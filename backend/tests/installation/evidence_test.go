@@ -7,6 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
@@ -85,7 +88,12 @@ func (w *world) refuseWrites() {
 	w.checkEvery(2 * time.Hour)
 	user := w.look("integrations/gl").Username
 	w.note("the storage refuses writes, and %s is disabled", user)
-	w.storage.readOnly.Store(true)
+	w.storage.SetHook(func(op *mounttest.Op) error {
+		if op.IsWrite() {
+			return logical.ErrSetupReadOnly
+		}
+		return op.Do()
+	})
 	w.must(w.pod.Disable(user))
 	w.pass(w.period + 15*time.Minute)
 	if s := w.look("status/gl"); s.Severity != "warning" && s.Severity != "critical" {
@@ -93,7 +101,7 @@ func (w *world) refuseWrites() {
 	}
 	w.pass(pick(w, time.Hour, 20*time.Hour))
 	w.note("the storage accepts writes")
-	w.storage.readOnly.Store(false)
+	w.storage.SetHook(nil)
 	w.wantTrueStatus(1)
 	if s := w.look("status/ap"); s.Reason == "storage_failing" {
 		w.fail("guarantee 5: the storage works, but: %s", s.Message)

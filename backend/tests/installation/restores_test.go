@@ -4,6 +4,8 @@ import (
 	"context"
 	"strings"
 	"time"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 func (w *world) restore() {
@@ -14,7 +16,7 @@ func (w *world) restore() {
 }
 
 // restoreFrom asserts that the status turns true after a restore: within minutes if the domain shows the dates of passwords.
-func (w *world) restoreFrom(snapshot *storage) {
+func (w *world) restoreFrom(snapshot *mounttest.Storage) {
 	w.note("a snapshot is restored")
 	w.start(snapshot)
 	if w.directory == "domain" && len(w.expiries()) > 0 {
@@ -99,7 +101,7 @@ func (w *world) drill() {
 
 // runCopy runs a second Vault beside production, whose passwords must keep working (guarantee 8). Production must have rotated since
 // the snapshot, because two copies with the same current password cannot be told apart. The same holds for a signer's key.
-func (w *world) runCopy(snapshot *storage) {
+func (w *world) runCopy(snapshot *mounttest.Storage) {
 	w.note("a copy is restored beside production")
 	second := w.newBackend(snapshot)
 	w.initialize(second, snapshot)

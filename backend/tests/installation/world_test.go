@@ -13,21 +13,21 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/vault/api"
+	"github.com/hashicorp/vault/sdk/logical"
+
 	"vault-plugin-secrets-oracle-financials/backend"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/memnet"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim/pod"
 	"vault-plugin-secrets-oracle-financials/oracle"
-
-	"github.com/hashicorp/go-hclog"
-	"github.com/hashicorp/vault/api"
-	"github.com/hashicorp/vault/sdk/logical"
 )
 
 const (
@@ -74,7 +74,7 @@ type world struct {
 
 	mu       sync.Mutex
 	backend  logical.Backend
-	storage  *storage
+	storage  *mounttest.Storage
 	down     string   // the address that refuses connections
 	received []string // by the server at otherURL
 }
@@ -96,7 +96,7 @@ func newWorld(t *testing.T, s setup, seed uint64) *world {
 		Transport: &http.Transport{DialTLSContext: w.dial, DisableKeepAlives: true}, Timeout: time.Minute,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
-	w.start(&storage{})
+	w.start(mounttest.NewStorage(nil, nil))
 	t.Cleanup(func() {
 		w.backend.Cleanup(context.Background())
 		for _, server := range w.servers {
@@ -129,27 +129,7 @@ func (w *world) record(response http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(response, `{"items":[{"LedgerId":1}],"count":1}`)
 }
 
-// storage is Vault's storage, which can refuse writes.
-type storage struct {
-	logical.InmemStorage
-	readOnly atomic.Bool
-}
-
-func (s *storage) Put(ctx context.Context, entry *logical.StorageEntry) error {
-	if s.readOnly.Load() {
-		return logical.ErrSetupReadOnly
-	}
-	return s.InmemStorage.Put(ctx, entry)
-}
-
-func (s *storage) Delete(ctx context.Context, key string) error {
-	if s.readOnly.Load() {
-		return logical.ErrSetupReadOnly
-	}
-	return s.InmemStorage.Delete(ctx, key)
-}
-
-func (w *world) newBackend(s *storage) logical.Backend {
+func (w *world) newBackend(s *mounttest.Storage) logical.Backend {
 	config := logical.TestBackendConfig()
 	config.StorageView, config.Logger = s, hclog.NewNullLogger()
 	b, err := backend.New(backend.Options{Oracle: oracle.NewClientWithDialer(w.dial), Jitter: func() float64 { return 1 }})(w.t.Context(), config)
@@ -157,12 +137,12 @@ func (w *world) newBackend(s *storage) logical.Backend {
 	return b
 }
 
-func (w *world) initialize(b logical.Backend, s *storage) {
+func (w *world) initialize(b logical.Backend, s *mounttest.Storage) {
 	w.must(b.Initialize(context.Background(), &logical.InitializationRequest{Storage: s}))
 }
 
 // start makes a new process the active one, and then stops the previous one.
-func (w *world) start(s *storage) {
+func (w *world) start(s *mounttest.Storage) {
 	b, previous := w.newBackend(s), w.backend
 	w.locked(func() { w.backend, w.storage = b, s })
 	w.initialize(b, s)
@@ -171,8 +151,8 @@ func (w *world) start(s *storage) {
 	}
 }
 
-func (w *world) copyOf(s *storage) *storage {
-	ctx, copied := w.t.Context(), &storage{}
+func (w *world) copyOf(s *mounttest.Storage) *mounttest.Storage {
+	ctx, copied := w.t.Context(), mounttest.NewStorage(nil, nil)
 	w.must(logical.ScanView(ctx, s, func(key string) {
 		if entry, _ := s.Get(ctx, key); entry != nil {
 			w.must(copied.Put(ctx, entry))

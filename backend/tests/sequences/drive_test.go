@@ -1,12 +1,11 @@
 package sequences_test
 
 import (
-	"context"
 	"sync"
 
-	"vault-plugin-secrets-oracle-financials/backend/mounttest"
-
 	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
 // trouble is what befalls a process at one of its operations on the storage, or of its calls of Oracle. The list is
@@ -26,7 +25,7 @@ const (
 // drive is one process's way to the mount's storage. When its process dies, nothing of it comes through any
 // more; what it stored stays.
 type drive struct {
-	logical.Storage
+	*mounttest.Storage
 	seen   func(entry *logical.StorageEntry) // every write that was made
 	halted chan struct{}                     // closed when a signal stops the process
 
@@ -41,7 +40,9 @@ type drive struct {
 }
 
 func newDrive(storage logical.Storage, seen func(*logical.StorageEntry)) *drive {
-	return &drive{Storage: storage, seen: seen, halted: make(chan struct{})}
+	d := &drive{seen: seen, halted: make(chan struct{})}
+	d.Storage = mounttest.NewStorage(storage, d.do)
+	return d
 }
 
 // arm lets the n-th operation from now on fail; of a kind that concerns writes, the n-th write.
@@ -131,7 +132,11 @@ func (t trouble) concerns(of kindOfOperation) bool {
 }
 
 // do makes an operation, unless the trouble comes before it.
-func (d *drive) do(ctx context.Context, of kindOfOperation, operation func() error) error {
+func (d *drive) do(op *mounttest.Op) error {
+	of := aRead
+	if op.IsWrite() {
+		of = aWrite
+	}
 	met, err := d.next(of)
 	if err != nil {
 		return err
@@ -142,10 +147,13 @@ func (d *drive) do(ctx context.Context, of kindOfOperation, operation func() err
 			return mounttest.ErrStorage
 		}
 	}
-	if err := ctx.Err(); err != nil { // as Vault's storage refuses, too
+	if err := op.Ctx.Err(); err != nil { // as Vault's storage refuses, too
 		return err
 	}
-	if err := operation(); err != nil {
+	if op.Kind == mounttest.Put {
+		d.seen(op.Entry)
+	}
+	if err := op.Do(); err != nil {
 		return err
 	}
 	switch met {
@@ -156,35 +164,4 @@ func (d *drive) do(ctx context.Context, of kindOfOperation, operation func() err
 	case noTrouble, haltBefore, stopBefore, losePut:
 	}
 	return nil
-}
-
-// Put implements logical.Storage.
-func (d *drive) Put(ctx context.Context, entry *logical.StorageEntry) error {
-	return d.do(ctx, aWrite, func() error {
-		d.seen(entry)
-		return d.Storage.Put(ctx, entry)
-	})
-}
-
-// Delete implements logical.Storage.
-func (d *drive) Delete(ctx context.Context, key string) error {
-	return d.do(ctx, aWrite, func() error { return d.Storage.Delete(ctx, key) })
-}
-
-// Get implements logical.Storage.
-func (d *drive) Get(ctx context.Context, key string) (entry *logical.StorageEntry, err error) {
-	err = d.do(ctx, aRead, func() error {
-		entry, err = d.Storage.Get(ctx, key)
-		return err
-	})
-	return entry, err
-}
-
-// List implements logical.Storage.
-func (d *drive) List(ctx context.Context, prefix string) (keys []string, err error) {
-	err = d.do(ctx, aRead, func() error {
-		keys, err = d.Storage.List(ctx, prefix)
-		return err
-	})
-	return keys, err
 }
