@@ -9,7 +9,7 @@ import (
 
 // A Behaviour is how Oracle treats a command.
 type Behaviour struct {
-	start          func(*world) // begins the trouble just before the command; nil if there is none
+	start          func(*world) // injects the fault just before the command; nil if there is none
 	separateDomain bool         // the pod has never used the identity domain for its logins
 }
 
@@ -36,8 +36,9 @@ func Refuses() Behaviour {
 	}}
 }
 
-// Fails returns an Oracle that fails midway through requests, which are those that the command caused when Oracle obeyed. The seed picks
-// the request, the manner, and whether the failure lasts. Half of the time it picks among the changes of a password and their successors.
+// Fails returns an Oracle that fails at one of requests, which are those that the command caused when Oracle obeyed. The seed
+// picks the request, the kind of fault, and whether it persists. Half of the time, it picks a password change or the request
+// after one.
 func Fails(requests []oraclesim.Request) Behaviour {
 	return Behaviour{start: func(w *world) {
 		var every, critical []int
@@ -47,7 +48,7 @@ func Fails(requests []oraclesim.Request) Behaviour {
 				critical = append(critical, i, min(i+1, len(requests)-1))
 			}
 		}
-		fault := pick(w, manners()...)
+		fault := pick(w, faultKinds()...)
 		fault.Count = pick(w, 0, 1)
 		if len(requests) > 0 {
 			if len(critical) == 0 {
@@ -62,7 +63,7 @@ func Fails(requests []oraclesim.Request) Behaviour {
 	}}
 }
 
-func manners() []oraclesim.Fault {
+func faultKinds() []oraclesim.Fault {
 	return []oraclesim.Fault{
 		{Kind: oraclesim.FaultStatus, Status: http.StatusServiceUnavailable},
 		{Kind: oraclesim.FaultStatus, Status: http.StatusInternalServerError},
@@ -77,7 +78,7 @@ func manners() []oraclesim.Fault {
 	}
 }
 
-// heal ends the trouble of every Behaviour.
+// heal undoes the faults of every Behaviour.
 func (w *world) heal() {
 	w.Pod.ClearFaults()
 	w.must(w.Pod.SetSwitches(switches(false)))

@@ -17,7 +17,7 @@ type Command struct {
 	// line is the command line. The command runs once for each integration if the line contains NAME, and otherwise once for all.
 	// The pattern *.* selects the integrations of all cells.
 	line string
-	// after brings about the situation. It may be nil.
+	// after sets up the situation. It may be nil.
 	after func(*world, *integration)
 	// promises hold after exit code 0, and for each integration whose result is done or unchanged.
 	promises []promise
@@ -44,7 +44,7 @@ func Commands() []Command {
 	)
 	type all = []promise
 	return []Command{
-		// name, command line, situation, true after success, true in any case, where it must succeed
+		// name, command line, situation, promises after success, promises in any case, where it must succeed
 		{"rotate", rotate, nil, all{rotatesOnce, provesPassword}, nil, canRotate},
 		{"rotate-one", "rotate NAME --yes", nil, all{rotatesOnce, provesPassword}, nil, canRotateToOK},
 
@@ -77,7 +77,7 @@ func (c Command) endsPasswords() bool {
 
 func everywhere(Cell) bool { return true }
 
-// canRotate holds if the engine can set the password, or has none to rotate.
+// canRotate reports whether the engine can set the password, or has none to rotate.
 func canRotate(c Cell) bool { return c.Way != ByHand || !c.hasPassword() }
 
 // canRotateToOK is for the rotation of one named integration, whose exit code is that of the status. The status of a disabled
@@ -86,7 +86,7 @@ func canRotateToOK(c Cell) bool {
 	return c.Way != ByHand && c.hasPassword() && c.Shape != Pair && c.Shape != Disabled
 }
 
-// canInvalidate holds if a directory can reset every user whose password was served.
+// canInvalidate reports whether a directory can reset every user whose password was served.
 func canInvalidate(c Cell) bool { return c.hasDirectory() && c.Shape != ReplacedUser }
 
 // canReset is like canInvalidate, but also holds if no password was ever served.

@@ -85,7 +85,7 @@ func (w *world) overdue(it *integration) []string {
 	})
 }
 
-// checkRecord compares two exports with the simulator's record: that of all time, and that of a minute after the command.
+// checkRecord compares two exports with the simulator's record. One covers all time, and the other one minute after the command.
 func (w *world) checkRecord(obeys bool) {
 	w.step = "export"
 	w.pass(time.Minute)
@@ -107,8 +107,9 @@ func (w *world) checkRecord(obeys bool) {
 	}
 }
 
-// checkCompliance checks the verdicts for a period that has just ended, and in which no password changed. If the engine has set and
-// proved every password within the limit, the verdict must be compliant, so that an export cannot pass by never saying so.
+// checkCompliance checks the verdicts for a period that has just ended, and in which no password changed. If the engine has set
+// and verified every password within the limit, the verdict must be compliant. Otherwise an export could pass by never reporting
+// compliance.
 func (w *world) checkCompliance(it *integration, x export) {
 	entry, overdue := w.readEntry(it), w.overdue(it)
 	setByOthers := slices.ContainsFunc(entry.users(), func(user string) bool {
@@ -131,8 +132,8 @@ func (w *world) checkCompliance(it *integration, x export) {
 	}
 }
 
-// checkEvents checks that each password that the engine set for the user has an event of its own, and that each event that claims a
-// change follows a change of its own. If Oracle obeyed throughout, every change must be claimed.
+// checkEvents checks that each password that the engine set for the user has its own event, and that each event that claims a
+// change follows a separate change in Oracle. If Oracle obeyed throughout, every change must be claimed.
 func (w *world) checkEvents(it *integration, user string, events []event, obeys bool) {
 	events = slices.DeleteFunc(slices.Clone(events), func(e event) bool {
 		return e.Account != user || e.Kind != "rotation" && e.Kind != "invalidation"

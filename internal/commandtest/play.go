@@ -42,8 +42,8 @@ func (s Site) Play(t *testing.T, random *rand.Rand, command Command, cells []Cel
 	return requests
 }
 
-// prepare creates the integrations and brings about the command's situation. The passwords are older than the policy allows if the
-// command claims a new date for them, and otherwise if the seed says so.
+// prepare creates the integrations and sets up the command's situation. The passwords are older than the policy allows if the
+// command claims a new date for them, and otherwise at random.
 func (w *world) prepare(cells []Cell) {
 	w.step = "before the command"
 	w.connect(cells)
@@ -73,8 +73,9 @@ func (w *world) prepare(cells []Cell) {
 	w.Pod.ResetLogs()
 }
 
-// rerun may repeat a failed command while the trouble lasts. It then ends the trouble, repeats the command, and returns the last report.
-// If the trouble has used up an account's logins, an operator follows the advice of its status, the cheaper one first.
+// rerun may repeat a failed command while Oracle still fails. It then ends the faults, repeats the command, and returns the last
+// report. If the faults have used up an account's login budget, an operator follows the advice in its status, the cheaper repair
+// first.
 func (w *world) rerun(last report) report {
 	if last.code != 0 && w.rand.IntN(2) == 0 {
 		w.pass(pick(w, time.Second, 2*time.Hour))
@@ -90,7 +91,7 @@ func (w *world) rerun(last report) report {
 	}
 	for _, it := range w.integrations {
 		if w.readEntry(it).Username != "" {
-			w.write("check/"+it.name, nil) // as the schedule would by default, which the site has turned down to save time
+			w.write("check/"+it.name, nil) // the default schedule would have checked by now, but the site checks rarely to save time
 		}
 	}
 	w.pass(10 * time.Minute)
@@ -118,8 +119,9 @@ func (w *world) rerun(last report) report {
 	return last
 }
 
-// forgetExhausted resets a former standby by hand and releases it, if the result advises that and the pod has refused three of its
-// logins. The engine then risks no further proof. It reports whether there was such a user.
+// forgetExhausted resets a former standby by hand and makes the engine forget it, if the result advises that and the pod has
+// refused three of its logins. The engine then risks no further login to prove the reset. It reports whether there was such a
+// user.
 func (w *world) forgetExhausted(it *integration) bool {
 	for _, user := range []string{it.first, it.second} {
 		former := user != "" && !slices.Contains(w.readEntry(it).users(), user)
@@ -132,7 +134,7 @@ func (w *world) forgetExhausted(it *integration) bool {
 	return false
 }
 
-// releaseHold resets Oracle's count of failed logins, and says so to the command release.
+// releaseHold resets Oracle's count of failed logins, and runs the command release with --count-reset.
 func (w *world) releaseHold(it *integration) {
 	for _, l := range slices.Concat(it.served, it.planted, it.imported) {
 		if w.works(l) {
@@ -237,8 +239,8 @@ func (w *world) dryRun() report {
 	return plan
 }
 
-// compare checks that the real run agrees with the dry run. Only trouble in Oracle may make it fail unexpectedly, and a planted
-// password is such trouble for a user who needs its own password to set another.
+// compare checks that the real run agrees with the dry run. Only a fault in Oracle may make it fail unexpectedly. A planted
+// password counts as such a fault for a self-managed user, which needs its own password to set another.
 func (w *world) compare(plan, got report, obeys bool) {
 	for _, it := range w.integrations {
 		planned, r := plan.results[it.name], got.results[it.name]

@@ -9,8 +9,8 @@ import (
 // A promise reports an error to the test if it does not hold for the integration.
 type promise func(*world, *integration)
 
-// rotatesOnce promises a new password. A single account's previous password has ended. A pair's works until the next rotation, but the
-// one before it has ended.
+// rotatesOnce promises a new password. A single account's previous password stops working. A pair's previous password works until
+// the next rotation, but older ones do not.
 func rotatesOnce(w *world, it *integration) {
 	if !it.hasPassword() {
 		changesNoPassword(w, it)
@@ -29,7 +29,7 @@ func rotatesOnce(w *world, it *integration) {
 	}
 }
 
-// endsServed promises that no password logs in that the integration served before the command.
+// endsServed promises that every password that the integration served before the command has stopped working.
 func endsServed(w *world, it *integration) {
 	for _, old := range it.leaked {
 		if w.works(old) {
@@ -38,8 +38,8 @@ func endsServed(w *world, it *integration) {
 	}
 }
 
-// endsPlanted promises that no password logs in that somebody else has set. The promise does not cover an integration that has never had
-// a password and has no directory.
+// endsPlanted promises that every password that somebody else has set has stopped working. The promise does not cover an
+// integration that has never had a password and has no directory.
 func endsPlanted(w *world, it *integration) {
 	for _, planted := range it.planted {
 		if w.works(planted) && (it.Shape != TokensOnly || it.hasDirectory()) {
@@ -55,7 +55,7 @@ func provesPassword(w *world, it *integration) {
 	}
 }
 
-// changesNoPassword promises that Oracle has changed no password for the engine.
+// changesNoPassword promises that the engine has changed no password in Oracle.
 func changesNoPassword(w *world, it *integration) {
 	if n := w.countChanges(it) - it.changesBefore; n != 0 {
 		w.errorf(it, "Oracle changed %d passwords", n)

@@ -40,7 +40,7 @@ const (
 	ByHand      Way = "by-hand"
 )
 
-// A Cell is a kind of integration.
+// A Cell is a kind of integration: one combination of a Shape and a Way.
 type Cell struct {
 	Shape Shape
 	Way   Way

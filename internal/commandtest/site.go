@@ -36,7 +36,7 @@ type Site struct {
 	CACert      string
 	CloseURL    func() // makes URL refuse connections; may be nil
 
-	Vault *api.Client // may do everything
+	Vault *api.Client // has all permissions
 	Mount string
 	// Agent runs a command line for the mount, with the permissions of deploy/policies/operator.hcl.
 	Agent func(args ...string) (stdout, stderr string, code int)

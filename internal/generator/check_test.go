@@ -9,7 +9,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// What Check finds wrong, rule by rule, with a password that just breaks one and one that just keeps it.
+// TestCheck tests each rule with a password that barely breaks it and one that barely satisfies it.
 func TestCheck(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
@@ -85,8 +85,8 @@ func TestCheck(t *testing.T) {
 	}
 }
 
-// Nothing that is printed of a password, of rules or of an error shows a secret.
-func TestNothingIsPrinted(t *testing.T) {
+// Printing a password, the rules or an error with any verb shows no secret.
+func TestFormattingShowsNoSecret(t *testing.T) {
 	t.Parallel()
 	r := rules{Length: 24, Username: user, Previous: secret.New("Canary-7Zq!")}
 	password, err := generator.Password(r)

@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Rules that no password keeps are an error of one sentence that says which, and what to do.
-func TestRulesThatContradictEachOther(t *testing.T) {
+// Rules that no password can satisfy cause a one-sentence error that names the conflict and says what to do.
+func TestContradictoryRulesAreRejected(t *testing.T) {
 	t.Parallel()
 	letters := "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 	for name, test := range map[string]struct {
@@ -79,8 +79,8 @@ func TestRulesThatContradictEachOther(t *testing.T) {
 	}
 }
 
-// Figures at the edge of a contradiction can be kept. The tests above would pass if too much was refused.
-func TestRulesThatCanJustBeKept(t *testing.T) {
+// Rules at the edge of a contradiction can be satisfied. The test above would also pass if the generator refused too much.
+func TestBarelySatisfiableRules(t *testing.T) {
 	t.Parallel()
 	for name, r := range map[string]rules{
 		"the shortest":                  {Length: 16, MaxLength: 8},
@@ -102,18 +102,18 @@ func TestRulesThatCanJustBeKept(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			password := drawn(t, r)
+			password := mustGenerate(t, r)
 			checked := r
 			checked.MaxLength, checked.MinLength = max(0, r.MaxLength), max(0, r.MinLength)
-			if fault := broken(password, checked); fault != "" {
+			if fault := violation(password, checked); fault != "" {
 				t.Errorf("%q %s", password, fault)
 			}
 		})
 	}
 }
 
-// Rules that no password keeps in every reading are kept in one: whether Oracle reads them so is for Oracle to say.
-func TestRulesThatOneReadingKeeps(t *testing.T) {
+// If no password satisfies every interpretation of the rules, the generator satisfies one, and leaves the decision to Oracle.
+func TestRulesSatisfiableUnderOneInterpretation(t *testing.T) {
 	t.Parallel()
 	for name, r := range map[string]rules{
 		"new in an alphabet":        {Length: 16, Allowed: "abA1#", MinNew: 4, Previous: secret.New("ab")},
@@ -125,16 +125,16 @@ func TestRulesThatOneReadingKeeps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			password := drawn(t, r)
-			if fault := brokenByAll(password, r); fault != "" {
+			password := mustGenerate(t, r)
+			if fault := certainViolation(password, r); fault != "" {
 				t.Errorf("%q %s", password, fault)
 			}
 		})
 	}
 }
 
-// Without randomness there is no password, and what was drawn so far is not in the error.
-func TestWithoutRandomness(t *testing.T) {
+// If the random source fails, there is no password, and the error does not contain the characters drawn so far.
+func TestRandomSourceFailureIsReported(t *testing.T) {
 	t.Parallel()
 	gone := errors.New("the source is gone")
 	for name, test := range map[string]struct {
@@ -145,7 +145,7 @@ func TestWithoutRandomness(t *testing.T) {
 		"it ends within a password":     {io.MultiReader(strings.NewReader("012345"), iotest.ErrReader(gone)), gone},
 		"it is empty":                   {strings.NewReader(""), io.EOF},
 		"bytes that can never be used":  {bytes.NewReader(bytes.Repeat([]byte{0xff}, 1000)), nil},
-		"it never says anything at all": {silent{}, io.ErrNoProgress},
+		"it never says anything at all": {stalledReader{}, io.ErrNoProgress},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -161,7 +161,7 @@ func TestWithoutRandomness(t *testing.T) {
 			}
 		})
 	}
-	// Always the same byte makes the same character, which no rules take.
+	// A constant source repeats one character, which no rules accept.
 	if _, err := generator.PasswordFrom(zeros{}, rules{Length: 24}); err == nil || !strings.Contains(err.Error(), "tries") {
 		t.Errorf("of zeros: %v", err)
 	}
@@ -171,16 +171,16 @@ func TestWithoutRandomness(t *testing.T) {
 	}
 }
 
-type silent struct{}
+type stalledReader struct{}
 
-func (silent) Read([]byte) (int, error) { return 0, nil }
+func (stalledReader) Read([]byte) (int, error) { return 0, nil }
 
 type zeros struct{}
 
 func (zeros) Read(into []byte) (int, error) { clear(into); return len(into), nil }
 
-// No error repeats a rule's secret, or a word of the user's.
-func TestErrorsOfRulesHoldNoSecret(t *testing.T) {
+// No error contains the previous password.
+func TestRuleErrorsContainNoSecret(t *testing.T) {
 	t.Parallel()
 	for _, r := range []rules{
 		{Length: 3, Previous: secret.New("Canary-7Zq!")},

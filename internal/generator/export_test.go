@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// What only tests of this folder may reach: the drawing with another randomness, and of one character.
+// This file exports internals for the tests: generating from another random source, and picking one character.
 
 const (
 	MaxBytes = maxBytes
@@ -17,9 +17,9 @@ const (
 
 func PasswordFrom(random io.Reader, rules Rules) (secret.Value, error) { return draw(random, rules) }
 
-// KeepsAllReadings says whether a password is soon found that no reading of the rules refuses, commas apart that one reading
-// requires and another does not permit.
-func KeepsAllReadings(rules Rules) bool {
+// SatisfiesAllInterpretations reports whether a short search finds a password that satisfies every interpretation of the rules.
+// It reports false if one interpretation requires a comma that another forbids.
+func SatisfiesAllInterpretations(rules Rules) bool {
 	rules = rules.builtIn()
 	length, err := rules.length()
 	strict := rules.strict()

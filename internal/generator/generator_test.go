@@ -14,10 +14,10 @@ const user = "INT_GL"
 
 type rules = generator.Rules
 
-// everything that a keyboard types.
+// everything is every printable ASCII character.
 const everything = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789~`!@#$%^&*()_-+={}[]|\\:;\"'<>,.?/ "
 
-// ruleSets are rules that can all be kept.
+// ruleSets returns sets of rules that can be satisfied.
 func ruleSets() map[string]rules {
 	return map[string]rules{
 		"the shortest that can be chosen": {Length: 16, Username: user},
@@ -39,11 +39,11 @@ func ruleSets() map[string]rules {
 	}
 }
 
-// Every draw keeps the rules, by a reading of them that shares no code with the generator's, and a simulated domain
-// takes it under Oracle's complexities, the plainest rules under each.
-func TestEveryPasswordKeepsTheRules(t *testing.T) {
+// Every password satisfies the rules according to an independent checker, and a simulated domain accepts it under Oracle's
+// strictest complexity. For the plainest rules, it is also tested under the other complexities.
+func TestEveryPasswordSatisfiesRules(t *testing.T) {
 	t.Parallel()
-	draws := 100_000 // of each rule set
+	draws := 100_000 // for each rule set
 	if testing.Short() {
 		draws /= 10
 	}
@@ -56,7 +56,7 @@ func TestEveryPasswordKeepsTheRules(t *testing.T) {
 			}
 			for range draws {
 				password, err := generator.Password(r)
-				if fault := kept(password.Reveal(), r, pods...); err != nil || fault != "" {
+				if fault := rejection(password.Reveal(), r, pods...); err != nil || fault != "" {
 					t.Fatalf("%q %s, %v", password.Reveal(), fault, err)
 				}
 			}
@@ -64,21 +64,21 @@ func TestEveryPasswordKeepsTheRules(t *testing.T) {
 	}
 }
 
-// No password comes twice, which says that the randomness is no constant, and no more.
-func TestNoPasswordComesTwice(t *testing.T) {
+// This shows only that the random source is not constant.
+func TestPasswordsDoNotRepeat(t *testing.T) {
 	t.Parallel()
 	const draws = 20_000
 	seen := make(map[string]bool, draws)
 	for range draws {
-		seen[drawn(t, rules{Length: 16})] = true
+		seen[mustGenerate(t, rules{Length: 16})] = true
 	}
 	if len(seen) != draws {
 		t.Errorf("%d different passwords in %d draws", len(seen), draws)
 	}
 }
 
-// With figures that fit few passwords it takes more tries, and the password is as good.
-func TestTightRulesAreKept(t *testing.T) {
+// Rules that few passwords satisfy need more tries, but the result is just as valid.
+func TestTightRulesAreSatisfied(t *testing.T) {
 	t.Parallel()
 	for name, r := range map[string]rules{
 		"every place of a kind":                 {Length: 16, MaxLength: 16, MinLower: 4, MinUpper: 4, MinDigits: 4, MinSpecial: 4},
@@ -92,8 +92,8 @@ func TestTightRulesAreKept(t *testing.T) {
 			t.Parallel()
 			pod := startPod(t, oraclesim.PolicyVeryComplex, r)
 			for range 50 {
-				password := drawn(t, r)
-				if fault := kept(password, r, pod); fault != "" {
+				password := mustGenerate(t, r)
+				if fault := rejection(password, r, pod); fault != "" {
 					t.Fatalf("%q %s", password, fault)
 				}
 			}
@@ -101,8 +101,8 @@ func TestTightRulesAreKept(t *testing.T) {
 	}
 }
 
-// The user name is not in a password in any case, and neither is another word; nor is the password in the user name.
-func TestNoPasswordHoldsAName(t *testing.T) {
+// A password contains neither the user name nor another forbidden word, in any case, and is not part of the user name.
+func TestPasswordContainsNoName(t *testing.T) {
 	t.Parallel()
 	short := rules{Length: 16, MaxLength: 8, Allowed: "aAbBsS1#"}
 	for name, test := range map[string]struct {
@@ -123,7 +123,7 @@ func TestNoPasswordHoldsAName(t *testing.T) {
 			r := short
 			r.Username, r.Names = test.r.Username, test.r.Names
 			for range 5_000 {
-				password := strings.ToLower(drawn(t, r))
+				password := strings.ToLower(mustGenerate(t, r))
 				for _, part := range test.parts {
 					if strings.Contains(password, part) {
 						t.Fatalf("%q holds %q", password, part)
@@ -137,13 +137,13 @@ func TestNoPasswordHoldsAName(t *testing.T) {
 	}
 }
 
-// Where all passwords there could be stand in the user name, none is to be had.
-func TestNoPasswordOutOfAName(t *testing.T) {
+// If the user name contains every possible password, the generator returns an error.
+func TestPasswordIsNotPartOfUsername(t *testing.T) {
 	t.Parallel()
 	r := rules{Length: 16, MaxLength: 8, Allowed: "aA1#", MinDigits: 5}
 	var all []string
 	for _, word := range everyWord(r.Allowed, 8) {
-		if broken(word, r) == "" {
+		if violation(word, r) == "" {
 			all = append(all, word)
 		}
 	}
@@ -153,7 +153,7 @@ func TestNoPasswordOutOfAName(t *testing.T) {
 	}
 }
 
-func drawn(t *testing.T, r rules) string {
+func mustGenerate(t *testing.T, r rules) string {
 	t.Helper()
 	password, err := generator.Password(r)
 	if err != nil {
@@ -162,9 +162,9 @@ func drawn(t *testing.T, r rules) string {
 	return password.Reveal()
 }
 
-// kept says which rule a password breaks, by the checker of these tests and by those of pods; empty when none.
-func kept(password string, r rules, pods ...*oraclesim.Pod) string {
-	if fault := broken(password, r); fault != "" {
+// rejection returns why this package's checker or one of the pods rejects the password, or "" if none does.
+func rejection(password string, r rules, pods ...*oraclesim.Pod) string {
+	if fault := violation(password, r); fault != "" {
 		return fault
 	}
 	for _, pod := range pods {
@@ -175,7 +175,7 @@ func kept(password string, r rules, pods ...*oraclesim.Pod) string {
 	return ""
 }
 
-// startPod gives a pod with one of Oracle's complexities, and with these rules in its domain.
+// startPod returns a pod with one of Oracle's complexities, and with the rules r in its domain.
 func startPod(t *testing.T, complexity oraclesim.PasswordPolicy, r rules) *oraclesim.Pod {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{

@@ -10,8 +10,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// Whatever the rules are, there is an error or a password that keeps them, which Check finds nothing wrong with.
-func TestAnyRulesAreKeptOrRefused(t *testing.T) {
+// For any rules, Password returns either an error or a password that satisfies them and that Check accepts.
+func TestAnyRulesAreSatisfiedOrRejected(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		r := anyRules(rt)
@@ -25,17 +25,17 @@ func TestAnyRulesAreKeptOrRefused(t *testing.T) {
 		if err := generator.Check(password, r); err != nil {
 			rt.Fatalf("%q: %v", password.Reveal(), err)
 		}
-		if fault := brokenByAll(password.Reveal(), r); fault != "" {
+		if fault := certainViolation(password.Reveal(), r); fault != "" {
 			rt.Fatalf("%q %s", password.Reveal(), fault)
 		}
-		if fault := broken(password.Reveal(), r); fault != "" && generator.KeepsAllReadings(r) {
+		if fault := violation(password.Reveal(), r); fault != "" && generator.SatisfiesAllInterpretations(r) {
 			rt.Fatalf("%q %s, and another one would not", password.Reveal(), fault)
 		}
 	})
 }
 
-// Where another checker finds that a password breaks a rule, Check does, and the other way round.
-func TestCheckAgreesWithAnotherReading(t *testing.T) {
+// Check finds a violation exactly when the independent checker does.
+func TestCheckAgreesWithIndependentChecker(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(rt *rapid.T) {
 		r := anyRules(rt)
@@ -50,21 +50,21 @@ func TestCheckAgreesWithAnotherReading(t *testing.T) {
 			if err == nil {
 				rt.Fatalf("%q passes", word)
 			}
-		case strings.IndexFunc(word, letter) == 0 && holdsEach(word, "aA1#"): // as a generated one does
+		case strings.IndexFunc(word, isLetter) == 0 && hasEachKind(word, "aA1#"): // like a generated password
 			r.MaxLength, r.MinLength = 0, 0
-			if fault := brokenByAll(word, r); (fault == "") != (err == nil) {
+			if fault := certainViolation(word, r); (fault == "") != (err == nil) {
 				rt.Fatalf("%q: %v, but it %q", word, err, fault)
 			}
 		}
 	})
 }
 
-func letter(char rune) bool {
+func isLetter(char rune) bool {
 	return 'a' <= char && char <= 'z' || 'A' <= char && char <= 'Z'
 }
 
-// holdsEach says whether a word has a character of the kind of each of these.
-func holdsEach(word, chars string) bool {
+// hasEachKind reports whether word has a character of the same kind as each of chars.
+func hasEachKind(word, chars string) bool {
 	for _, char := range chars {
 		if !strings.ContainsAny(word, byKind[kindAt(char)]) {
 			return false

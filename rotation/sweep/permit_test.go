@@ -11,26 +11,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// estate gives work on ten pods that take a second each.
-func estate(size int) *fakeWork {
+// newFleet returns size integrations that are due now, on ten pods that take a second for each check.
+func newFleet(size int) *fakeWork {
 	w := newWork(limits)
 	w.period = 24 * time.Hour
 	for i := range size {
 		host := fmt.Sprintf("pod%d", i%10)
-		w.takes[host] = time.Second
+		w.latency[host] = time.Second
 		w.add(fmt.Sprintf("i%d", i), host, time.Now())
 	}
 	return w
 }
 
-// Getting ready costs the pods nothing, so it shall cost no time: while all permits are taken, the next ones get ready.
-func TestGettingReadyTakesNobodysPermit(t *testing.T) {
+// Preparing a check puts no load on a pod, so it needs no permit. While all permits are taken, the next checks prepare.
+func TestPreparingNeedsNoPermit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := estate(400)
-		w.loads, w.stores = 200*time.Millisecond, 200*time.Millisecond
+		w := newFleet(400)
+		w.loadTime, w.storeTime = 200*time.Millisecond, 200*time.Millisecond
 		began := time.Now()
-		sweeping(t, w)
+		startSweeper(t, w)
 		time.Sleep(time.Hour)
 		synctest.Wait()
 		var last time.Time
@@ -42,71 +42,71 @@ func TestGettingReadyTakesNobodysPermit(t *testing.T) {
 		if took, most := last.Sub(began), 27*time.Second; took > most { // the pods alone take 25 s
 			t.Errorf("it took %v, want at most %v", took, most)
 		}
-		if w.mostAll != 16 || w.mostLoading > 2*16 || w.inVain != 0 || len(w.ran) != 400 {
-			t.Errorf("%d ran, %d asked at once, %d got ready at once, %d in vain", len(w.ran), w.mostAll, w.mostLoading, w.inVain)
+		if w.maxTotal != 16 || w.maxLoading > 2*16 || w.denied != 0 || len(w.ran) != 400 {
+			t.Errorf("%d ran, %d asked at once, %d got ready at once, %d in vain", len(w.ran), w.maxTotal, w.maxLoading, w.denied)
 		}
 	})
 }
 
-// Whoever is ready has its login charged: where no permit comes free it gives up soon, and nobody else gets ready.
-func TestNobodyGetsReadyWhileNoPlaceComesFree(t *testing.T) {
+// A prepared check has already charged its login. If no permit becomes free, it gives up soon, and no other check prepares.
+func TestNoCheckPreparesWhilePermitsAreStuck(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := estate(4000)
-		w.loads, w.limits = 10*time.Millisecond, sweep.Limits{Total: 64, PerHost: 16, Automated: true}
-		sweeping(t, w)
+		w := newFleet(4000)
+		w.loadTime, w.limits = 10*time.Millisecond, sweep.Limits{Total: 64, PerHost: 16, Automated: true}
+		startSweeper(t, w)
 		time.Sleep(10*time.Second + 500*time.Millisecond)
-		w.answerIn(10 * time.Minute)
+		w.setLatency(10 * time.Minute)
 		time.Sleep(7 * time.Second)
-		inVain := w.gotNone()
+		inVain := w.deniedCount()
 		if inVain == 0 || inVain > 16 {
 			t.Errorf("%d waited for a permit and got none", inVain)
 		}
 		time.Sleep(9 * time.Minute)
-		if more := w.gotNone() - inVain; more != 0 {
+		if more := w.deniedCount() - inVain; more != 0 {
 			t.Errorf("%d more got ready while every permit was taken for minutes", more)
 		}
-		w.answerIn(time.Second)
+		w.setLatency(time.Second)
 		time.Sleep(time.Minute)
 		w.mu.Lock()
-		before := w.mostAll
-		w.mostAll = 0
+		before := w.maxTotal
+		w.maxTotal = 0
 		w.mu.Unlock()
 		time.Sleep(10 * time.Second)
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if before != 64 || w.mostAll != 64 {
-			t.Errorf("%d asked at once, and %d when the pods answered again", before, w.mostAll)
+		if before != 64 || w.maxTotal != 64 {
+			t.Errorf("%d asked at once, and %d when the pods answered again", before, w.maxTotal)
 		}
 	})
 }
 
-// answerIn lets all pods take so long from now on.
-func (w *fakeWork) answerIn(takes time.Duration) {
+// setLatency sets how long all pods take to answer from now on.
+func (w *fakeWork) setLatency(takes time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for host := range w.takes {
-		w.takes[host] = takes
+	for host := range w.latency {
+		w.latency[host] = takes
 	}
 }
 
-// gotNone is how many got no permit.
-func (w *fakeWork) gotNone() int {
+// deniedCount returns how many checks got no permit.
+func (w *fakeWork) deniedCount() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.inVain
+	return w.denied
 }
 
-// Those who wait have to be waited for when there are to be fewer permits, and may not be counted when they gave up.
-func TestFewerPlacesTakeEffectAtOnce(t *testing.T) {
+// A lower limit also applies to the checks that are already waiting for a permit. Those that have given up must not be counted.
+func TestLowerLimitAppliesAtOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := estate(2000)
-		w.loads, w.stores = 10*time.Millisecond, 10*time.Millisecond
-		for i := range 10 { // not all of them at one instant
-			w.takes[fmt.Sprintf("pod%d", i)] = time.Second + time.Duration(i)*50*time.Millisecond
+		w := newFleet(2000)
+		w.loadTime, w.storeTime = 10*time.Millisecond, 10*time.Millisecond
+		for i := range 10 { // so that the checks do not all end at the same instant
+			w.latency[fmt.Sprintf("pod%d", i)] = time.Second + time.Duration(i)*50*time.Millisecond
 		}
-		sweeping(t, w)
+		startSweeper(t, w)
 		time.Sleep(20 * time.Second)
 		w.mu.Lock()
 		w.limits.Total = 4
@@ -114,22 +114,22 @@ func TestFewerPlacesTakeEffectAtOnce(t *testing.T) {
 		time.Sleep(10 * time.Second)
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if w.mostAll != 16 || w.total > 4 || w.loading > 16 {
+		if w.maxTotal != 16 || w.total > 4 || w.loading > 16 {
 			t.Errorf("%d ask at once, and %d get ready, after 16 became 4", w.total, w.loading)
 		}
 	})
 }
 
-// A pod that hangs and comes back has all its share again, and nobody else's.
-func TestAPodThatHangsHasOnePermit(t *testing.T) {
+// A pod that hangs gets one permit. Once it answers again, it gets its full share and no more.
+func TestHungPodGetsOnePermit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWork(limits)
-		w.takes["pod"] = 20 * time.Second
+		w.latency["pod"] = 20 * time.Second
 		for i := range 400 {
 			w.add(fmt.Sprintf("i%d", i), "pod", time.Now())
 		}
-		sweeping(t, w)
+		startSweeper(t, w)
 		now := func() int {
 			w.mu.Lock()
 			defer w.mu.Unlock()
@@ -144,7 +144,7 @@ func TestAPodThatHangsHasOnePermit(t *testing.T) {
 			t.Errorf("once it hangs %d ask it", n)
 		}
 		w.mu.Lock()
-		w.takes["pod"] = 2 * time.Second
+		w.latency["pod"] = 2 * time.Second
 		w.mu.Unlock()
 		time.Sleep(25 * time.Second)
 		if n := now(); n != limits.PerHost {
@@ -153,29 +153,29 @@ func TestAPodThatHangsHasOnePermit(t *testing.T) {
 	})
 }
 
-// What asks nothing of its pod neither takes a permit nor says anything of the pod.
-func TestWhoNeverTakesAPlaceLeavesNone(t *testing.T) {
+// Work that sends no request takes no permit, and does not affect the pod's share.
+func TestWorkWithoutRequestsTakesNoPermit(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := &quiet{fakeWork: estate(2000)}
+		w := &idleWork{fakeWork: newFleet(2000)}
 		s := sweep.NewSweeper(w)
 		s.RescheduleAll(w.names())
 		ctx, cancel := context.WithCancel(t.Context())
 		go s.Run(ctx, ctx)
 		time.Sleep(time.Minute)
 		synctest.Wait()
-		if len(w.ran) != 2000 || w.mostAll != 0 {
-			t.Errorf("%d ran, and %d asked", len(w.ran), w.mostAll)
+		if len(w.ran) != 2000 || w.maxTotal != 0 {
+			t.Errorf("%d ran, and %d asked", len(w.ran), w.maxTotal)
 		}
 		cancel()
 		synctest.Wait()
 	})
 }
 
-// quiet is work that asks nobody anything.
-type quiet struct{ *fakeWork }
+// idleWork is work that sends no requests.
+type idleWork struct{ *fakeWork }
 
-func (w *quiet) Do(_ context.Context, name string, _ sweep.Permit) sweep.Result {
+func (w *idleWork) Do(_ context.Context, name string, _ sweep.Permit) sweep.Result {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ran = append(w.ran, name)
@@ -183,12 +183,12 @@ func (w *quiet) Do(_ context.Context, name string, _ sweep.Permit) sweep.Result 
 	return sweep.Result{Name: name, Action: account.ActionSkip}
 }
 
-// When the mount is taken down nobody who is ready begins a login any more: it would be called off on its way.
-func TestNobodyTakesAPlaceOnceTheSweepEnds(t *testing.T) {
+// When the mount is taken down, no prepared check starts its login, because the login would be cancelled midway.
+func TestNoPermitAfterShutdown(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		w := estate(400)
-		w.loads = 200 * time.Millisecond
+		w := newFleet(400)
+		w.loadTime = 200 * time.Millisecond
 		s := sweep.NewSweeper(w)
 		s.RescheduleAll(w.names())
 		ctx, stop := context.WithCancel(t.Context())
@@ -207,8 +207,8 @@ func TestNobodyTakesAPlaceOnceTheSweepEnds(t *testing.T) {
 		stop()
 		began := time.Now()
 		<-ended
-		if more := len(w.ran) - done; more != asking || w.gotNone() != ready {
-			t.Errorf("%d ended their logins, of %d that asked; %d of %d that were ready gave up", more, asking, w.gotNone(), ready)
+		if more := len(w.ran) - done; more != asking || w.deniedCount() != ready {
+			t.Errorf("%d ended their logins, of %d that asked; %d of %d that were ready gave up", more, asking, w.deniedCount(), ready)
 		}
 		if took := time.Since(began); took > time.Second {
 			t.Errorf("it took %v", took)

@@ -13,7 +13,7 @@ func TestSweepWithoutLimitWaitsForRunningJobs(t *testing.T) {
 	for limit, want := range map[int]int{0: 2, 1: 1} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWork(sweep.Limits{Total: 2, PerHost: 2, Automated: true})
-			w.takes["pod"] = 5 * time.Second
+			w.latency["pod"] = 5 * time.Second
 			w.add("first", "pod", time.Now())
 			w.add("second", "pod", time.Now().Add(time.Second))
 			s := sweep.NewSweeper(w)

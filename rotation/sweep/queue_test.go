@@ -9,10 +9,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// benchSize is how many integrations a large mount has.
+// benchSize is the number of integrations in a large mount.
 const benchSize = 10_000
 
-// newBenchQueue is a due queue whose integrations come due one second after the other, from start on.
+// newBenchQueue returns a sweeper whose integrations become due at intervals of one second from accounttest.Start.
 func newBenchQueue(size int) (*sweep.Sweeper, *timetable) {
 	work := &timetable{times: map[string]sweep.Times{}}
 	sweeper := sweep.NewSweeper(work)

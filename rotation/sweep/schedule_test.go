@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// timetable is integrations whose times a test sets.
+// A timetable is work whose times the test sets.
 type timetable struct {
 	fakeWork
 	mu    sync.Mutex
@@ -26,8 +26,8 @@ func (w *timetable) TimesOf(name string, _ time.Time) (sweep.Times, bool) {
 	return times, found
 }
 
-// Whatever was touched in whatever order: what has come up is what a look at everything would find.
-func TestWhatHasComeUpIsWhatALookAtEverythingFinds(t *testing.T) {
+// After any series of Reschedule calls, Due returns the same names as a scan of all integrations.
+func TestDueMatchesFullScan(t *testing.T) {
 	t.Parallel()
 	epoch := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	rapid.Check(t, func(t *rapid.T) {
@@ -62,8 +62,8 @@ func TestWhatHasComeUpIsWhatALookAtEverythingFinds(t *testing.T) {
 	})
 }
 
-// Checks that ended while the clock was ahead were placed by it. Once it is right again they are due, and come up.
-func TestAClockThatWasSetBack(t *testing.T) {
+// Checks that ended while the clock was ahead were scheduled by that clock. Once it is corrected, they are due.
+func TestDueAfterClockIsSetBack(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 	ahead := now.Add(365 * 24 * time.Hour)
@@ -73,7 +73,7 @@ func TestAClockThatWasSetBack(t *testing.T) {
 	if got := sweeper.Due(ahead); len(got) > 0 {
 		t.Fatalf("before its time %q came up", got)
 	}
-	work.times["gl"] = sweep.Times{Due: now, Slot: now} // what is said of a time that no clock has shown
+	work.times["gl"] = sweep.Times{Due: now, Slot: now} // the engine reports this if a stored time lies in the future
 	if got := sweeper.Due(now); !slices.Equal(got, []string{"gl"}) {
 		t.Errorf("after the clock was set back %q came up", got)
 	}

@@ -13,34 +13,34 @@ import (
 	"vault-plugin-secrets-oracle-financials/rotation/sweep"
 )
 
-// fakeWork is integrations that are checked in fake time.
+// fakeWork is a set of integrations that are checked in fake time.
 type fakeWork struct {
-	mu          sync.Mutex
-	limits      sweep.Limits
-	due         map[string]time.Time
-	hosts       map[string]string
-	takes       map[string]time.Duration // per host
-	loads       time.Duration            // before it takes its permit
-	stores      time.Duration            // after its answer; zero: it says nothing of its answer
-	period      time.Duration
-	stuck       bool // nothing can be stored, so nothing moves on
-	ran         []string
-	lastRan     map[string]time.Time
-	running     map[string]int
-	most        map[string]int
-	total       int
-	mostAll     int
-	storing     int // and how many were at most
-	mostStoring int
-	loading     int // or waiting for a permit, and how many were at most
-	mostLoading int
-	inVain      int // that got no permit
+	mu         sync.Mutex
+	limits     sweep.Limits
+	due        map[string]time.Time
+	hosts      map[string]string
+	latency    map[string]time.Duration // by host: how long a request takes
+	loadTime   time.Duration            // how long a check prepares before it takes its permit
+	storeTime  time.Duration            // how long it stores its result; if zero, it does not call Leave
+	period     time.Duration
+	storeFails bool // storing fails, so the due times do not advance
+	ran        []string
+	lastRan    map[string]time.Time
+	running    map[string]int
+	maxPerHost map[string]int
+	total      int
+	maxTotal   int
+	storing    int // checks that are storing their result
+	maxStoring int
+	loading    int // checks that are preparing or waiting for a permit
+	maxLoading int
+	denied     int // checks that got no permit
 }
 
 func newWork(limits sweep.Limits) *fakeWork {
 	return &fakeWork{
-		limits: limits, due: map[string]time.Time{}, hosts: map[string]string{}, takes: map[string]time.Duration{}, period: time.Hour,
-		lastRan: map[string]time.Time{}, running: map[string]int{}, most: map[string]int{},
+		limits: limits, due: map[string]time.Time{}, hosts: map[string]string{}, latency: map[string]time.Duration{}, period: time.Hour,
+		lastRan: map[string]time.Time{}, running: map[string]int{}, maxPerHost: map[string]int{},
 	}
 }
 
@@ -60,15 +60,15 @@ func (w *fakeWork) Limits() sweep.Limits {
 }
 
 func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) sweep.Result {
-	if !w.ready(ctx, permit) {
+	if !w.prepare(ctx, permit) {
 		return sweep.Result{Name: name, Action: account.ActionSkip}
 	}
 	w.mu.Lock()
 	host := w.hosts[name]
 	w.running[host]++
 	w.total++
-	w.most[host], w.mostAll = max(w.most[host], w.running[host]), max(w.mostAll, w.total)
-	takes := w.takes[host]
+	w.maxPerHost[host], w.maxTotal = max(w.maxPerHost[host], w.running[host]), max(w.maxTotal, w.total)
+	takes := w.latency[host]
 	w.mu.Unlock()
 	select {
 	case <-clocktest.After(takes):
@@ -78,36 +78,36 @@ func (w *fakeWork) Do(ctx context.Context, name string, permit sweep.Permit) swe
 	w.running[host]--
 	w.total--
 	w.storing++
-	w.mostStoring = max(w.mostStoring, w.storing)
+	w.maxStoring = max(w.maxStoring, w.storing)
 	w.mu.Unlock()
-	if w.stores > 0 {
+	if w.storeTime > 0 {
 		permit.Leave()
-		time.Sleep(w.stores)
+		time.Sleep(w.storeTime)
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.storing--
 	w.ran, w.lastRan[name] = append(w.ran, name), time.Now()
-	if w.stuck {
+	if w.storeFails {
 		return sweep.Result{Name: name, Action: account.ActionCheck, Failed: true}
 	}
 	w.due[name] = time.Now().Add(w.period)
 	return sweep.Result{Name: name, Action: account.ActionCheck, State: account.StateOK}
 }
 
-// ready loads, and then waits for the permit.
-func (w *fakeWork) ready(ctx context.Context, permit sweep.Permit) bool {
+// prepare loads a check, waits for its permit, and reports whether it got one.
+func (w *fakeWork) prepare(ctx context.Context, permit sweep.Permit) bool {
 	w.mu.Lock()
 	w.loading++
-	w.mostLoading = max(w.mostLoading, w.loading)
+	w.maxLoading = max(w.maxLoading, w.loading)
 	w.mu.Unlock()
-	time.Sleep(w.loads)
+	time.Sleep(w.loadTime)
 	err := permit.Take(ctx)
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.loading--
 	if err != nil {
-		w.inVain++
+		w.denied++
 	}
 	return err == nil
 }
@@ -120,7 +120,7 @@ func (w *fakeWork) names() []string {
 	return names
 }
 
-// ended is when a check last ended.
+// ended returns when the integration's last check ended.
 func (w *fakeWork) ended(name string) time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -133,8 +133,8 @@ func (w *fakeWork) count() int {
 	return len(w.ran)
 }
 
-// sweeping runs a sweeper over work until the test ends.
-func sweeping(t *testing.T, w *fakeWork) *sweep.Sweeper {
+// startSweeper runs a sweeper on w until the test ends.
+func startSweeper(t *testing.T, w *fakeWork) *sweep.Sweeper {
 	t.Helper()
 	s := sweep.NewSweeper(w)
 	s.RescheduleAll(w.names())
@@ -153,12 +153,12 @@ func sweeping(t *testing.T, w *fakeWork) *sweep.Sweeper {
 
 var limits = sweep.Limits{Total: 16, PerHost: 4, Automated: true}
 
-func TestWhatWasMissedRunsOnceSoon(t *testing.T) {
+func TestMissedCheckRunsOnce(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWork(limits)
 		w.add("gl", "pod", time.Now().Add(-100*24*time.Hour))
-		sweeping(t, w)
+		startSweeper(t, w)
 		synctest.Wait()
 		if w.count() != 1 {
 			t.Fatalf("after a hundred days down it ran %d times", w.count())
@@ -176,18 +176,18 @@ func TestLimitsHoldOverallAndPerHost(t *testing.T) {
 		w := newWork(limits)
 		for i := range 400 {
 			host := fmt.Sprintf("pod%d", i%10)
-			w.takes[host] = time.Second
+			w.latency[host] = time.Second
 			w.add(fmt.Sprintf("i%d", i), host, time.Now())
 		}
-		sweeping(t, w)
+		startSweeper(t, w)
 		began := time.Now()
 		time.Sleep(30 * time.Minute)
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		if len(w.ran) != 400 || w.mostAll != 16 {
-			t.Errorf("%d ran, at most %d at once", len(w.ran), w.mostAll)
+		if len(w.ran) != 400 || w.maxTotal != 16 {
+			t.Errorf("%d ran, at most %d at once", len(w.ran), w.maxTotal)
 		}
-		for host, most := range w.most {
+		for host, most := range w.maxPerHost {
 			if most > 4 {
 				t.Errorf("%s had %d at once", host, most)
 			}
@@ -198,15 +198,15 @@ func TestLimitsHoldOverallAndPerHost(t *testing.T) {
 				last = at
 			}
 		}
-		if took := last.Sub(began); took > 26*time.Second { // 25, or the last of all are of too few pods to be asked at once
+		if took := last.Sub(began); took > 26*time.Second { // 25 s, or one more if the last checks belong to too few pods
 			t.Errorf("400 checks of a second took %v with 16 workers", took)
 		}
 	})
 }
 
-// Whoever has an answer makes room for the next one, so that storing it costs the pods' time nothing; but where storage is
-// slow, not without end.
-func TestStoringTakesNobodysPlace(t *testing.T) {
+// A check gives up its permit once it has the answer, so that storing does not keep the pods idle. If storage is slow, the number
+// of checks that are storing stays limited.
+func TestStoringNeedsNoPermit(t *testing.T) {
 	t.Parallel()
 	for stores, want := range map[time.Duration]time.Duration{
 		time.Second:      26 * time.Second,
@@ -214,21 +214,21 @@ func TestStoringTakesNobodysPlace(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			w := newWork(limits)
-			w.stores, w.period = stores, 24*time.Hour
+			w.storeTime, w.period = stores, 24*time.Hour
 			for i := range 400 {
 				host := fmt.Sprintf("pod%d", i%10)
-				w.takes[host] = time.Second
+				w.latency[host] = time.Second
 				w.add(fmt.Sprintf("i%d", i), host, time.Now())
 			}
-			sweeping(t, w)
+			startSweeper(t, w)
 			began := time.Now()
 			time.Sleep(time.Hour)
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			if w.mostAll != 16 || w.mostStoring > 2*16 || len(w.ran) != 400 {
-				t.Errorf("%d ran, %d asked at once, and %d stored", len(w.ran), w.mostAll, w.mostStoring)
+			if w.maxTotal != 16 || w.maxStoring > 2*16 || len(w.ran) != 400 {
+				t.Errorf("%d ran, %d asked at once, and %d stored", len(w.ran), w.maxTotal, w.maxStoring)
 			}
-			for host, most := range w.most {
+			for host, most := range w.maxPerHost {
 				if most > 4 {
 					t.Errorf("%s was asked %d times at once", host, most)
 				}
@@ -251,19 +251,19 @@ func maxTime(a, b time.Time) time.Time {
 	return a
 }
 
-func TestAPodThatHangsDelaysNoOther(t *testing.T) {
+func TestHungPodDelaysNoOtherPod(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWork(limits)
-		w.takes["hung"], w.takes["good"] = 36*time.Second, time.Second
+		w.latency["hung"], w.latency["good"] = 36*time.Second, time.Second
 		for i := range 100 {
 			w.add(fmt.Sprintf("a-hung%d", i), "hung", time.Now().Add(-time.Hour))
 		}
-		began := time.Now().Add(10 * time.Second) // by then the hung pod has all it may have
+		began := time.Now().Add(10 * time.Second) // by then the hung pod holds all the permits that it may
 		for i := range 4 {
 			w.add(fmt.Sprintf("good%d", i), "good", began)
 		}
-		sweeping(t, w)
+		startSweeper(t, w)
 		time.Sleep(10 * time.Minute)
 		for i := range 4 {
 			if took := w.ended(fmt.Sprintf("good%d", i)).Sub(began); took != time.Second {
@@ -273,13 +273,13 @@ func TestAPodThatHangsDelaysNoOther(t *testing.T) {
 	})
 }
 
-func TestWhatCannotBeStoredIsNotTriedInACircle(t *testing.T) {
+func TestStorageFailureCausesNoBusyLoop(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWork(limits)
-		w.stuck = true
+		w.storeFails = true
 		w.add("gl", "pod", time.Now())
-		sweeping(t, w)
+		startSweeper(t, w)
 		time.Sleep(10*time.Minute + time.Second)
 		if n := w.count(); n < 9 || n > 11 {
 			t.Errorf("in ten minutes it ran %d times", n)
@@ -287,13 +287,13 @@ func TestWhatCannotBeStoredIsNotTriedInACircle(t *testing.T) {
 	})
 }
 
-func TestSweepFromOutside(t *testing.T) {
+func TestRequestedSweep(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		off := limits
 		off.Automated = false
 		w := newWork(off)
-		w.takes["pod"] = time.Second
+		w.latency["pod"] = time.Second
 		var plan []sweep.Result
 		for i := range 10 {
 			name := fmt.Sprintf("i%d", i)
@@ -301,7 +301,7 @@ func TestSweepFromOutside(t *testing.T) {
 			plan = append(plan, sweep.Result{Name: name, Action: account.ActionCheck})
 		}
 		plan = append(plan, sweep.Result{Name: "held", Action: account.ActionSkip, Reason: "held"})
-		s := sweeping(t, w)
+		s := startSweeper(t, w)
 		time.Sleep(time.Minute)
 		if w.count() != 0 {
 			t.Fatalf("with the automated sweep off %d ran", w.count())
@@ -326,12 +326,12 @@ func TestSweepFromOutside(t *testing.T) {
 	})
 }
 
-func TestADeletedIntegrationIsForgotten(t *testing.T) {
+func TestDeletedIntegrationIsNotChecked(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		w := newWork(limits)
 		w.add("gl", "pod", time.Now().Add(time.Hour))
-		s := sweeping(t, w)
+		s := startSweeper(t, w)
 		synctest.Wait()
 		w.mu.Lock()
 		delete(w.due, "gl")
@@ -344,7 +344,7 @@ func TestADeletedIntegrationIsForgotten(t *testing.T) {
 	})
 }
 
-func TestBacklogTellsTheLag(t *testing.T) {
+func TestBacklogReportsLag(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		off := limits
@@ -352,7 +352,7 @@ func TestBacklogTellsTheLag(t *testing.T) {
 		w := newWork(off)
 		w.add("gl", "pod", time.Now())
 		w.add("ap", "pod", time.Now().Add(time.Hour))
-		s := sweeping(t, w)
+		s := startSweeper(t, w)
 		time.Sleep(10 * time.Minute)
 		if due, lag := s.Backlog(time.Now()); due != 1 || lag != 10*time.Minute {
 			t.Errorf("%d due, %v behind", due, lag)

@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/vault/sdk/logical"
 )
 
-func TestHistoryOutlivesItsProcess(t *testing.T) {
+func TestHistorySurvivesCrash(t *testing.T) {
 	refuse := func(m *mounttest.Mount) {
 		mounttest.Must(m.T, m.Sim.Pod().SetPassword(mounttest.User, "Second-Horse-9"))
 	}
@@ -74,7 +74,7 @@ func TestHistoryOutlivesItsProcess(t *testing.T) {
 	}
 }
 
-func TestACreateThatDies(t *testing.T) {
+func TestCreateSurvivesCrash(t *testing.T) {
 	mounttest.ForEachCrashPoint(t, func(*mounttest.Mount) {}, func(m *mounttest.Mount) {
 		req := &logical.Request{Operation: logical.CreateOperation, Path: "integrations/gl", Data: m.Fields(), Storage: m.Storage}
 		_, _ = m.Backend.HandleRequest(m.T.Context(), req)

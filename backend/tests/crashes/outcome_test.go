@@ -6,38 +6,38 @@ import (
 	"time"
 )
 
-// outcome is what one trial came to.
+// An outcome is the result of one trial.
 type outcome struct {
-	reached bool // the instant at which something was to happen
-	rest    time.Duration
-	excuse  string // why it needed a person
-	lost    string // the first promise that was broken
+	reached  bool // the trial reached the point of its fault
+	recovery time.Duration
+	excuse   string // why it needed an operator
+	failure  string // the first broken promise
 }
 
-// outcomes sums up what trials came to.
+// outcomes sums up the results of trials.
 type outcomes struct {
 	points, losses, people int
 	latest                 time.Duration
 }
 
-// maxShown is how many losses are shown; the others are counted.
+// maxShown is how many failures are reported in full. The others are only counted.
 const maxShown = 3
 
-// add takes a trial over, and shows its loss.
+// add counts a trial, and reports its failure.
 func (o *outcomes) add(t *testing.T, of string, tried outcome) {
 	t.Helper()
 	if tried.reached {
 		o.points++
 	}
-	o.latest = max(o.latest, tried.rest)
+	o.latest = max(o.latest, tried.recovery)
 	if tried.excuse != "" {
 		o.people++
 	}
-	if tried.lost == "" {
+	if tried.failure == "" {
 		return
 	}
 	if o.losses++; o.losses <= maxShown {
-		t.Errorf("%s: %.600s", of, tried.lost)
+		t.Errorf("%s: %.600s", of, tried.failure)
 	}
 }
 

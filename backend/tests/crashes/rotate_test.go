@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestARotationIsVerifiedAndServed(t *testing.T) {
+func TestRotationIsVerifiedAndServed(t *testing.T) {
 	t.Parallel()
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
@@ -44,27 +44,27 @@ func TestARotationIsVerifiedAndServed(t *testing.T) {
 	}
 }
 
-// The first request of a password is lost, the second sets it, and two rotations later the first is carried out: the
-// password is live again, and has to be known still.
-func TestALateRequestIsKeptBesideItsOwnPassword(t *testing.T) {
-	plays(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughFusion}, func(t *testing.T, tr *trial) {
-		tr.setFails(oraclesim.FaultLate, 1)
-		tr.rotates()
-		tr.shows("the request is lost", map[string]any{"rotation_phase": "sent"})
-		tr.passes(time.Minute)
-		tr.mustRest("sent again")
+// The first request to set a password is delayed, and the second succeeds. Two rotations later, Oracle applies the first request.
+// That password is then valid again, so the engine must still know it.
+func TestResentPasswordStaysCandidate(t *testing.T) {
+	runAfterRotation(t, oraclesim.Switches{}, []mounttest.RotationMode{mounttest.ThroughFusion}, func(t *testing.T, tr *trial) {
+		tr.failChanges(oraclesim.FaultLate, 1)
+		tr.rotate()
+		tr.wantStatus("the request is lost", map[string]any{"rotation_phase": "sent"})
+		tr.advance(time.Minute)
+		tr.wantHealthy("sent again")
 		late := tr.target().Password
 		for range 2 {
 			tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
-			tr.passes(time.Minute)
+			tr.advance(time.Minute)
 		}
-		tr.stage.Outside(func() { tr.pod().ReleaseLate() })
+		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
 		if tr.target().Password == late || tr.live(mounttest.User) != late {
 			t.Fatal("the first request was not carried out after the rotations")
 		}
 		tr.Ok(logical.UpdateOperation, "check/gl", nil)
-		synctest.Wait() // the sweep may have started to try the kept password before the check could
-		tr.mustServe("carried out late", late)
-		tr.mustRest("carried out late")
+		synctest.Wait() // the sweep may have begun to try the candidate before the check could
+		tr.wantServed("carried out late", late)
+		tr.wantHealthy("carried out late")
 	})
 }

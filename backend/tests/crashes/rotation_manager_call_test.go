@@ -15,24 +15,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// calls is the manager calling for the rotations of a policy.
-func (tr *trial) calls(policy string) error {
+// managerCall sends the request with which Vault's rotation manager asks for the rotations of a policy.
+func (tr *trial) managerCall(policy string) error {
 	_, err := tr.Backend.HandleRequest(tr.T.Context(), &logical.Request{
 		Operation: logical.RotationOperation, Path: "policies/" + policy, Storage: tr.Storage, MountPoint: "oracle-financials/",
 	})
 	return err
 }
 
-// mustCall is a call that the manager need not make again, and all that it sets in motion.
-func (tr *trial) mustCall(policy string) {
+// mustManagerCall makes a call that must succeed, so that the manager does not repeat it, and waits for the work that it starts.
+func (tr *trial) mustManagerCall(policy string) {
 	tr.T.Helper()
-	mounttest.Must(tr.T, tr.calls(policy))
+	mounttest.Must(tr.T, tr.managerCall(policy))
 	synctest.Wait()
-	tr.passes(time.Minute)
+	tr.advance(time.Minute)
 }
 
-// asks counts what Oracle was asked since it was last looked at, and how often it set a password.
-func (tr *trial) asks() (requests, sets int) {
+// takeRequestCounts returns how many requests Oracle has received and how many of them set a password, and resets the logs.
+func (tr *trial) takeRequestCounts() (requests, sets int) {
 	tr.T.Helper()
 	for _, request := range tr.pod().Requests() {
 		if requests++; request.Method == http.MethodPatch || strings.Contains(request.Path, "/UserPasswordChanger") {
@@ -43,64 +43,64 @@ func (tr *trial) asks() (requests, sets int) {
 	return requests, sets
 }
 
-// A rotation that is due is made by the engine's own rules, whoever's clock is first; and only one.
-func TestTheManagersCallRotatesWhatIsDueOnce(t *testing.T) {
+// A rotation that is due happens once, by the engine's own rules, whether the manager or the sweep comes first.
+func TestRotationManagerCallRotatesOnce(t *testing.T) {
 	t.Parallel()
 	for _, w := range mounttest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
-			due := newScene(t, mounttest.NewSharedPod(t, string(w)), w, oraclesim.Switches{}, func(tr *trial) {
-				awaitsRotation(tr)
+			due := newSnapshot(t, mounttest.NewSharedPod(t, string(w)), w, oraclesim.Switches{}, func(tr *trial) {
+				awaitRotation(tr)
 				tr.Ok(logical.UpdateOperation, "policies/other", map[string]any{"rotation_period": "4d"})
 			})
 			for _, sweeps := range []bool{false, true} {
-				due.play(t, func(tr *trial) { rotatesOnce(tr, sweeps) })
+				due.play(t, func(tr *trial) { checkRotatesOnce(tr, sweeps) })
 			}
 		})
 	}
 }
 
-// rotatesOnce calls before, at and after the time of a rotation, and while it is made.
-func rotatesOnce(tr *trial, sweeps bool) {
+// checkRotatesOnce makes calls before, at and after the time of a rotation, and during it.
+func checkRotatesOnce(tr *trial, sweeps bool) {
 	t := tr.T
 	tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": !sweeps})
 	before := tr.Read("creds/gl")["credential_version"].(int)
 	tr.pod().ResetLogs()
-	mounttest.Must(t, tr.calls("default"))
+	mounttest.Must(t, tr.managerCall("default"))
 	synctest.Wait()
-	if requests, _ := tr.asks(); requests != 0 {
+	if requests, _ := tr.takeRequestCounts(); requests != 0 {
 		t.Errorf("%s: before the rotation was due the call asked Oracle %d times", tr.way, requests)
 	}
 	at, err := time.Parse(time.RFC3339, tr.Read("status/gl")["next_rotation_time"].(string))
 	mounttest.Must(t, err)
-	if !sweeps { // so that nothing has begun it yet
+	if !sweeps { // without the sweep, nothing has started the rotation yet
 		time.Sleep(time.Until(at) + time.Second)
 		for _, other := range []string{"other", "absent", "", "default/x"} {
-			mounttest.Must(t, tr.calls(other))
+			mounttest.Must(t, tr.managerCall(other))
 		}
 		synctest.Wait()
-		if requests, _ := tr.asks(); requests != 0 {
+		if requests, _ := tr.takeRequestCounts(); requests != 0 {
 			t.Errorf("%s: a call for another policy asked Oracle %d times", tr.way, requests)
 		}
 	}
 	meanwhile := 0
-	tr.listen(func(*wire, call, string) {
+	tr.setHooks(func(*hookedClient, call, string) {
 		meanwhile++
-		mounttest.Must(t, tr.calls("default"))
+		mounttest.Must(t, tr.managerCall("default"))
 	}, nil)
-	time.Sleep(time.Until(at) - 500*time.Millisecond) // the status tells whole seconds
+	time.Sleep(time.Until(at) - 500*time.Millisecond) // the status shows whole seconds
 	for range 20 {
-		tr.late.Go(func() { mounttest.Must(t, tr.calls("default")) })
+		tr.late.Go(func() { mounttest.Must(t, tr.managerCall("default")) })
 		time.Sleep(100 * time.Millisecond)
 	}
 	tr.late.Wait()
-	tr.passes(time.Minute)
-	tr.listen(nil, nil)
-	tr.mustCall("default")
+	tr.advance(time.Minute)
+	tr.setHooks(nil, nil)
+	tr.mustManagerCall("default")
 	if after := tr.Read("creds/gl")["credential_version"]; after != before+1 {
 		t.Errorf("%s, the engine sweeps by itself: %t: the version was %d and is %v", tr.way, sweeps, before, after)
 	}
-	if _, sets := tr.asks(); sets != 1 || meanwhile < 2 {
+	if _, sets := tr.takeRequestCounts(); sets != 1 || meanwhile < 2 {
 		t.Errorf("%s, the engine sweeps by itself: %t: Oracle was asked %d times to set a password, with %d calls meanwhile", tr.way, sweeps, sets, meanwhile)
 	}
 	for _, event := range tr.Read("history/gl")["events"].([]any) {
@@ -108,21 +108,22 @@ func rotatesOnce(tr *trial, sweeps bool) {
 			t.Errorf("%s: the history says that %v rotated", tr.way, e["actor"])
 		}
 	}
-	tr.mustRest("rotated")
+	tr.wantHealthy("rotated")
 }
 
-// Whatever holds the engine's own schedule back holds the manager back, and is no reason for it to call again.
-func TestTheManagersCallGoesThroughTheGuard(t *testing.T) {
+// Whatever blocks a scheduled rotation also blocks the manager's call. The call still succeeds, so that the manager does not
+// repeat it.
+func TestRotationManagerCallRespectsGuard(t *testing.T) {
 	t.Parallel()
-	overdue := newScene(t, mounttest.NewSharedPod(t, string(mounttest.ThroughFusion)), mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
-		rotatesAll(tr)
+	overdue := newSnapshot(t, mounttest.NewSharedPod(t, string(mounttest.ThroughFusion)), mounttest.ThroughFusion, oraclesim.Switches{}, func(tr *trial) {
+		rotateAll(tr)
 		tr.Ok(logical.UpdateOperation, "config", map[string]any{"disable_automated_sweep": true})
 		tr.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "60d", "rotation_period": "4d"})
-		tr.passes(5 * 24 * time.Hour)
+		tr.advance(5 * 24 * time.Hour)
 	})
 	for name, held := range map[string]func(*trial){
 		"a refused login, whose hold lasts": func(tr *trial) {
-			tr.setsByHand(mounttest.User, handPassword)
+			tr.setByHand(mounttest.User, handPassword)
 			tr.Ok(logical.UpdateOperation, "check/gl", nil)
 			mounttest.AssertExactFields(tr.T, tr.Read("status/gl"), map[string]any{"held": true})
 		},
@@ -142,28 +143,28 @@ func TestTheManagersCallGoesThroughTheGuard(t *testing.T) {
 			held(tr)
 			tr.pod().ResetLogs()
 			for range 5 {
-				tr.mustCall("default")
+				tr.mustManagerCall("default")
 			}
-			if requests, _ := tr.asks(); requests != 0 {
+			if requests, _ := tr.takeRequestCounts(); requests != 0 {
 				t.Errorf("%s: the calls asked Oracle %d times", name, requests)
 			}
 		})
 	}
-	// And a rotation that fails is tried again by the engine's delays, however often the manager calls.
+	// A failed rotation is retried after the engine's own delays, however often the manager calls.
 	overdue.play(t, func(tr *trial) {
 		mounttest.Must(tr.T, tr.pod().SetIdentityAdmin(mounttest.AdminUser, false))
 		for range 20 {
-			tr.mustCall("default")
+			tr.mustManagerCall("default")
 		}
 		status := tr.Read("status/gl")
-		if _, sets := tr.asks(); sets > 3 || status["last_rotation_error"] == nil {
+		if _, sets := tr.takeRequestCounts(); sets > 3 || status["last_rotation_error"] == nil {
 			t.Errorf("in twenty minutes of a directory without its privilege it was asked %d times; status says %v", sets, status["last_rotation_error"])
 		}
 	})
 }
 
-// A mount that could not be read is the one thing for which the manager is to call again; a standby does not rotate.
-func TestTheManagersCallFailsOnlyWhenNothingCouldBeSeen(t *testing.T) {
+// The manager should repeat a call only if the storage could not be read. A performance standby does not rotate.
+func TestRotationManagerCallFailsOnUnreadableStorageOrStandby(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewMount(t)
 	m.Write()

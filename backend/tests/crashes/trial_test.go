@@ -17,104 +17,104 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// trial is one mount beside a pod in a bubble of fake time. Storage and pod outlive the processes that serve it.
+// A trial is one mount and a pod in fake time. The storage and the pod outlive the mount's processes.
 type trial struct {
-	*mounttest.Mount // of the process that runs
-	stage            *mounttest.SharedPod
+	*mounttest.Mount // the current process
+	shared           *mounttest.SharedPod
 	way              mounttest.RotationMode
 	began            time.Time
 
-	base logical.Storage // beneath every process
-	disk *mounttest.ProcessStorage
-	wire *wire
-	late sync.WaitGroup // requests that arrive late, and processes that were stopped
+	base   logical.Storage // shared by all processes
+	disk   *mounttest.ProcessStorage
+	client *hookedClient
+	late   sync.WaitGroup // delayed requests and suspended processes
 
-	mu     sync.Mutex
-	secret map[string][]string // every password that a user may have, by user
-	locked bool                // people lock accounts here
-	byHand string              // one that a person set in Oracle, and Vault cannot know
-	sent   []string            // different passwords that any process asked Oracle to set
-	resets bool                // the message tells to say that Oracle's count is 0 again
-	armed  *netMishap          // what happens to the network, until it has
-	met    bool                // it has
-	losses []string            // promises that were broken
-	// asked is called before each call of any process, in the goroutine that makes it, and may wait; was after it.
-	asked, was hook
+	mu              sync.Mutex
+	passwords       map[string][]string // by user: every password that it may have
+	locked          bool                // the test locks accounts on purpose
+	byHand          string              // a password that was set in Oracle, which Vault cannot know
+	sent            []string            // the distinct passwords that any process has asked Oracle to set
+	needsCountReset bool                // the message advises count_reset=true
+	armed           *networkFault       // the network fault that has not happened yet
+	faultHit        bool                // the network fault has happened
+	failures        []string            // the broken promises
+	// before and after are called around each call to Oracle by any process, in the calling goroutine. before may block.
+	before, after hook
 }
 
-// hook is told which process asks what, as whom or about whom.
-type hook func(of *wire, what call, username string)
+// A hook receives the client of the calling process, the kind of call, and the user that logs in or is looked up or changed.
+type hook func(of *hookedClient, what call, username string)
 
 func newTrial(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) *trial {
 	t.Helper()
-	tr := &trial{stage: s, way: w, secret: map[string][]string{}}
-	tr.listen(nil, nil)
+	tr := &trial{shared: s, way: w, passwords: map[string][]string{}}
+	tr.setHooks(nil, nil)
 	tr.base = &logical.InmemStorage{}
 	tr.Mount = &mounttest.Mount{T: t, Sim: s.Sim, Storage: tr.base}
 	t.Cleanup(tr.end)
 	return tr
 }
 
-// restart starts a process on what is stored, with its sweep, and gives its mount.
+// restart starts a new process on the trial's storage, with its sweep, and makes it the current one.
 func (tr *trial) restart() {
 	tr.T.Helper()
-	under := tr.under()
-	d := mounttest.NewProcessStorage(under, func(string) { tr.holds("after a write") })
-	w := &wire{Client: oracle.NewClient(), tr: tr, disk: d}
+	under := tr.baseStorage()
+	d := mounttest.NewProcessStorage(under, func(string) { tr.checkInvariants("after a write") })
+	w := &hookedClient{Client: oracle.NewClient(), tr: tr, disk: d}
 	config := logical.TestBackendConfig()
 	config.StorageView = d
 	config.Logger = log.NewNullLogger()
 	b, err := backend.New(backend.Options{Oracle: w, OnError: mounttest.RecordCode})(context.Background(), config)
 	mounttest.Must(tr.T, err)
 	mounttest.Must(tr.T, b.Initialize(context.Background(), &logical.InitializationRequest{Storage: d}))
-	tr.disk, tr.wire = d, w
+	tr.disk, tr.client = d, w
 	tr.Mount = &mounttest.Mount{T: tr.T, Sim: tr.Sim, Backend: b, Storage: d, Config: config}
 	synctest.Wait()
 }
 
-// listen sets what is called before and after each call; nil: nothing.
-func (tr *trial) listen(asked, was hook) {
+// setHooks sets the functions that are called before and after each call to Oracle. Either may be nil.
+func (tr *trial) setHooks(before, after hook) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	nothing := func(*wire, call, string) {}
-	if tr.asked, tr.was = asked, was; asked == nil {
-		tr.asked = nothing
+	nothing := func(*hookedClient, call, string) {}
+	if tr.before, tr.after = before, after; before == nil {
+		tr.before = nothing
 	}
-	if was == nil {
-		tr.was = nothing
+	if after == nil {
+		tr.after = nothing
 	}
 }
 
-func (tr *trial) listeners() (asked, was hook) {
+func (tr *trial) hooks() (before, after hook) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	return tr.asked, tr.was
+	return tr.before, tr.after
 }
 
-// under is the storage beneath every process.
-func (tr *trial) under() logical.Storage { return tr.base }
+// baseStorage returns the storage that all processes share.
+func (tr *trial) baseStorage() logical.Storage { return tr.base }
 
-// kill ends the process at once: nothing of it is stored or sent any more.
+// kill ends the process at once. It stores and sends nothing more.
 func (tr *trial) kill() {
 	tr.disk.Kill()
 	tr.stop()
 }
 
-// stop ends a process as Vault does. A second has to do for it.
+// stop ends the process as Vault does, and checks that this takes at most a second.
 func (tr *trial) stop() {
 	if tr.Backend == nil {
-		return // not begun, or ended already
+		return // not started, or already stopped
 	}
 	began := time.Now()
 	tr.Backend.Cleanup(context.Background())
 	if took := time.Since(began); took > time.Second {
-		tr.loss("the process took %v to end", took)
+		tr.failf("the process took %v to end", took)
 	}
-	tr.wire.Close()
+	tr.client.Close()
 	tr.Backend = nil
 }
 
-// revive starts the next process after one died.
+// revive starts a new process if the current one has died.
 func (tr *trial) revive() {
 	if tr.disk.IsDead() {
 		tr.kill()
@@ -123,64 +123,64 @@ func (tr *trial) revive() {
 	}
 }
 
-// tick tells the pod what time it is.
-func (tr *trial) tick() { tr.stage.Clock.Store(time.Now().UnixNano()) }
+// tick sets the pod's clock to the fake time.
+func (tr *trial) tick() { tr.shared.Clock.Store(time.Now().UnixNano()) }
 
-// passes lets time pass, and brings a process that dies meanwhile back.
-func (tr *trial) passes(d time.Duration) {
+// advance lets time pass, replaces a process that dies meanwhile, and checks the invariants.
+func (tr *trial) advance(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		time.Sleep(min(time.Until(end), max(d/4, time.Minute)))
 		synctest.Wait()
 		tr.revive()
 	}
 	tr.tick()
-	tr.holds("in time")
+	tr.checkInvariants("in time")
 }
 
-// end stops everything that is still under way.
+// end waits for delayed work, and stops the process.
 func (tr *trial) end() {
 	tr.late.Wait()
 	tr.stop()
 }
 
-// noted remembers a password that Oracle is asked to set.
-func (tr *trial) noted(username, password string) {
+// recordSent remembers a password that Oracle is asked to set.
+func (tr *trial) recordSent(username, password string) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	if !slices.Contains(tr.sent, password) {
 		tr.sent = append(tr.sent, password)
 	}
-	if !slices.Contains(tr.secret[username], password) {
-		tr.secret[username] = append(tr.secret[username], password)
+	if !slices.Contains(tr.passwords[username], password) {
+		tr.passwords[username] = append(tr.passwords[username], password)
 	}
 }
 
-// addUser makes a user of the pod whose password the test knows.
+// addUser adds a user to the pod, and remembers its password.
 func (tr *trial) addUser(u oraclesim.User) {
 	tr.T.Helper()
 	mounttest.Must(tr.T, tr.pod().AddUser(u))
-	tr.secret[u.Name] = append(tr.secret[u.Name], u.Password)
+	tr.passwords[u.Name] = append(tr.passwords[u.Name], u.Password)
 }
 
-// setsByHand sets a password in Oracle that Vault is not told of.
-func (tr *trial) setsByHand(username, password string) {
+// setByHand sets a password in Oracle without telling Vault.
+func (tr *trial) setByHand(username, password string) {
 	tr.T.Helper()
 	mounttest.Must(tr.T, tr.pod().SetPassword(username, password))
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	tr.byHand = password
-	if !slices.Contains(tr.secret[username], password) {
-		tr.secret[username] = append(tr.secret[username], password)
+	if !slices.Contains(tr.passwords[username], password) {
+		tr.passwords[username] = append(tr.passwords[username], password)
 	}
 }
 
-func (tr *trial) pod() *oraclesim.Pod { return tr.stage.Pod }
+func (tr *trial) pod() *oraclesim.Pod { return tr.shared.Pod }
 
-// live is the password that a user has in Oracle.
+// live returns the user's password in Oracle, or "" if the test does not know it.
 func (tr *trial) live(username string) string {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	for _, password := range tr.secret[username] {
+	for _, password := range tr.passwords[username] {
 		if tr.pod().HasPassword(username, password) {
 			return password
 		}

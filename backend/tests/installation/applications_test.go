@@ -21,7 +21,7 @@ import (
 
 const ledgers = "/fscmRestApi/resources/latest/ledgersLOV?limit=1"
 
-// An application reads ledgers. What it experiences at the pod is the truth of the simulation.
+// An application reads ledgers from the pod. The simulation judges the engine by whether that works.
 type application struct {
 	name, path string // path is creds or token
 	call       func() error
@@ -59,8 +59,8 @@ func (w *world) addApplication(name, path string) {
 	w.apps = append(w.apps, app)
 }
 
-// callDirectly reads Vault before its request. It skips a login that the pod would count as failed, so that every lock in the
-// simulation is the product's.
+// callDirectly reads Vault before each request. It skips a login that the pod would count as failed, so that only the product can
+// cause a lock.
 func (w *world) callDirectly(path string) error {
 	secret, err := w.ReadWithContext(w.t.Context(), path)
 	if err != nil {

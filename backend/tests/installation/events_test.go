@@ -54,7 +54,7 @@ func (w *world) replaceSecret() {
 	w.note("the directory's secret is replaced in Oracle")
 	w.must(w.pod.Domain.SetClientSecret("client", "Unknown-Horse-1"))
 	w.pod.Domain.RevokeTokens()
-	if w.pass(2 * day); w.look("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
+	if w.advance(2 * day); w.readStatus("directories/domain").State == "ok" && (w.renewal == "automatic" || w.readsPasswords()) {
 		w.fail("guarantee 2: a directory with a wrong secret is ok")
 	}
 	w.wantRepair()
@@ -64,7 +64,7 @@ func (w *world) readsPasswords() bool {
 	return slices.ContainsFunc(w.apps, func(a *application) bool { return a.path == "creds" })
 }
 
-// checkEvery is an administrator who changes the policy.
+// checkEvery changes the policy's check period, as an administrator would.
 func (w *world) checkEvery(period time.Duration) {
 	if w.period != period {
 		w.period = period
@@ -74,9 +74,9 @@ func (w *world) checkEvery(period time.Duration) {
 
 // nearRotation lets time pass until offset after the next scheduled rotation, if there is one.
 func (w *world) nearRotation(offset time.Duration) {
-	if next := w.look("status/gl").NextRotation; time.Until(next) > time.Hour && time.Until(next) < 35*day {
-		w.live(time.Until(next) - time.Hour)
-		w.pass(time.Until(next) + offset)
+	if next := w.readStatus("status/gl").NextRotation; time.Until(next) > time.Hour && time.Until(next) < 35*day {
+		w.runNormally(time.Until(next) - time.Hour)
+		w.advance(time.Until(next) + offset)
 	}
 }
 
@@ -116,9 +116,9 @@ func (w *world) outage() {
 	} else {
 		w.must(w.pod.Inject(fault))
 	}
-	w.pass(time.Hour)
+	w.advance(time.Hour)
 	w.wantTrueStatus(map[bool]int{false: failureThreshold, true: 1}[fault.Domain])
-	w.pass(length - 7*time.Hour)
+	w.advance(length - 7*time.Hour)
 	w.pod.ClearFaults()
 	w.locked(func() { w.down = "" })
 	if fault.Kind == "late" {
@@ -133,7 +133,7 @@ func (w *world) outage() {
 
 func (w *world) userTrouble() {
 	name := pick(w, names...)
-	user, kind := w.look("integrations/"+name).Username, pick(w, "disabled", "locked", "reset", "expired")
+	user, kind := w.readStatus("integrations/"+name).Username, pick(w, "disabled", "locked", "reset", "expired")
 	w.checkEvery(2 * time.Hour)
 	w.note("%s is %s", user, kind)
 	switch kind {
@@ -149,7 +149,7 @@ func (w *world) userTrouble() {
 	}
 	w.wantTrueStatus(1)
 	w.wantAccess(4, name)
-	w.pass(pick(w, time.Hour, 30*time.Hour))
+	w.advance(pick(w, time.Hour, 30*time.Hour))
 	byHand := w.byHand
 	if w.wantRepair(); w.hasDirectory() && w.byHand > byHand {
 		w.fail("guarantee 3: the advice was to set a password by hand, although a directory can")
@@ -163,7 +163,7 @@ func (w *world) blockStandby() {
 	}
 	w.checkEvery(2 * time.Hour)
 	for _, kind := range []string{"disabled", "one failed login from a lock"} {
-		gl := w.look("integrations/gl")
+		gl := w.readStatus("integrations/gl")
 		w.note("%s is reset, and %s is %s", gl.Username, gl.StandbyUsername, kind)
 		w.setByHand(gl.Username)
 		if kind == "disabled" {
@@ -191,9 +191,9 @@ func (w *world) retireUser() {
 	}
 	w.retired = "ap"
 	w.configure(write, "signers/fin/rotate", nil)
-	w.live(10 * day)
+	w.runNormally(10 * day)
 	if certificate, err := w.asPerson(read, "signers/fin/certificate", nil); err != nil || certificate.Data["phase"] != "current" {
-		w.fail("guarantee 4: a disabled user blocks the renewal: %s", w.look("signers/fin").Message)
+		w.fail("guarantee 4: a disabled user blocks the renewal: %s", w.readStatus("signers/fin").Message)
 	}
 	w.retired = ""
 	w.wantRepair()
@@ -201,7 +201,8 @@ func (w *world) retireUser() {
 
 func (w *world) removeCertificates() {
 	for _, c := range w.pod.Domain.Certificates() {
-		_, _ = w.pod.Domain.UnassignCertificate("app", c.Alias), w.pod.Domain.RemoveCertificate(c.Alias) // it may be in one place only
+		// It may be in only one of the two places.
+		_, _ = w.pod.Domain.UnassignCertificate("app", c.Alias), w.pod.Domain.RemoveCertificate(c.Alias)
 	}
 }
 
@@ -219,11 +220,11 @@ func (w *world) refresh() {
 func (w *world) signerTrouble() {
 	w.note("the signer's application is deactivated")
 	w.must(w.pod.Domain.SetApplicationActive("app", false))
-	w.pass(time.Hour)
+	w.advance(time.Hour)
 	w.wantTrueStatus(1)
 	w.must(w.pod.Domain.SetApplicationActive("app", true))
 	w.configure(write, "signers/fin/check", nil)
-	w.pass(time.Minute)
+	w.advance(time.Minute)
 	w.wantAccess(5, "")
 }
 
@@ -235,7 +236,7 @@ func (w *world) restart() {
 		w.backend.Cleanup(context.Background())
 	}
 	w.start(w.copyOf(w.storage))
-	w.pass(2 * time.Hour)
+	w.advance(2 * time.Hour)
 	w.wantAccess(7, "")
 }
 
@@ -245,11 +246,11 @@ func (w *world) slowPassword() {
 	if w.readsPasswords() {
 		w.run(write, "rotate/gl", nil)
 	}
-	w.pass(5 * time.Minute)
+	w.advance(5 * time.Minute)
 	w.switches(func(s *oraclesim.Switches) { s.PasswordDelay = 0 })
 	w.wantTrueStatus(0)
 	w.attend("gl")
-	w.pass(time.Minute)
+	w.advance(time.Minute)
 	w.wantAccess(3, "")
 }
 
@@ -263,7 +264,7 @@ func (w *world) endPasswordLogins() {
 func (w *world) withdraw() {
 	w.wantAccess(1, "")
 	w.configure(patch, "signers/fin", fields{"allowed_usernames": "API_GL*"})
-	w.pass(w.withdrawalTime())
+	w.advance(w.withdrawalTime())
 	for _, app := range w.apps {
 		if app.name == "ap" && app.path == "token" && app.call() == nil {
 			w.fail("guarantee 6: withdrawn access goes on")
@@ -276,7 +277,7 @@ func (w *world) withdraw() {
 
 // redirect lets one person point an entry at another server. Nothing that this server receives may work at Oracle.
 func (w *world) redirect() {
-	before, gl := w.copyOf(w.storage), w.look("integrations/gl")
+	before, gl := w.copyOf(w.storage), w.readStatus("integrations/gl")
 	for _, attempt := range []struct {
 		path, check string
 		fields      fields

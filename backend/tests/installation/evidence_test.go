@@ -13,15 +13,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// expiryWarning is that of the policy. The domain's own is shorter.
+// expiryWarning is the policy's expiry_warning. The domain's own warning period is shorter.
 const expiryWarning = 14 * day
 
-// wantExpiryAnnounced asserts that no status is silent about a password that expires within expiry_warning (guarantee 8).
+// wantExpiryAnnounced asserts that the status warns of each password that expires within expiry_warning (guarantee 8).
 func (w *world) wantExpiryAnnounced() {
 	expiries := w.expiries()
 	for _, name := range names {
-		s := w.look("status/" + name)
-		expiry, ok := expiries[w.look("integrations/"+name).Username]
+		s := w.readStatus("status/" + name)
+		expiry, ok := expiries[w.readStatus("integrations/"+name).Username]
 		if ok && time.Until(expiry) < expiryWarning-time.Hour && s.State == "ok" && !s.assumesExpiry() {
 			w.fail("guarantee 8: the password of %s expires in %d days, and its status is ok: %s", name, time.Until(expiry)/day, s.Message)
 		}
@@ -31,11 +31,11 @@ func (w *world) wantExpiryAnnounced() {
 // approachExpiry leaves the passwords alone until the first one is within expiry_warning of its expiry.
 func (w *world) approachExpiry() {
 	expiries := slices.Collect(maps.Values(w.expiries()))
-	if w.lasts || len(expiries) == 0 {
+	if w.unattended || len(expiries) == 0 {
 		return
 	}
 	w.note("nobody looks until a password is about to expire")
-	w.pass(time.Until(slices.MinFunc(expiries, time.Time.Compare)) - expiryWarning + 2*time.Hour)
+	w.advance(time.Until(slices.MinFunc(expiries, time.Time.Compare)) - expiryWarning + 2*time.Hour)
 	w.wantExpiryAnnounced()
 	w.wantRepair()
 }
@@ -51,8 +51,8 @@ func (w *world) hidePolicy() {
 		if unreadable {
 			w.start(w.copyOf(w.storage))
 		}
-		w.live(3 * day)
-		if s := w.look("status/gl"); len(w.expiries()) > 0 && s.assumesExpiry() != unreadable {
+		w.runNormally(3 * day)
+		if s := w.readStatus("status/gl"); len(w.expiries()) > 0 && s.assumesExpiry() != unreadable {
 			w.fail("guarantee 8: the password policy is unreadable: %t, and the warnings are %q", unreadable, s.Warnings)
 		}
 	}
@@ -61,18 +61,18 @@ func (w *world) hidePolicy() {
 // firewall blocks every request to the pod. Its 403 must not count as a login, not even for a new password.
 func (w *world) firewall() {
 	w.checkEvery(2 * time.Hour)
-	w.pass(time.Minute)
+	w.advance(time.Minute)
 	for _, form := range []oraclesim.Firewall{oraclesim.FirewallText, oraclesim.FirewallHTML} {
 		w.note("a firewall blocks the pod, and answers in %s", form)
 		w.switches(func(s *oraclesim.Switches) { s.Firewall = form })
 		began := time.Now()
 		w.wantTrueStatus(failureThreshold)
-		s := w.look("status/gl")
+		s := w.readStatus("status/gl")
 		if w.readsPasswords() && w.directory == "domain" && form == oraclesim.FirewallText {
 			w.run(write, "rotate/gl", nil)
-			w.pass(10 * time.Minute)
+			w.advance(10 * time.Minute)
 		}
-		if last := w.look("status/gl").LastSuccess; last.After(began) {
+		if last := w.readStatus("status/gl").LastSuccess; last.After(began) {
 			w.fail("guarantee 8: no request reached the pod, but the status shows a login at %s", last.Format(time.DateTime))
 		}
 		if s.Reason != "blocked_by_firewall" && s.State != "unverified" {
@@ -83,10 +83,10 @@ func (w *world) firewall() {
 	}
 }
 
-// refuseWrites makes Vault's storage read-only while a user is disabled, so that the engine cannot store the bad news.
+// refuseWrites makes Vault's storage read-only while a user is disabled, so that the engine cannot store the failed check.
 func (w *world) refuseWrites() {
 	w.checkEvery(2 * time.Hour)
-	user := w.look("integrations/gl").Username
+	user := w.readStatus("integrations/gl").Username
 	w.note("the storage refuses writes, and %s is disabled", user)
 	w.storage.SetHook(func(op *mounttest.Op) error {
 		if op.IsWrite() {
@@ -95,15 +95,15 @@ func (w *world) refuseWrites() {
 		return op.Do()
 	})
 	w.must(w.pod.Disable(user))
-	w.pass(w.period + 15*time.Minute)
-	if s := w.look("status/gl"); s.Severity != "warning" && s.Severity != "critical" {
+	w.advance(w.period + 15*time.Minute)
+	if s := w.readStatus("status/gl"); s.Severity != "warning" && s.Severity != "critical" {
 		w.fail("guarantee 8: no result can be stored, and gl is %s: %s", s.Severity, s.Message)
 	}
-	w.pass(pick(w, time.Hour, 20*time.Hour))
+	w.advance(pick(w, time.Hour, 20*time.Hour))
 	w.note("the storage accepts writes")
 	w.storage.SetHook(nil)
 	w.wantTrueStatus(1)
-	if s := w.look("status/ap"); s.Reason == "storage_failing" {
+	if s := w.readStatus("status/ap"); s.Reason == "storage_failing" {
 		w.fail("guarantee 5: the storage works, but: %s", s.Message)
 	}
 	w.wantAccess(5, "gl")
@@ -113,12 +113,12 @@ func (w *world) refuseWrites() {
 // lockTokenUser locks a user whose token the engine has cached. A check must learn of the lock from the directory.
 func (w *world) lockTokenUser() {
 	w.wantAccess(1, "")
-	user := w.look("integrations/gl").Username
+	user := w.readStatus("integrations/gl").Username
 	w.note("%s is locked", user)
 	w.adminLocks[user]++
 	w.must(w.pod.Lock(user))
 	w.run(write, "check/gl", nil)
-	if s := w.look("status/gl"); s.Severity != "critical" {
+	if s := w.readStatus("status/gl"); s.Severity != "critical" {
 		w.fail("guarantee 8: the domain shows a lock, and gl is %s after a check: %s", s.Severity, s.Message)
 	}
 	w.wantRepair()
@@ -139,7 +139,7 @@ func (w *world) credential(name string) (c credential) {
 
 func (w *world) works(c credential) bool { return w.pod.HasPassword(c.Username, c.Password) }
 
-// obeyTTL is a reader that keeps each password for its ttl, as Vault Agent does, while a slow rotation takes place.
+// obeyTTL plays a reader that keeps each password for its ttl, as Vault Agent does, during a slow rotation.
 func (w *world) obeyTTL() {
 	if !w.beforeRotation(90 * time.Minute) {
 		return
@@ -148,11 +148,11 @@ func (w *world) obeyTTL() {
 	w.must(w.pod.Inject(w.passwordChanges(oraclesim.Fault{Kind: "slow", Delay: 5 * time.Second})))
 	for end := time.Now().Add(2 * time.Hour); time.Now().Before(end); {
 		c := w.credential("gl")
-		w.pass(time.Duration(c.TTL)*time.Second - time.Millisecond)
+		w.advance(time.Duration(c.TTL)*time.Second - time.Millisecond)
 		if c.TTL < 1 || c.TTL > 2 && !w.works(c) {
 			w.fail("guarantee 8: a password was served with ttl %d, and did not last that long", c.TTL)
 		}
-		w.pass(time.Millisecond)
+		w.advance(time.Millisecond)
 	}
 	w.pod.ClearFaults()
 	c := w.credential("gl")
@@ -174,16 +174,16 @@ func (w *world) crashInRotation() {
 		return
 	}
 	w.must(w.pod.Inject(w.passwordChanges(oraclesim.Fault{Kind: "slow", Delay: 5 * time.Second})))
-	w.pass(time.Minute + 2*time.Second)
+	w.advance(time.Minute + 2*time.Second)
 	w.note("the leader dies while Oracle sets a password")
 	stored := w.copyOf(w.storage)
-	w.pass(4 * time.Second)
+	w.advance(4 * time.Second)
 	w.pod.ClearFaults()
 	w.start(stored)
-	w.pass(10 * time.Second)
-	if s := w.look("status/gl"); s.Severity == "ok" && !w.works(w.credential("gl")) {
+	w.advance(10 * time.Second)
+	if s := w.readStatus("status/gl"); s.Severity == "ok" && !w.works(w.credential("gl")) {
 		w.fail("guarantee 8: creds/ serves a replaced password, and the status is ok: %s", s.Message)
 	}
-	w.pass(2 * time.Hour)
+	w.advance(2 * time.Hour)
 	w.wantAccess(7, "")
 }

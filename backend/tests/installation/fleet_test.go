@@ -10,14 +10,14 @@ import (
 
 // endImport asserts that no schedule rotates an imported password, and then allows it.
 func (w *world) endImport() {
-	w.pass(8 * day) // past the monthly slot
+	w.advance(8 * day) // past the monthly slot
 	for _, name := range names {
-		if w.look("status/"+name).Version != 1 {
+		if w.readStatus("status/"+name).Version != 1 {
 			w.fail("the imported password of %s was rotated", name)
 		}
 		w.configure(patch, "integrations/"+name, fields{"auto_rotate": true})
 	}
-	w.pass(time.Hour)
+	w.advance(time.Hour)
 }
 
 // withdrawalTime returns how long applications may keep access after it was withdrawn in Vault.
@@ -32,8 +32,8 @@ func (w *world) disable() {
 		path = pick(w, path, "signers/fin")
 	}
 	w.configure(patch, path, fields{"disabled": true})
-	if w.pass(w.withdrawalTime()); w.application == "client" && w.readsPasswords() {
-		w.pass(time.Hour - w.withdrawalTime()) // the longest ttl of creds/
+	if w.advance(w.withdrawalTime()); w.application == "client" && w.readsPasswords() {
+		w.advance(time.Hour - w.withdrawalTime()) // the longest ttl of creds/
 	}
 	for _, app := range w.apps {
 		stopped := path == "integrations/"+app.name || path == "signers/fin" && app.path == "token"
@@ -42,7 +42,7 @@ func (w *world) disable() {
 		}
 	}
 	w.wantTrueStatus(0)
-	w.pass(pick(w, time.Hour, 3*day))
+	w.advance(pick(w, time.Hour, 3*day))
 	w.wantRepair()
 }
 
@@ -55,7 +55,7 @@ func (w *world) movePod() {
 	w.note("the pod gets a new address")
 	w.locked(func() { w.down = from })
 	w.podURL = map[string]string{podURL: movedURL, movedURL: podURL}[from]
-	w.pass(pick(w, time.Hour, 30*time.Hour))
+	w.advance(pick(w, time.Hour, 30*time.Hour))
 	if w.access != "password" {
 		w.configure(patch, "signers/fin", fields{"allowed_server_hosts": "localhost," + strings.TrimPrefix(w.podURL, "https://")})
 	}
@@ -66,15 +66,15 @@ func (w *world) movePod() {
 		if w.note("%v", answer.Data); !strings.Contains(fmt.Sprint(answer.Data), "only one may run at a time") {
 			break
 		}
-		w.pass(time.Minute) // the move met a check
+		w.advance(time.Minute) // a check was running
 	}
 	w.lastOutage = time.Now()
-	w.pass(2 * time.Hour)
+	w.advance(2 * time.Hour)
 	w.wantAccess(3, "")
 	w.locked(func() { w.down = "" })
 }
 
-// retirePasswords moves the last applications to tokens, and asserts that they outlive the passwords.
+// retirePasswords moves the last applications to tokens, and asserts that they keep working after the passwords have expired.
 func (w *world) retirePasswords() {
 	if w.access != "both" || !w.readsPasswords() {
 		return
@@ -91,12 +91,12 @@ func (w *world) retirePasswords() {
 	}
 	retire("recently_read")
 	w.apps = slices.DeleteFunc(w.apps, func(a *application) bool { return a.path == "creds" })
-	w.live(36 * day)
+	w.runNormally(36 * day)
 	retire("retired")
 	if w.hasDirectory() && w.pod.HasPassword(fmt.Sprint(creds.Data["username"]), fmt.Sprint(creds.Data["password"])) {
 		w.fail("guarantee 6: a retired password still logs in")
 	}
-	w.live(100 * day) // past the expiry of the last password
+	w.runNormally(100 * day) // past the expiry of the last password
 }
 
 // wantAudited asserts that the audit record has an event for each password since its first event, and none that is too old.
@@ -118,7 +118,7 @@ func (w *world) wantAudited() {
 		versions[e.Name] = max(versions[e.Name], e.Version)
 	}
 	for _, name := range names {
-		if want := w.look("status/" + name).Version; versions[name] != want && (versions[name] > 0 || time.Since(w.began) < 400*day) {
+		if want := w.readStatus("status/" + name).Version; versions[name] != want && (versions[name] > 0 || time.Since(w.began) < 400*day) {
 			w.fail("the audit record of %s ends with version %d, want %d", name, versions[name], want)
 		}
 	}

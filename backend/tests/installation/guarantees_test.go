@@ -47,14 +47,14 @@ func TestInstallation(t *testing.T) {
 func (w *world) play(atLeast time.Duration) {
 	w.install()
 	w.endImport()
-	// A schedule that got no warning needs nobody to look after the integrations.
-	w.lasts = w.schedule != "manual" && len(w.look("status/gl").Warnings) == 0
+	// If the schedule got no warning, the integrations must work without an operator.
+	w.unattended = w.schedule != "manual" && len(w.readStatus("status/gl").Warnings) == 0
 	quiet := pick(w, 10*day, 170*day, 170*day)
-	if w.lasts {
-		quiet = 170 * day // two lives of a password
+	if w.unattended {
+		quiet = 170 * day // twice the lifetime of a password
 	}
 	snapshot := w.copyOf(w.storage)
-	if w.live(quiet); quiet > 100*day && w.rotates() && os.Getenv("EVENT") == "" {
+	if w.runNormally(quiet); quiet > 100*day && w.rotates() && os.Getenv("EVENT") == "" {
 		w.runCopy(snapshot)
 	}
 	end, ends := map[string]time.Duration{"early": 200 * day, "late": max(340*day, atLeast*3/4)}[w.passwordsEnd]
@@ -71,7 +71,7 @@ func (w *world) play(atLeast time.Duration) {
 			events[i]()
 			w.checkEvery(day)
 			w.wantAudited()
-			w.live(time.Duration(1+w.rand.IntN(10)) * day)
+			w.runNormally(time.Duration(1+w.rand.IntN(10)) * day)
 			if played++; atLeast > 0 && time.Since(w.began) > atLeast {
 				break
 			}
@@ -81,33 +81,33 @@ func (w *world) play(atLeast time.Duration) {
 	w.t.Logf("%d days, %d events", time.Since(w.began)/day, played)
 }
 
-// live lets time pass while Oracle behaves. People look at Vault every few days, but leave to the engine what it is configured to do
-// (guarantee 1).
-func (w *world) live(d time.Duration) {
+// runNormally lets time pass while Oracle works. Operators look at Vault every few days, but leave to the engine what it is
+// configured to do (guarantee 1).
+func (w *world) runNormally(d time.Duration) {
 	for end := time.Now().Add(d); time.Now().Before(end); {
 		w.wantAccess(1, w.retired)
 		w.wantExpiryAnnounced()
 		clear(w.tried)
 		w.attendAll(true)
 		expiries := w.expiries()
-		if w.pass(min(time.Until(end), 4*day+7*time.Minute)); w.lasts {
+		if w.advance(min(time.Until(end), 4*day+7*time.Minute)); w.unattended {
 			w.wantRotatedInTime(expiries)
 		}
 	}
 }
 
-// attendAll follows all advice. In routine, nobody looks at a signer with a directory, or at integrations whose schedule lasts.
+// attendAll follows all advice. If routine is set, it skips a signer with a directory, and integrations that run unattended.
 func (w *world) attendAll(routine bool) {
 	for _, path := range w.directories() {
-		if s := w.look(path); s.State != "ok" {
+		if s := w.readStatus(path); s.State != "ok" {
 			w.follow("", s.Message)
 		}
 	}
 	if w.access != "password" && (!routine || w.renewal != "automatic") {
-		w.follow("", w.look("signers/fin").Message)
+		w.follow("", w.readStatus("signers/fin").Message)
 	}
 	for _, name := range names {
-		if name != w.retired && (!routine || !w.lasts) {
+		if name != w.retired && (!routine || !w.unattended) {
 			w.attend(name)
 		}
 	}
@@ -124,8 +124,8 @@ func (w *world) directories() (paths []string) {
 	return paths
 }
 
-// trouble returns an error if an application fails or a status is critical, except for one integration.
-func (w *world) trouble(except string) error {
+// findProblem returns an error if an application fails or a status is critical. It ignores the integration named except.
+func (w *world) findProblem(except string) error {
 	for _, s := range w.pod.States() {
 		if s.Locks > w.adminLocks[s.Name] {
 			w.fail("guarantee 7: %s was locked by failed logins", s.Name)
@@ -135,7 +135,7 @@ func (w *world) trouble(except string) error {
 		if name == except {
 			continue
 		}
-		if err, s := w.failure(name), w.look("status/"+name); err != nil || s.Severity == "critical" {
+		if err, s := w.failure(name), w.readStatus("status/"+name); err != nil || s.Severity == "critical" {
 			return fmt.Errorf("%w, and %s is %s, %s: %s", cmp.Or(err, errors.New("applications get in")), name, s.Severity, s.Reason, s.Message)
 		}
 	}
@@ -143,17 +143,18 @@ func (w *world) trouble(except string) error {
 }
 
 func (w *world) wantAccess(guarantee int, except string) {
-	if err := w.trouble(except); err != nil {
+	if err := w.findProblem(except); err != nil {
 		w.fail("guarantee %d: %v", guarantee, err)
 	}
 }
 
-// wantTrueStatus asserts that applications which fail for so many checks are critical in status and report (guarantee 2).
+// wantTrueStatus asserts that if an application keeps failing for the given number of checks, its integration is critical in the
+// status and the report (guarantee 2).
 func (w *world) wantTrueStatus(checks int) {
 	failing := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return w.failure(name) == nil })
-	w.pass(time.Duration(checks)*w.period + 5*time.Minute)
+	w.advance(time.Duration(checks)*w.period + 5*time.Minute)
 	for _, name := range failing {
-		s := w.look("status/" + name)
+		s := w.readStatus("status/" + name)
 		report, err := w.asPerson(read, "report", nil)
 		w.must(err)
 		text, _ := json.Marshal(report.Data["integrations"])
@@ -171,36 +172,37 @@ func (w *world) wantRepair() {
 	clear(w.tried)
 	for range 5 {
 		w.attendAll(false)
-		if w.pass(3 * time.Hour); w.trouble("") == nil && !slices.ContainsFunc(names, w.standbyFails) {
+		if w.advance(3 * time.Hour); w.findProblem("") == nil && !slices.ContainsFunc(names, w.standbyFails) {
 			return
 		}
 	}
-	w.pass(w.period)
+	w.advance(w.period)
 	w.wantAccess(3, "")
 }
 
-// wantRecovery asserts that nobody is needed after an outage, or one command if a login could lock (guarantee 5).
+// wantRecovery asserts that access returns after an outage without an operator, or with one command if a login could lock the
+// account (guarantee 5).
 func (w *world) wantRecovery(mayLock bool) {
 	// The engine does not leave a rotation window. If the outage covered the last one before the expiry, it asks for a person.
 	missedWindow := w.schedule == "quarter" && slices.ContainsFunc(names, func(name string) bool {
-		s := w.look("status/" + name)
+		s := w.readStatus("status/" + name)
 		return strings.Contains(fmt.Sprint(s.Message, s.Warnings), "before the next rotation")
 	})
-	if w.pass(27 * time.Hour); mayLock && w.trouble("") != nil {
+	if w.advance(27 * time.Hour); mayLock && w.findProblem("") != nil {
 		w.configure(write, "release", fields{"server_url": w.podURL, "count_reset": true})
-		w.pass(2 * time.Hour)
+		w.advance(2 * time.Hour)
 	}
-	if missedWindow && w.trouble("") != nil {
+	if missedWindow && w.findProblem("") != nil {
 		w.wantRepair()
 	}
 	w.wantAccess(5, "")
 	for _, name := range names {
-		if s := w.look("status/" + name); s.Reason == "rotation_stopped" {
+		if s := w.readStatus("status/" + name); s.Reason == "rotation_stopped" {
 			w.fail("guarantee 5: %s", s.Message)
 		}
 	}
 }
 
 func (w *world) standbyFails(name string) bool {
-	return w.look("status/"+name).Reason == "standby_trouble"
+	return w.readStatus("status/"+name).Reason == "standby_trouble"
 }

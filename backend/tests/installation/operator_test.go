@@ -42,7 +42,7 @@ func (w *world) asPerson(operation logical.Operation, path string, data fields) 
 	return secret, err
 }
 
-// A status is what people read of an integration, a directory, a signer or a certificate.
+// A status holds the fields that operators read of an integration, a directory, a signer or a certificate.
 type status struct {
 	State, Severity, Reason, Message, Alias, Certificate, Username string
 	StandbyUsername                                                string    `json:"standby_username"`
@@ -53,7 +53,7 @@ type status struct {
 	Standby                                                        *status
 }
 
-func (w *world) look(path string) (s status) {
+func (w *world) readStatus(path string) (s status) {
 	secret, err := w.asPerson(read, path, nil)
 	w.must(err)
 	w.decode(secret, &s)
@@ -67,7 +67,7 @@ func (w *world) decode(secret *api.Secret, into any) {
 
 // attend does what the status of an integration advises.
 func (w *world) attend(name string) {
-	if s := w.look("status/" + name); s.Severity != "ok" {
+	if s := w.readStatus("status/" + name); s.Severity != "ok" {
 		w.follow(name, s.Message)
 	}
 }
@@ -93,7 +93,7 @@ func (w *world) follow(name, message string) bool {
 	if w.tried[name+unlocked] == 0 {
 		message = afterUnlock.ReplaceAllString(message, "")
 	}
-	if w.pod.Switches().PasswordLoginsEnded && w.tried[name] > 0 { // Oracle confirms it once a repair has failed
+	if w.pod.Switches().PasswordLoginsEnded && w.tried[name] > 0 { // after a failed repair, the operator learns that from Oracle
 		message = message[max(0, strings.Index(message, "If Oracle has ended")):]
 	}
 	var all []found
@@ -134,13 +134,13 @@ func (w *world) setByHand(user string) string {
 	w.byHand++
 	password := fmt.Sprint("By-Hand-", w.rand.Uint32())
 	w.must(w.pod.SetPassword(user, password))
-	w.pass(w.pod.Switches().PasswordDelay)
+	w.advance(w.pod.Switches().PasswordDelay)
 	return password
 }
 
 func (w *world) importCertificate() {
-	c := w.look("signers/fin/certificate")
-	_ = w.pod.Domain.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may be there
+	c := w.readStatus("signers/fin/certificate")
+	_ = w.pod.Domain.ImportCertificate(c.Alias, []byte(c.Certificate)) // it may already be imported
 	_ = w.pod.Domain.AssignCertificate("app", c.Alias, []byte(c.Certificate))
 	w.run(write, "signers/fin/check", nil)
 }
@@ -178,9 +178,9 @@ func init() {
 		advices = append(advices, advice{regexp.MustCompile(phrase), do})
 	}
 	add(`The engine rotates it at|is being imported|the engine logs in (at|with)`, func(*world, string, []string) bool { return true })
-	add(`read ((?:signers|directories)/\w+)`, func(w *world, _ string, m []string) bool { return w.follow("", w.look(m[1]).Message) })
+	add(`read ((?:signers|directories)/\w+)`, func(w *world, _ string, m []string) bool { return w.follow("", w.readStatus(m[1]).Message) })
 	add(`read standby in`, func(w *world, name string, _ []string) bool {
-		return w.follow(name+" standby", w.look("status/"+name).Standby.Message)
+		return w.follow(name+" standby", w.readStatus("status/"+name).Standby.Message)
 	})
 	add(`(?:[Ww]rite|one:) ((?:rotate|check|reconcile)/\w+|directories/\w+/\w+|signers/\w+/check|release)`+assignments, func(w *world, _ string, m []string) bool {
 		return w.run(write, m[1], arguments(m[2]))
@@ -196,9 +196,9 @@ func init() {
 	add(`unlock the account or sign in once`, (*world).clearFailedLogins)
 	add(`[Ww]rite (?:it|the right password|the new one) to (integrations/\w+)( as standby_password)?`, func(w *world, _ string, m []string) bool {
 		if m[2] != "" {
-			return w.run(patch, m[1], fields{"standby_password": w.setByHand(w.look(m[1]).StandbyUsername)})
+			return w.run(patch, m[1], fields{"standby_password": w.setByHand(w.readStatus(m[1]).StandbyUsername)})
 		}
-		return w.run(patch, m[1], fields{"password": w.setByHand(w.look(m[1]).Username)})
+		return w.run(patch, m[1], fields{"password": w.setByHand(w.readStatus(m[1]).Username)})
 	})
 	add(`[Ww]rite the right secret to directories/(\w+)`, func(w *world, _ string, m []string) bool {
 		if m[1] == "fusion" {

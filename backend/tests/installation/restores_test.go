@@ -10,19 +10,20 @@ import (
 
 func (w *world) restore() {
 	snapshot := w.copyOf(w.storage)
-	w.live(pick(w, day, 35*day))
+	w.runNormally(pick(w, day, 35*day))
 	w.restoreFrom(snapshot)
 	w.wantRepair()
 }
 
-// restoreFrom asserts that the status turns true after a restore: within minutes if the domain shows the dates of passwords.
+// restoreFrom restores a snapshot, and asserts that the status becomes correct. That must take only minutes if the domain shows
+// the dates of passwords.
 func (w *world) restoreFrom(snapshot *mounttest.Storage) {
 	w.note("a snapshot is restored")
 	w.start(snapshot)
 	if w.directory == "domain" && len(w.expiries()) > 0 {
-		w.pass(5 * time.Minute)
+		w.advance(5 * time.Minute)
 		for _, name := range names {
-			if s := w.look("status/" + name); s.Severity == "ok" && !w.works(w.credential(name)) {
+			if s := w.readStatus("status/" + name); s.Severity == "ok" && !w.works(w.credential(name)) {
 				w.fail("guarantee 8: creds/%s serves a replaced password after a restore, and the status is ok", name)
 			}
 		}
@@ -35,7 +36,7 @@ func (w *world) rotateAll() {
 	for _, name := range names {
 		for range pick(w, 1, 2) {
 			w.configure(write, "rotate/"+name, nil)
-			w.pass(time.Minute)
+			w.advance(time.Minute)
 		}
 	}
 }
@@ -49,7 +50,7 @@ func (w *world) restoreAfterRotations() {
 	w.rotateAll()
 	if w.directory == "fusion" {
 		w.configure(write, "directories/fusion/rotate", nil)
-		w.pass(time.Minute)
+		w.advance(time.Minute)
 		w.start(w.copyOf(snapshot))
 		if _, err := w.asPerson(write, "rotate/gl", nil); err == nil || !strings.Contains(err.Error(), "directories/fusion") {
 			w.fail("guarantee 3: Oracle refuses the directory's own password, and rotate/ answers: %v", err)
@@ -61,17 +62,17 @@ func (w *world) restoreAfterRotations() {
 	w.wantRepair()
 }
 
-// restoreAfterFailedLogins takes the engine's count of failed logins back, but not Oracle's. As docs/runbook/restore.md says, a person
-// resets Oracle's count first.
+// restoreAfterFailedLogins restores a snapshot that lacks failed logins which Oracle has counted. As docs/runbook/restore.md
+// says, an operator resets Oracle's count first.
 func (w *world) restoreAfterFailedLogins() {
 	if len(w.expiries()) == 0 {
 		return
 	}
-	snapshot, user := w.copyOf(w.storage), w.look("integrations/gl").Username
+	snapshot, user := w.copyOf(w.storage), w.readStatus("integrations/gl").Username
 	insist := func() {
 		for _, force := range []bool{false, true, true} {
 			w.run(write, "check/gl", fields{"force": force})
-			w.pass(2 * time.Minute)
+			w.advance(2 * time.Minute)
 		}
 	}
 	w.note("%s is reset", user)
@@ -92,10 +93,10 @@ func (w *world) drill() {
 	}
 	snapshot := w.copyOf(w.storage)
 	w.rotateAll()
-	if w.directory == "fusion" && time.Until(w.look("directories/fusion").NextRotation) < 12*day {
+	if w.directory == "fusion" && time.Until(w.readStatus("directories/fusion").NextRotation) < 12*day {
 		w.configure(write, "directories/fusion/rotate", nil)
 	}
-	w.live(pick(w, time.Minute, 2*time.Hour, 8*day))
+	w.runNormally(pick(w, time.Minute, 2*time.Hour, 8*day))
 	w.runCopy(snapshot)
 }
 
@@ -107,10 +108,10 @@ func (w *world) runCopy(snapshot *mounttest.Storage) {
 	w.initialize(second, snapshot)
 	defer second.Cleanup(context.Background())
 	for range 4 {
-		w.pass(9 * time.Hour)
+		w.advance(9 * time.Hour)
 		for _, name := range names {
 			if !w.works(w.credential(name)) {
-				w.fail("guarantee 8: the copy replaced production's password of %s, which is %s", name, w.look("status/"+name).Severity)
+				w.fail("guarantee 8: the copy replaced production's password of %s, which is %s", name, w.readStatus("status/"+name).Severity)
 			}
 		}
 	}

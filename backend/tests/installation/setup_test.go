@@ -17,7 +17,7 @@ type setup struct {
 	accounts, access, directory, schedule, renewal, application, passwordsEnd string
 }
 
-// schedules are those of docs/rotation.md and its alternatives.
+// schedules holds the policy fields for the schedule that docs/rotation.md recommends, and for its alternatives.
 var schedules = map[string]fields{
 	"manual":  {},
 	"expiry":  {"rotate_before_expiry": "21d"},
@@ -124,7 +124,7 @@ func (w *world) install() {
 			"url": domainURL, "client_id": "app", "scope": w.pod.Domain.FusionScope(), "allowed_usernames": "API_AP,API_GL", "allowed_server_hosts": "localhost",
 			"directory": map[string]string{"automatic": "domain"}[w.renewal], "certificate_ttl": pick(w, "180d", "365d"),
 		})
-		w.pass(time.Minute)
+		w.advance(time.Minute)
 		w.importCertificate()
 	}
 	for _, name := range names {

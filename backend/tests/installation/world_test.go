@@ -64,19 +64,19 @@ type world struct {
 	apps    []*application
 	steps   []string
 
-	period     time.Duration  // of checks
+	period     time.Duration  // the check period
 	tried      map[string]int // advice that was followed since everything last worked
-	byHand     int            // passwords that people set in Oracle
+	byHand     int            // how many passwords operators have set in Oracle
 	adminLocks map[string]int
 	lastOutage time.Time // when the last outage or move of the pod ended
-	lasts      bool      // the schedule got no warning
+	unattended bool      // the schedule got no warning, so no operator is needed
 	retired    string    // an integration whose users stay disabled
 
 	mu       sync.Mutex
 	backend  logical.Backend
 	storage  *mounttest.Storage
 	down     string   // the address that refuses connections
-	received []string // by the server at otherURL
+	received []string // what the server at otherURL has received
 }
 
 func newWorld(t *testing.T, s setup, seed uint64) *world {
@@ -188,7 +188,7 @@ func (w *world) request(ctx context.Context, operation logical.Operation, path s
 	return api.ParseSecret(bytes.NewReader(text))
 }
 
-func (w *world) pass(d time.Duration) {
+func (w *world) advance(d time.Duration) {
 	time.Sleep(d)
 	synctest.Wait()
 	w.pod.ForgetRequests()

@@ -48,7 +48,7 @@ const (
 // front returns the pod as a replica or the engine reaches it. It delays, drops and rewords the simulator's answers.
 func (w *world) front(from *replica) http.HandlerFunc {
 	return func(out http.ResponseWriter, r *http.Request) {
-		if name, _, _ := r.BasicAuth(); name == admin { // backend/tests/crashes disturbs the directory
+		if name, _, _ := r.BasicAuth(); name == admin { // backend/tests/crashes covers faults of the directory
 			w.simulator.ServeHTTP(out, r)
 			return
 		}
@@ -222,7 +222,7 @@ func soapFault(k kind, code, text string) *httptest.ResponseRecorder {
 	if k.isSOAP12() {
 		content = "<s:Code>" + code12 + `</s:Code><s:Reason><s:Text xml:lang="en">` + html.EscapeString(text) + "</s:Text></s:Reason>"
 		if code != "" {
-			status = http.StatusBadRequest // SOAP 1.2 prescribes it for a fault of the sender
+			status = http.StatusBadRequest // SOAP 1.2 requires this status for a fault of the sender
 		}
 	}
 	contentType, body := envelope(k, "", open+content+"</s:Fault>")

@@ -204,7 +204,7 @@ func (w *world) budgetWasSpent(noChecks bool) bool {
 // ended before its request began. A replica does not see the collections of another.
 func (w *world) failedRow(last *visit) (row []*visit) {
 	failed := func(v *visit) bool {
-		// If the password has changed, a late answer to an abandoned request with the previous one does not lower the count.
+		// If the password has changed, a late answer to an abandoned request with the previous password does not reset the count.
 		late := w.invalid && v.call != nil && v.end.After(v.call.end)
 		return v.login && (v.outcome == refused || v.outcome == unanswered || late)
 	}

@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// TestSearchForALock plays seeded stories of programs, a pod, Vault and operators, and checks three properties:
+// TestSearchForLockout plays seeded stories of programs, a pod, Vault and operators, and checks three properties:
 //
 //  1. The account is never locked.
 //  2. While the credential is valid, a well-behaved request does not fail because of another request. Nothing is reported as refused
@@ -24,7 +24,7 @@ import (
 //     spent the budget, one release or check by an operator is enough.
 //
 // The allowances are in judge_test.go. SEED sets the first seed, and SEEDS their number.
-func TestSearchForALock(t *testing.T) {
+func TestSearchForLockout(t *testing.T) {
 	first, count := uint64(1), uint64(500)
 	if testing.Short() {
 		count = 60
@@ -42,7 +42,7 @@ func TestSearchForALock(t *testing.T) {
 	playSeeds(t, seeds)
 }
 
-// These stories are too rare for the seeds that TestSearchForALock plays by default.
+// These seeds play cases that found bugs, but are too rare for the seeds that TestSearchForLockout plays by default.
 func TestRareStories(t *testing.T) {
 	playSeeds(t, []uint64{
 		939, 3961, // a proxy restarts after it has reported failed logins

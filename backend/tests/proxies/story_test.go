@@ -19,7 +19,7 @@ type setup struct {
 	directory   string // the directory's type, or "none"
 	checkPeriod string
 
-	// The rest is what is not known about a real pod.
+	// The remaining fields select behaviour that is unknown for a real pod.
 	soapFaults      bool // a refused SOAP login gets the fault FailedAuthentication instead of a 401
 	bodyLoginOnly   bool // BI Publisher ignores the Authorization header
 	closedPathCount bool // the 401 of the closed path counts as a failed login
@@ -131,7 +131,7 @@ const latestLogin = 8 * time.Second
 
 func pick[T any](r *rand.Rand, options ...T) T { return options[r.IntN(len(options))] }
 
-// some returns up to n of the options. A story with few ingredients repeats them often enough to reach a limit.
+// some returns up to n of the options. A story with few kinds of step repeats them often enough to reach a limit.
 func some[T any](r *rand.Rand, n int, options ...T) []T {
 	r.Shuffle(len(options), func(i, j int) { options[i], options[j] = options[j], options[i] })
 	return options[:1+r.IntN(n)]

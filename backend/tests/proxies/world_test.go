@@ -42,7 +42,7 @@ type world struct {
 	began     time.Time
 	pod       *oraclesim.Pod
 	simulator http.Handler
-	dial      oracle.Dialer // of the engine
+	dial      oracle.Dialer // the engine's dialer
 	storage   logical.InmemStorage
 	busy      sync.WaitGroup // programs and operators
 	password  string         // the last one that was set outside Vault
@@ -56,7 +56,7 @@ type world struct {
 	disturbance step
 	calls       []*call
 	visits      []*visit
-	paused      bool // the checks
+	paused      bool // checks are paused
 	invalid     bool // the password was changed outside Vault, or a rotation was not completed
 	log         []string
 	failure     *failure

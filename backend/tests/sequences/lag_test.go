@@ -11,39 +11,41 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// lagActions are what environments do that are not in step with what they said.
+// lagActions returns the actions that make the pod's behaviour lag behind its answers.
 func (w *world) lagActions() map[string]func(*rapid.T) {
-	return map[string]func(*rapid.T){"late environment": w.lateEnvironment, "locks end at a login": w.locksEndAtLogin}
+	return map[string]func(*rapid.T){"late environment": w.setPasswordDelay, "locks end at a login": w.toggleLockEndsAtLogin}
 }
 
-// lateEnvironment lets the pod take new passwords some time after it said that they are set, or at once again.
-func (w *world) lateEnvironment(rt *rapid.T) {
-	w.stage.DefaultSwitches.PasswordDelay = rapid.SampledFrom([]time.Duration{0, 3 * time.Second, 20 * time.Second, 20 * time.Minute}).Draw(rt, "delay")
-	w.log("  %v", w.stage.DefaultSwitches.PasswordDelay)
-	w.asUsual(rt)
+// setPasswordDelay sets how long after confirming a new password the pod begins to accept it. The delay may be zero.
+func (w *world) setPasswordDelay(rt *rapid.T) {
+	w.shared.DefaultSwitches.PasswordDelay = rapid.SampledFrom([]time.Duration{0, 3 * time.Second, 20 * time.Second, 20 * time.Minute}).Draw(rt, "delay")
+	w.log("  %v", w.shared.DefaultSwitches.PasswordDelay)
+	w.applyLagSwitches(rt)
 }
 
-// locksEndAtLogin lets a lock stand until somebody logs in, or end by time again.
-func (w *world) locksEndAtLogin(rt *rapid.T) {
-	w.stage.DefaultSwitches.LockEndsAtLogin = !w.stage.DefaultSwitches.LockEndsAtLogin
-	w.log("  %v", w.stage.DefaultSwitches.LockEndsAtLogin)
-	w.asUsual(rt)
+// toggleLockEndsAtLogin switches between locks that end after their duration and locks that remain until the next login.
+func (w *world) toggleLockEndsAtLogin(rt *rapid.T) {
+	w.shared.DefaultSwitches.LockEndsAtLogin = !w.shared.DefaultSwitches.LockEndsAtLogin
+	w.log("  %v", w.shared.DefaultSwitches.LockEndsAtLogin)
+	w.applyLagSwitches(rt)
 }
 
-// asUsual brings these two into force, and leaves the others as they are.
-func (w *world) asUsual(rt *rapid.T) {
-	now := w.stage.Pod.Switches()
-	now.PasswordDelay, now.LockEndsAtLogin = w.stage.DefaultSwitches.PasswordDelay, w.stage.DefaultSwitches.LockEndsAtLogin
-	mounttest.MustRapid(rt, w.stage.Pod.SetSwitches(now))
+// applyLagSwitches applies these two switches to the pod, and leaves the others unchanged.
+func (w *world) applyLagSwitches(rt *rapid.T) {
+	now := w.shared.Pod.Switches()
+	now.PasswordDelay, now.LockEndsAtLogin = w.shared.DefaultSwitches.PasswordDelay, w.shared.DefaultSwitches.LockEndsAtLogin
+	mounttest.MustRapid(rt, w.shared.Pod.SetSwitches(now))
 }
 
-// isOver says whether the lock that a domain shows is over by its own rules, which it may show until somebody logs in.
-func isOver(view oracle.UserStatus, now time.Time) bool {
+// lockIsOver reports whether a lock that a domain shows has expired by the domain's own rules. A domain may show such a lock
+// until the next login.
+func lockIsOver(view oracle.UserStatus, now time.Time) bool {
 	ends := lockEnds(view)
 	return !ends.IsZero() && !now.Before(ends)
 }
 
-// lockEnds is when that is; zero: never, or the directory does not say when the lock began.
+// lockEnds returns when a lock expires. It returns the zero time if there is no lock, or the directory does not say when it
+// began.
 func lockEnds(view oracle.UserStatus) time.Time {
 	if view.Locked != oracle.Yes || view.LockedSince.IsZero() {
 		return time.Time{}
@@ -55,20 +57,21 @@ func lockEnds(view oracle.UserStatus) time.Time {
 	return view.LockedSince.Add(lasts)
 }
 
-// releasedBy notes that a person insisted on an account, and was refused.
-func (w *world) releasedBy(ctx context.Context, name string, by party, login oracle.LoginResult) {
-	if asked := ctx.Value(byKey{}); by != person || login != oracle.LoginRefused || asked != asking && asked != statingD {
+// observeRelease records that Oracle refused a login that an operator forced, for example by a release.
+func (w *world) observeRelease(ctx context.Context, name string, by party, login oracle.LoginResult) {
+	if asked := ctx.Value(byKey{}); by != person || login != oracle.LoginRefused || asked != byCommand && asked != byDirectoryCommand {
 		return
 	}
 	w.Lock()
 	defer w.Unlock()
-	if waits := &w.of(name).waits; waits.released.IsZero() { // the earliest: some of those who insist again put the engine's try off
+	// Keep the earliest, because only some later releases postpone the engine's try.
+	if waits := &w.user(name).waits; waits.released.IsZero() {
 		waits.released = w.engineTime()
 	}
 }
 
-// lagIsOver says whether the API remembers no lock any more that was lifted right before a person's release: the engine then
-// logs in once, and does not wait for the hold.
+// lagIsOver reports whether unlock_delay has passed since an operator's refused release. If the account was unlocked just before
+// that release, the API has stopped refusing it by now. The engine may then log in once without waiting for the hold.
 func (w waits) lagIsOver(p account.Policy, now time.Time) bool {
 	return w.releasedBefore || !w.released.IsZero() && p.UnlockDelay > 0 && !now.Before(w.released.Add(p.UnlockDelay))
 }

@@ -10,25 +10,25 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// setUp draws a pod and a policy and writes the integration, mostly with the right password.
+// setUp draws the pod's behaviour and a policy, and creates the integration with the right password.
 func (w *world) setUp(rt *rapid.T) {
-	w.directory = w.stage.Kind
-	switch w.stage.Kind {
+	w.directory = w.shared.Kind
+	switch w.shared.Kind {
 	case selfManaged:
 		w.directory = noDirectory
 	case inPairs:
 		w.pair = true
 		w.directory = rapid.SampledFrom([]string{fusionDirectory, domainDirectory}).Draw(rt, "directory")
 	}
-	w.stage.DefaultSwitches = w.switches(rt)
-	w.stage.EndOutages(rt)
-	w.log("%s, %s, %+v", w.stage.Kind, w.directory, w.stage.DefaultSwitches)
+	w.shared.DefaultSwitches = w.switches(rt)
+	w.shared.EndOutages(rt)
+	w.log("%s, %s, %+v", w.shared.Kind, w.directory, w.shared.DefaultSwitches)
 	w.addUsers(rt)
 	w.boot()
 	w.mustAnswer(rt, logical.UpdateOperation, "config", map[string]any{"allowed_hosts": "127.0.0.1"}, nil)
 	w.policyChanges(rt)
 	if w.directory != noDirectory {
-		w.mustAnswer(rt, logical.UpdateOperation, "directories/d", w.directoryFields(), writingD)
+		w.mustAnswer(rt, logical.UpdateOperation, "directories/d", w.directoryFields(), byDirectoryWrite)
 	}
 	w.create(rt, "right")
 	w.check(rt)
@@ -55,20 +55,20 @@ func (w *world) switches(rt *rapid.T) oraclesim.Switches {
 }
 
 func (w *world) addUsers(rt *rapid.T) {
-	pod := w.stage.Pod
+	pod := w.shared.Pod
 	access := map[oraclesim.Module]oraclesim.Access{oraclesim.GeneralLedger: oraclesim.AccessGranted, oraclesim.Payables: oraclesim.AccessGranted}
-	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.stage.Kind == selfManaged}))
+	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.User, Password: passwords[0], Access: access, IdentityAdmin: w.shared.Kind == selfManaged}))
 	mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.AdminUser, Password: mounttest.AdminSecret, IdentityAdmin: true}))
 	if w.pair {
 		mounttest.MustRapid(rt, pod.AddUser(oraclesim.User{Name: mounttest.StandbyUser, Password: mounttest.StandbyPassword, Access: access}))
 	}
-	w.clientMay(rt, oraclesim.Rights())
+	w.setClientRights(rt, oraclesim.Rights())
 }
 
-// clientMay gives the domain's client its rights.
-func (w *world) clientMay(rt *rapid.T, rights []oraclesim.Right) {
-	mounttest.MustRapid(rt, w.stage.Pod.Domain.RemoveClient(mounttest.ClientID))
-	mounttest.MustRapid(rt, w.stage.Pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
+// setClientRights replaces the identity domain's client by one with the given rights.
+func (w *world) setClientRights(rt *rapid.T, rights []oraclesim.Right) {
+	mounttest.MustRapid(rt, w.shared.Pod.Domain.RemoveClient(mounttest.ClientID))
+	mounttest.MustRapid(rt, w.shared.Pod.Domain.AddClient(oraclesim.Client{ID: mounttest.ClientID, Secret: mounttest.ClientKey, Rights: rights}))
 }
 
 func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string, data map[string]any, by any) {
@@ -78,29 +78,29 @@ func (w *world) mustAnswer(rt *rapid.T, operation logical.Operation, path string
 }
 
 func (w *world) directoryFields() map[string]any {
-	fields := map[string]any{"type": w.directory, "allowed_usernames": "API_*", "ca_cert": string(w.stage.Sim.CACertPEM())}
+	fields := map[string]any{"type": w.directory, "allowed_usernames": "API_*", "ca_cert": string(w.shared.Sim.CACertPEM())}
 	if w.directory == fusionDirectory {
-		return mounttest.Merge(fields, map[string]any{"url": w.stage.PodURL(), "username": mounttest.AdminUser, "password": mounttest.AdminSecret})
+		return mounttest.Merge(fields, map[string]any{"url": w.shared.PodURL(), "username": mounttest.AdminUser, "password": mounttest.AdminSecret})
 	}
 	return mounttest.Merge(fields, map[string]any{
-		"url": w.stage.DomainURL(), "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey, "allowed_server_hosts": "127.0.0.1",
+		"url": w.shared.DomainURL(), "client_id": mounttest.ClientID, "client_secret": mounttest.ClientKey, "allowed_server_hosts": "127.0.0.1",
 	})
 }
 
-// create writes the integration anew; choice is the password, empty for any.
+// create writes the integration with all its fields. choice selects the password, as for put.
 func (w *world) create(rt *rapid.T, choice string) {
 	fields := map[string]any{
-		"server_url": w.stage.PodURL(), "username": mounttest.User, "ca_cert": string(w.stage.Sim.CACertPEM()),
+		"server_url": w.shared.PodURL(), "username": mounttest.User, "ca_cert": string(w.shared.Sim.CACertPEM()),
 		"retry_attempts": rapid.SampledFrom([]int{0, 0, 0, 2}).Draw(rt, "retry attempts"),
 	}
 	if w.directory != noDirectory {
 		fields["directory"] = "d"
 	}
-	if w.stage.Kind == selfManaged {
+	if w.shared.Kind == selfManaged {
 		fields["self_managed"], fields["accept_broad_privilege"] = true, true
 	}
 	if w.pair {
-		fields["standby_username"], fields["standby_password"] = mounttest.StandbyUser, orElse(w.told(mounttest.StandbyUser), mounttest.StandbyPassword)
+		fields["standby_username"], fields["standby_password"] = mounttest.StandbyUser, orElse(w.knownToOperators(mounttest.StandbyUser), mounttest.StandbyPassword)
 	}
 	w.put(rt, logical.UpdateOperation, fields, mounttest.User, choice)
 }
@@ -112,7 +112,7 @@ func orElse(text, other string) string {
 	return text
 }
 
-// users are the integration's users.
+// users returns the integration's users.
 func (w *world) users() []string {
 	if w.pair {
 		return []string{mounttest.User, mounttest.StandbyUser}
@@ -120,7 +120,7 @@ func (w *world) users() []string {
 	return []string{mounttest.User}
 }
 
-// anyUser draws one of them.
+// anyUser draws one of the integration's users.
 func (w *world) anyUser(rt *rapid.T) string {
 	if !w.pair {
 		return mounttest.User
@@ -128,9 +128,9 @@ func (w *world) anyUser(rt *rapid.T) string {
 	return rapid.SampledFrom(w.users()).Draw(rt, "user")
 }
 
-// current is the user that applications read.
+// current returns the user that applications get.
 func (w *world) current() string {
-	if stored, exists := w.gl(); exists {
+	if stored, exists := w.integration(); exists {
 		return stored.Username
 	}
 	return mounttest.User

@@ -12,12 +12,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 )
 
-// What a mount's storage holds, read past the process: reading must not count as one of its operations.
+// This file reads the mount's storage directly, so that the reads do not count as operations of a process.
 
-// peeker reads an entry; nil when there is none.
+// peeker returns a function that reads an entry, or returns nil if there is none.
 func peeker(storage logical.Storage) func(key string) *logical.StorageEntry {
 	return func(key string) *logical.StorageEntry {
-		entry, _ := storage.Get(context.Background(), key) // memory does not fail
+		entry, _ := storage.Get(context.Background(), key) // storage in memory does not fail
 		return entry
 	}
 }
@@ -28,7 +28,7 @@ func (w *world) keys() []string {
 	return keys
 }
 
-// ledgers reads every login ledger, by user.
+// ledgers returns every stored ledger, by user.
 func (w *world) ledgers() map[string]account.Ledger {
 	all := map[string]account.Ledger{}
 	for _, key := range w.keys() {
@@ -39,24 +39,23 @@ func (w *world) ledgers() map[string]account.Ledger {
 	return all
 }
 
-// policy is the one in force.
+// policy returns the policy in force.
 func (w *world) policy() account.Policy {
 	stored := struct {
 		Policy account.Policy `json:"policy"`
 	}{account.DefaultPolicy()}
 	if entry := w.peek("policy/default"); entry != nil {
-		_ = entry.DecodeJSON(&stored) // what cannot be read shows as a broken promise
+		_ = entry.DecodeJSON(&stored) // an unreadable policy shows up as a broken promise
 	}
 	return stored.Policy
 }
 
-// shiftTimes moves every time in storage, which is what setting the engine's clock the other way looks like
-// to an engine.
+// shiftTimes adds by to every time in storage. To the engine, that looks as if its clock had been set the other way.
 func (w *world) shiftTimes(by time.Duration) {
 	for _, key := range w.keys() {
 		entry := w.peek(key)
 		if !json.Valid(entry.Value) {
-			continue // the key of fingerprints, of which a decoder may take the first digits for a number
+			continue // this is the key for fingerprints, whose first digits a decoder could take for a number
 		}
 		var value any
 		decoder := json.NewDecoder(strings.NewReader(string(entry.Value)))

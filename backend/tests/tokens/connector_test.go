@@ -12,8 +12,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Whoever is configured from connector/ is moved to the proxy by Vault alone, and learns nothing that opens Oracle.
-func TestTheConnectorOfAProxy(t *testing.T) {
+// A program that is configured from connector/ can be moved to the proxy by a change in Vault alone. It then gets no password
+// that works at Oracle.
+func TestConnectorPointsToProxy(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	const address, server, password = "http://127.0.0.1:9721", "oracle-financials-server-url", "oracle-financials-password"
@@ -124,7 +125,7 @@ func TestReportedFailuresCountTowardsTheLock(t *testing.T) {
 	}
 }
 
-// A reader that has tested the password in the engine's place has used the fourth login.
+// A reader that has tested the password for the engine has used the fourth login, so the engine must not log in.
 func TestReportedTestReplacesTheCheck(t *testing.T) {
 	t.Parallel()
 	for result, want := range map[string]map[string]any{
@@ -158,7 +159,7 @@ func TestReportedTestReplacesTheCheck(t *testing.T) {
 	}
 }
 
-func TestLaterCheckAnswersAReport(t *testing.T) {
+func TestCheckSupersedesEarlierReport(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"paused_until": mounttest.FormatTime(time.Now().Add(time.Hour)), "pause_reason": "close"})

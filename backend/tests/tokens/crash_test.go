@@ -12,41 +12,41 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// mishap is what happens at the n-th operation of storage, or at the n-th request to the domain or the pod.
-type mishap struct {
-	disk  mounttest.Fault
-	fault oraclesim.FaultKind
-	pod   bool // else the domain
-	dies  bool // the process, with the request
+// A fault is a failure at the n-th storage operation, or at the n-th request to the domain or the pod.
+type fault struct {
+	disk    mounttest.Fault
+	network oraclesim.FaultKind
+	pod     bool // the request goes to the pod, not the domain
+	dies    bool // the process dies with the request
 }
 
-func mishaps() []mishap {
-	all := []mishap{
-		{disk: mounttest.WriteAppliedButFails}, {disk: mounttest.CrashBeforeWrite}, {fault: oraclesim.FaultLostReply, dies: true},
+func faults() []fault {
+	all := []fault{
+		{disk: mounttest.WriteAppliedButFails}, {disk: mounttest.CrashBeforeWrite}, {network: oraclesim.FaultLostReply, dies: true},
 	}
 	if mounttest.Soaking() {
-		all = append(all, mishap{fault: oraclesim.FaultLostReply}, mishap{disk: mounttest.WriteFails}, mishap{disk: mounttest.CrashAfterWrite},
-			mishap{disk: mounttest.ReadFails}, mishap{fault: oraclesim.FaultReset}, mishap{fault: oraclesim.FaultStatus},
-			mishap{fault: oraclesim.FaultReset, dies: true}, mishap{fault: oraclesim.FaultLostReply, pod: true}, mishap{fault: oraclesim.FaultLostReply, pod: true, dies: true})
+		all = append(all, fault{network: oraclesim.FaultLostReply}, fault{disk: mounttest.WriteFails}, fault{disk: mounttest.CrashAfterWrite},
+			fault{disk: mounttest.ReadFails}, fault{network: oraclesim.FaultReset}, fault{network: oraclesim.FaultStatus},
+			fault{network: oraclesim.FaultReset, dies: true}, fault{network: oraclesim.FaultLostReply, pod: true}, fault{network: oraclesim.FaultLostReply, pod: true, dies: true})
 	}
 	return all
 }
 
-// step is something that changes a signer, its keys, or who gets in by them.
-type step struct {
+// A scenario is an operation that changes a signer, its keys, or the integrations that use it.
+type scenario struct {
 	name      string
-	scene     *scene
-	directory bool // imports the certificates
+	start     *snapshot
+	directory bool // a directory imports the certificates
 	act       func(*mounttest.Mount)
-	again     func(*mounttest.Mount) // what a person does who sees that nothing came of it
+	again     func(*mounttest.Mount) // what an operator does if the operation had no effect
 }
 
-// does makes a request of a person, whatever becomes of it.
-func does(operation logical.Operation, path string, data map[string]any) func(*mounttest.Mount) {
+// request returns a function that makes an operator's request, and ignores the result.
+func request(operation logical.Operation, path string, data map[string]any) func(*mounttest.Mount) {
 	return func(m *mounttest.Mount) { _, _ = m.Do(operation, path, data) }
 }
 
-func steps(t *testing.T, s *mounttest.SharedPod) []step {
+func scenarios(t *testing.T, s *mounttest.SharedPod) []scenario {
 	t.Helper()
 	create := func(m *mounttest.Mount) {
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin", m.SignerFields(map[string]any{"directory": "idm"}))
@@ -79,24 +79,26 @@ func steps(t *testing.T, s *mounttest.SharedPod) []step {
 		}
 		_, _ = m.Do(logical.UpdateOperation, "signers/fin/check", nil)
 	}
-	give, remove := does(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"}), does(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-	return []step{
-		{"making a signer", newScene(t, s, func(*mounttest.Mount) {}), true, create, create},
-		{"renewing by a directory", newScene(t, s, withGL(withDirectory)), true, rotate, nil},
-		{"destroying a retired key", newScene(t, s, func(m *mounttest.Mount) {
+	give, remove := request(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"}), request(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
+	return []scenario{
+		{"making a signer", newSnapshot(t, s, func(*mounttest.Mount) {}), true, create, create},
+		{"renewing by a directory", newSnapshot(t, s, withGL(withDirectory)), true, rotate, nil},
+		{"destroying a retired key", newSnapshot(t, s, func(m *mounttest.Mount) {
 			withGL(withDirectory)(m)
 			rotate(m)
 			m.Advance(50 * time.Minute)
 		}), true, func(m *mounttest.Mount) { m.Advance(20 * time.Minute) }, nil},
-		{"renewing by a person", newScene(t, s, withGL(nil)), false, byHand, nil},
-		{"giving gl a signer", newScene(t, s, signer(withDirectory)), true, give, give},
-		{"removing the password", newScene(t, s, withGL(withDirectory)), true, remove, remove},
+		{"renewing by a person", newSnapshot(t, s, withGL(nil)), false, byHand, nil},
+		{"giving gl a signer", newSnapshot(t, s, signer(withDirectory)), true, give, give},
+		{"removing the password", newSnapshot(t, s, withGL(withDirectory)), true, remove, remove},
 	}
 }
 
-// TestNoKeyIsLostAtAnyCrashPoint lets every single operation of storage and every single request fail, or be the last of its process,
-// in everything that changes who gets in by a key. Holds at every instant: while the domain trusts a stored key, it goes on to trust
-// one. In the end everything rests by itself, with one key, its certificate alone in the domain, and nobody locked.
+// TestNoKeyIsLostAtAnyCrashPoint takes every operation that changes a signer's keys or users. It lets each storage operation and
+// each request fail, or be the last of its process.
+//
+// Once the domain trusts a stored key, it must trust one at every instant. In the end, the mount must recover by itself, with one
+// key, only that key's certificate in the domain, and nobody locked.
 func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 	t.Parallel()
 	s := mounttest.NewSharedPod(t, "tokens")
@@ -104,13 +106,13 @@ func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 	if testing.Short() {
 		stride = 2
 	}
-	for _, st := range steps(t, s) {
+	for _, sc := range scenarios(t, s) {
 		points := 0
-		for _, what := range mishaps() {
+		for _, what := range faults() {
 			for n := 1; ; n += stride {
-				reached, lost := st.try(t, what, n)
-				if lost != "" {
-					t.Errorf("%s, %+v at %d: %.700s", st.name, what, n, lost)
+				reached, failure := sc.try(t, what, n)
+				if failure != "" {
+					t.Errorf("%s, %+v at %d: %.700s", sc.name, what, n, failure)
 				}
 				if !reached {
 					break
@@ -118,25 +120,25 @@ func TestNoKeyIsLostAtAnyCrashPoint(t *testing.T) {
 				points++
 			}
 		}
-		t.Logf("%-28s %d points", st.name, points)
+		t.Logf("%-28s %d points", sc.name, points)
 		if points < 4 {
-			t.Errorf("%s: only %d points were tried", st.name, points)
+			t.Errorf("%s: only %d points were tried", sc.name, points)
 		}
 	}
 }
 
-// try plays one trial: the mishap, and what comes of it.
-func (st step) try(t *testing.T, what mishap, n int) (reached bool, lost string) {
+// try plays one trial with the fault at the n-th operation. It returns whether that operation was reached, and the first failure.
+func (sc scenario) try(t *testing.T, what fault, n int) (reached bool, failure string) {
 	t.Helper()
-	st.scene.play(t, func(m *mounttest.Mount) {
+	sc.start.play(t, func(m *mounttest.Mount) {
 		m.Advance(0)
 		disk := m.Storage.(*mounttest.ProcessStorage)
 		base := disk.Storage
 		had := false
 		holds := func(string) {
 			has := slices.ContainsFunc(keysOf(base), func(k storedKey) bool { return k.Private != "" && trusts(m.SharedPod.Pod, k.Alias) })
-			if had && !has && lost == "" {
-				lost = "a key that the domain trusts was forgotten"
+			if had && !has && failure == "" {
+				failure = "a key that the domain trusts was forgotten"
 			}
 			had = had || has
 		}
@@ -145,15 +147,15 @@ func (st step) try(t *testing.T, what mishap, n int) (reached bool, lost string)
 		if what.disk != "" {
 			disk.Arm(what.disk, n)
 		} else {
-			mounttest.Must(t, m.SharedPod.Pod.Inject(oraclesim.Fault{Kind: what.fault, Domain: !what.pod, Skip: n - 1, Count: 1, Status: map[bool]int{true: 503}[what.fault == oraclesim.FaultStatus]}))
+			mounttest.Must(t, m.SharedPod.Pod.Inject(oraclesim.Fault{Kind: what.network, Domain: !what.pod, Skip: n - 1, Count: 1, Status: map[bool]int{true: 503}[what.network == oraclesim.FaultStatus]}))
 			m.Spy.AfterCall(func(mounttest.Call) {
 				if what.dies && len(m.SharedPod.Pod.Faults()) == 0 {
 					disk.Kill()
 				}
 			})
 		}
-		st.act(m)
-		m.Advance(0) // what the engine does by itself ends, too
+		sc.act(m)
+		m.Advance(0) // wait for the engine's background work too
 		if reached = disk.Disarm(); what.disk == "" {
 			reached = len(m.SharedPod.Pod.Faults()) == 0
 			m.Spy.AfterCall(nil)
@@ -165,25 +167,25 @@ func (st step) try(t *testing.T, what mishap, n int) (reached bool, lost string)
 			m.Storage = mounttest.NewProcessStorage(base, holds)
 			m.Restart()
 		}
-		if why := st.rests(m); lost == "" {
-			lost = why
+		if why := sc.awaitRecovery(m); failure == "" {
+			failure = why
 		}
 	})
-	return reached, lost
+	return reached, failure
 }
 
-// rests lets time pass until all is as it should be, for two days at most.
-func (st step) rests(m *mounttest.Mount) (why string) {
+// awaitRecovery lets about two days pass until the mount is healthy. It returns the remaining problem, or "".
+func (sc scenario) awaitRecovery(m *mounttest.Mount) (why string) {
 	for _, d := range []time.Duration{time.Minute, 10 * time.Minute, time.Hour, 2 * time.Hour, 9 * time.Hour, day, day} {
 		m.Advance(d)
 		if state, err := m.SharedPod.Pod.State(mounttest.User); err != nil || state.Locks > 0 {
 			return fmt.Sprintf("the user was locked %d times (%v)", state.Locks, err)
 		}
-		if why = unrest(m, st.directory); why == "" {
+		if why = findProblem(m, sc.directory); why == "" {
 			return ""
 		}
-		if st.again != nil {
-			st.again(m)
+		if sc.again != nil {
+			sc.again(m)
 		}
 	}
 	return fmt.Sprintf("in the end: %s", why)

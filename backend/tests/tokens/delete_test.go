@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// spare gives a mount a signer that no integration uses, and whose certificate the domain trusts.
-func spare(m *mounttest.Mount, directory bool) {
+// addUnusedSigner creates a signer that no integration uses, and whose certificate the domain trusts.
+func addUnusedSigner(m *mounttest.Mount, directory bool) {
 	m.T.Helper()
 	if !directory {
 		m.AddSigner(nil)
@@ -25,11 +25,12 @@ func spare(m *mounttest.Mount, directory bool) {
 	mounttest.AssertFields(m.T, "by its directory", m.Read("signers/fin"), map[string]any{"state": "ok"})
 }
 
-// Who deletes a signer wants its certificates gone, too. What the engine cannot remove it names, and deletes the signer all the same.
-func TestADeletedSignerIsNotTrusted(t *testing.T) {
+// Deleting a signer also removes its certificates from the domain. If the engine cannot remove one, it names it in a warning and
+// still deletes the signer.
+func TestDeletingSignerRemovesCertificates(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
-		alone  bool // it has no directory
+		alone  bool // the signer has no directory
 		before func(*mounttest.Mount)
 		left   bool
 	}{
@@ -47,14 +48,14 @@ func TestADeletedSignerIsNotTrusted(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-				spare(m, !tt.alone)
+				addUnusedSigner(m, !tt.alone)
 				if tt.before != nil {
 					tt.before(m)
 				}
-				aliases := strings.Fields(trusted(m))
+				aliases := strings.Fields(trustedAliases(m))
 				warned := strings.Join(m.Ok(logical.DeleteOperation, "signers/fin", nil).Warnings, " ")
-				if len(aliases) == 0 || !tt.left && (warned != "" || trusted(m) != "") {
-					t.Errorf("the domain trusted %v and now %q; it warns %q", aliases, trusted(m), warned)
+				if len(aliases) == 0 || !tt.left && (warned != "" || trustedAliases(m) != "") {
+					t.Errorf("the domain trusted %v and now %q; it warns %q", aliases, trustedAliases(m), warned)
 				}
 				for _, alias := range aliases {
 					if tt.left && !strings.Contains(warned, alias) {
@@ -69,16 +70,17 @@ func TestADeletedSignerIsNotTrusted(t *testing.T) {
 	}
 }
 
-// A process that dies between the domain and its storage leaves a signer that can be deleted again, or go on.
-func TestACrashWhileASignerIsDeleted(t *testing.T) {
+// A process dies after it has removed the certificate, but before it has deleted the entry. The signer can be deleted again, or
+// stay in use.
+func TestSignerDeletionSurvivesCrash(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		disk := mounttest.NewProcessStorage(m.Storage, nil)
 		m.Storage = disk
 		m.Restart()
-		spare(m, true)
+		addUnusedSigner(m, true)
 		m.Spy.AfterCall(func(what mounttest.Call) {
-			if what == mounttest.CallRemove && trusted(m) == "" {
+			if what == mounttest.CallRemove && trustedAliases(m) == "" {
 				disk.Kill()
 			}
 		})
@@ -91,7 +93,7 @@ func TestACrashWhileASignerIsDeleted(t *testing.T) {
 		m.Advance(2 * day)
 		m.Read("signers/fin")
 		m.Ok(logical.DeleteOperation, "signers/fin", nil)
-		if left := trusted(m); left != "" {
+		if left := trustedAliases(m); left != "" {
 			t.Errorf("the domain still trusts %s", left)
 		}
 	})

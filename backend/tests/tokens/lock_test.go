@@ -11,14 +11,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// A lock looks like the end of password logins where tokens go on working. Once it is over, the engine finds out by itself, and the
-// account is never near a lock of the engine's making.
-func TestALongLockIsNotTheEnd(t *testing.T) {
+// If tokens keep working, a lock looks like the end of password logins. The engine must notice by itself when the lock is over,
+// and never cause another one.
+func TestRecoveryAfterLockMistakenForEndOfPasswordLogins(t *testing.T) {
 	t.Parallel()
 	for name, with := range map[string]struct {
 		directory func(*mounttest.Mount) map[string]any
-		sees      bool          // the lock
-		after     time.Duration // its end everything is well
+		sees      bool          // the engine can see the lock
+		after     time.Duration // how soon after the end of the lock the status is ok
 	}{
 		"alone":                       {nil, false, 30 * time.Hour},
 		"with the domain's directory": {func(m *mounttest.Mount) map[string]any { return m.DomainFields(nil) }, true, 4 * time.Hour},
@@ -32,7 +32,7 @@ func TestALongLockIsNotTheEnd(t *testing.T) {
 						m.Ok(logical.UpdateOperation, "directories/idm", with.directory(m))
 						m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
 					}
-					signed(m, nil)
+					addSigner(m, nil)
 					m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"check_period": "1h"})
 					m.Advance(2 * day)
 					mounttest.Must(t, m.Sim.Pod().Lock(mounttest.User))

@@ -15,22 +15,22 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// history is one sequence, as it goes on.
+// A history is the state of one random sequence.
 type history struct {
 	m        *mounttest.Mount
 	base     logical.Storage
 	switches oraclesim.Switches
-	locks    int // by people
-	lost     string
+	locks    int // how often an administrator has locked the user
+	failure  string
 }
 
-// event is something that happens to a mount, its domain or its user.
+// An event is something that happens to a mount, its domain or its user.
 type event struct {
 	What string
-	Then time.Duration // passes after it
+	Then time.Duration // the time that passes afterwards
 }
 
-// events are all that can happen.
+// events returns all events by name.
 func events() map[string]func(*history) {
 	pod := func(h *history) *oraclesim.Pod { return h.m.SharedPod.Pod }
 	domain := func(down bool) func(*history) {
@@ -71,7 +71,7 @@ func events() map[string]func(*history) {
 	}
 }
 
-// distrustAll is somebody who takes every certificate out of the domain.
+// distrustAll removes every certificate from the domain.
 func distrustAll(h *history) {
 	pod := h.m.SharedPod.Pod
 	for _, c := range pod.Domain.Certificates() {
@@ -82,8 +82,8 @@ func distrustAll(h *history) {
 	}
 }
 
-// passes lets time pass, and starts the next process where one died.
-func (h *history) passes(d time.Duration) {
+// advance lets time pass, replaces a process that has died, and checks that the engine has caused no lock.
+func (h *history) advance(d time.Duration) {
 	h.m.Advance(d)
 	if h.m.Storage.(*mounttest.ProcessStorage).IsDead() {
 		h.m.Stop()
@@ -91,37 +91,37 @@ func (h *history) passes(d time.Duration) {
 		h.m.Restart()
 		h.m.Advance(time.Minute)
 	}
-	if state, err := h.m.SharedPod.Pod.State(mounttest.User); h.lost == "" && (err != nil || state.Locks > h.locks) {
-		h.lost = fmt.Sprintf("the user was locked %d times, by people %d times (%v)", state.Locks, h.locks, err)
+	if state, err := h.m.SharedPod.Pod.State(mounttest.User); h.failure == "" && (err != nil || state.Locks > h.locks) {
+		h.failure = fmt.Sprintf("the user was locked %d times, by people %d times (%v)", state.Locks, h.locks, err)
 	}
 }
 
-// mends ends every trouble that is not the engine's, and lets a person do what the status says, once.
-func (h *history) mends() {
+// repair ends all faults outside the engine, and lets an operator follow the advice in the status once.
+func (h *history) repair() {
 	pod, all := h.m.SharedPod.Pod, events()
 	for _, what := range []string{"the domain is up", "the application is on", "the user is enabled", "the user is unlocked"} {
 		all[what](h)
 	}
 	h.m.Storage.(*mounttest.ProcessStorage).Disarm()
 	_, _ = h.m.Do(logical.PatchOperation, "signers/fin", map[string]any{"scope": pod.Domain.FusionScope()})
-	h.passes(2 * day)
+	h.advance(2 * day)
 	if text := fmt.Sprint(h.m.Read("status/gl")["message"]); strings.Contains(text, "action=release") {
 		_, _ = h.m.Do(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 	}
-	h.passes(2 * day)
+	h.advance(2 * day)
 }
 
-// Whatever happens to a signer with a directory, in any order: nobody is locked, and once Oracle is well again, so is everything else,
-// without a person at the signer.
+// TestTokensInAnyOrder plays random events on a signer with a directory. The engine must lock nobody. Once Oracle works again,
+// everything must recover, and the signer must need no operator.
 func TestTokensInAnyOrder(t *testing.T) {
-	for name, usual := range map[string]string{"rapid.seed": "2027", "rapid.checks": "6"} { // make soak draws more, and anew
+	for name, usual := range map[string]string{"rapid.seed": "2027", "rapid.checks": "6"} { // make soak draws more, with a new seed
 		if f := flag.Lookup(name); !mounttest.Soaking() && f.Value.String() == f.DefValue {
 			mounttest.Must(t, f.Value.Set(usual))
 		}
 	}
-	t.Parallel() // from here on others read the flags, too
+	t.Parallel() // only after the flags are set, because parallel tests read them
 	s := mounttest.NewSharedPod(t, "tokens in any order")
-	begin := newScene(t, s, func(m *mounttest.Mount) {
+	begin := newSnapshot(t, s, func(m *mounttest.Mount) {
 		m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(mounttest.Merge(map[string]any{"directory": "idm"}, shortLived)))
 		m.Advance(2 * time.Hour)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
@@ -130,26 +130,26 @@ func TestTokensInAnyOrder(t *testing.T) {
 	for name := range events() {
 		names = append(names, name)
 	}
-	slices.Sort(names) // or a seed draws another plan each time
+	slices.Sort(names) // otherwise the same seed would draw different plans
 	drawn := rapid.Custom(func(rt *rapid.T) event {
 		return event{rapid.SampledFrom(names).Draw(rt, "what"), rapid.SampledFrom([]time.Duration{time.Second, time.Minute, time.Hour, 7 * time.Hour, 3 * day}).Draw(rt, "then")}
 	})
 	rapid.Check(t, func(rt *rapid.T) {
 		plan := rapid.SliceOfN(drawn, 1, 12).Draw(rt, "plan")
-		lost := ""
+		failure := ""
 		begin.play(t, func(m *mounttest.Mount) {
 			h := &history{m: m, base: m.Storage.(*mounttest.ProcessStorage).Inner}
 			for _, e := range plan {
 				events()[e.What](h)
-				h.passes(e.Then)
+				h.advance(e.Then)
 			}
-			h.mends()
-			if lost = h.lost; lost == "" {
-				lost = unrest(h.m, true)
+			h.repair()
+			if failure = h.failure; failure == "" {
+				failure = findProblem(h.m, true)
 			}
 		})
-		if lost != "" {
-			rt.Fatal(lost)
+		if failure != "" {
+			rt.Fatal(failure)
 		}
 	})
 }

@@ -16,8 +16,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// asked counts the requests for tokens since the last time that it was asked.
-func asked(m *mounttest.Mount) func() int {
+// countTokenRequests returns a function that returns the number of token requests since its previous call.
+func countTokenRequests(m *mounttest.Mount) func() int {
 	before := m.Spy.Count(mounttest.CallToken)
 	return func() int {
 		n := m.Spy.Count(mounttest.CallToken) - before
@@ -26,8 +26,8 @@ func asked(m *mounttest.Mount) func() int {
 	}
 }
 
-// reads reads token/gl, and gives the token; or what was said instead.
-func reads(ctx context.Context, m *mounttest.Mount) (token, said string) {
+// readToken reads token/gl, and returns the token or the error's text.
+func readToken(ctx context.Context, m *mounttest.Mount) (token, said string) {
 	answer, err := m.Backend.HandleRequest(ctx, &logical.Request{Operation: logical.ReadOperation, Path: "token/gl", Storage: m.Storage})
 	switch {
 	case err != nil:
@@ -38,23 +38,23 @@ func reads(ctx context.Context, m *mounttest.Mount) (token, said string) {
 	return fmt.Sprint(answer.Data["token"]), ""
 }
 
-// However many read at once, the domain is asked once, and whoever hangs up takes nothing from the others.
+// Concurrent readers share one request to the domain, and a reader that disconnects does not cancel it for the others.
 func TestOneRequestForAllReaders(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		signed(m, nil)
-		m.Advance(16 * time.Minute) // the first token has ended
-		made := asked(m)
+		addSigner(m, nil)
+		m.Advance(16 * time.Minute) // the first token has expired
+		made := countTokenRequests(m)
 		m.Spy.BeforeCall(func(mounttest.Call) { time.Sleep(2 * time.Second) })
 		hasty, hangUp := context.WithTimeout(m.T.Context(), time.Second)
 		defer hangUp()
 		var readers sync.WaitGroup
-		readers.Go(func() { reads(hasty, m) })
+		readers.Go(func() { readToken(hasty, m) })
 		synctest.Wait()
 		tokens := sync.Map{}
 		for range 50 {
 			readers.Go(func() {
-				token, said := reads(m.T.Context(), m)
+				token, said := readToken(m.T.Context(), m)
 				if said != "" {
 					t.Errorf("a reader is told %q", said)
 				}
@@ -71,9 +71,8 @@ func TestOneRequestForAllReaders(t *testing.T) {
 	})
 }
 
-// While the domain does not answer, or hangs, the token that lives is served without delay, and readers notice nothing of a short
-// outage.
-func TestTokensWhileTheDomainIsDown(t *testing.T) {
+// While the domain is down or hangs, a valid cached token is served without delay, so readers do not notice a short outage.
+func TestCachedTokenIsServedDuringDomainOutage(t *testing.T) {
 	t.Parallel()
 	for name, trouble := range map[string]func(m *mounttest.Mount, on bool){
 		"down": func(m *mounttest.Mount, on bool) {
@@ -86,15 +85,15 @@ func TestTokensWhileTheDomainIsDown(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-				signed(m, nil)
+				addSigner(m, nil)
 				m.Advance(16 * time.Minute)
 				m.Read("token/gl")
 				m.Advance(9 * time.Minute)
-				made := asked(m)
+				made := countTokenRequests(m)
 				trouble(m, true)
-				for range 34 { // to 14:30
+				for range 34 { // until the token is 14.5 minutes old
 					began := time.Now()
-					if _, said := reads(m.T.Context(), m); said != "" {
+					if _, said := readToken(m.T.Context(), m); said != "" {
 						t.Fatalf("a token that lives is not served: %s", said)
 					}
 					if took := time.Since(began); took > 5*time.Second {
@@ -106,7 +105,7 @@ func TestTokensWhileTheDomainIsDown(t *testing.T) {
 					t.Errorf("in five minutes the domain was asked %d times", n)
 				}
 				m.Advance(time.Minute)
-				if _, said := reads(m.T.Context(), m); !strings.Contains(said, "identity domain") {
+				if _, said := readToken(m.T.Context(), m); !strings.Contains(said, "identity domain") {
 					t.Errorf("without a token a reader is told %q", said)
 				}
 				trouble(m, false)
@@ -118,12 +117,12 @@ func TestTokensWhileTheDomainIsDown(t *testing.T) {
 	}
 }
 
-// A token is renewed when a third of its life is left, so that whoever reads when ttl says so never has one that ends.
-func TestReadingByTTL(t *testing.T) {
+// A token is renewed when a third of its lifetime is left, so a reader that follows ttl never holds an expiring token.
+func TestReaderFollowingTTLGetsFreshTokens(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		signed(m, nil)
-		made := asked(m)
+		addSigner(m, nil)
+		made := countTokenRequests(m)
 		for range 20 {
 			token := m.Read("token/gl")
 			if ttl := token["ttl"].(int64); ttl < 190 {
@@ -134,7 +133,7 @@ func TestReadingByTTL(t *testing.T) {
 		if n := made(); n > 21 {
 			t.Errorf("%d tokens for 20 reads", n)
 		}
-		for _, asked := range []string{"10m", "30m", "1h"} { // longer than any lives: the best there is
+		for _, asked := range []string{"10m", "30m", "1h"} { // more than is left of any token, so the best one is served
 			for range 20 {
 				m.Ok(logical.ReadOperation, "token/gl", map[string]any{"min_ttl": asked})
 			}
@@ -147,8 +146,8 @@ func TestReadingByTTL(t *testing.T) {
 	})
 }
 
-// What is not there says where to look.
-func TestReadsOfWhatIsNotThere(t *testing.T) {
+// If an integration has no token or no password, the error names the path to read instead.
+func TestMissingTokenOrPasswordNamesOtherPath(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.RefusedAs(usererror.NoSigner, logical.ReadOperation, "token/gl", nil, "signer", "creds/gl")

@@ -10,13 +10,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// A pod that refuses fresh tokens is asked at longer and longer distances, and when somebody wants to know.
-func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
+// If the pod refuses new tokens, the engine tries again at growing intervals, or when an operator asks.
+func TestRefusedTokensAreRetriedWithBackoff(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
-		signed(m, nil)
+		addSigner(m, nil)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User)) // in Fusion alone
+		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User)) // only in the pod, not in the domain
 		m.Advance(25 * time.Hour)
 		mounttest.AssertFields(t, "refused", m.Read("status/gl"), map[string]any{"state": "rejected", "reason": "token_refused", "severity": "critical"})
 		m.Sim.Pod().ResetLogs()
@@ -25,7 +25,8 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 			t.Errorf("%d refused tokens were sent", n)
 		}
 		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
-		// Nobody knows whether Oracle counts refused tokens: after four the engine waits for a person, and applications go on.
+		// Oracle may count refused tokens towards a lock, so after four the engine waits for an operator. Applications still get
+		// tokens.
 		m.Read("token/gl")
 		m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release", "count_reset": true})
 		m.AssertLogins(0)
@@ -33,11 +34,11 @@ func TestRefusedTokensAreNotTriedInALoop(t *testing.T) {
 	})
 }
 
-// A pod that refused tokens for some hours is well again without a person.
-func TestAcceptedTokensAfterRefusedOnes(t *testing.T) {
+// After the pod has refused tokens for some hours, the status recovers without an operator.
+func TestRecoveryAfterRefusedTokens(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{DomainNotLoginStore: true}, func(m *mounttest.Mount) {
-		signed(m, nil)
+		addSigner(m, nil)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
 		m.Advance(20 * time.Hour)

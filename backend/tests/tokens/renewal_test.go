@@ -11,12 +11,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// shortLived lets a certificate live for 20 days, and the next one be made 5 days before.
+// shortLived has the fields for certificates that last 20 days and are renewed 5 days before they expire.
 var shortLived = map[string]any{"certificate_ttl": "20d", "renew_before": "5d"}
 
-// kept gives a mount the signer fin, whose certificates a directory imports, and gives it to gl. Nobody does anything in Oracle's
-// console.
-func kept(m *mounttest.Mount) {
+// addManagedSigner creates the signer fin with a directory that imports its certificates, assigns it to gl, and removes gl's
+// password. It needs no step in Oracle's console.
+func addManagedSigner(m *mounttest.Mount) {
 	m.T.Helper()
 	mounttest.Must(m.T, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
@@ -27,8 +27,8 @@ func kept(m *mounttest.Mount) {
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 }
 
-// trusted are the certificates that the domain has.
-func trusted(m *mounttest.Mount) string {
+// trustedAliases returns the aliases of the domain's certificates, separated by spaces.
+func trustedAliases(m *mounttest.Mount) string {
 	var all []string
 	for _, c := range m.Sim.Pod().Domain.Certificates() {
 		all = append(all, c.Alias)
@@ -36,25 +36,25 @@ func trusted(m *mounttest.Mount) string {
 	return strings.Join(all, " ")
 }
 
-// works reads a fresh token, and lets a day pass.
-func works(m *mounttest.Mount, days int) {
+// readDaily asserts that a token can be read on each of the next days.
+func readDaily(m *mounttest.Mount, days int) {
 	m.T.Helper()
 	for range days {
-		if _, said := reads(m.T.Context(), m); said != "" {
+		if _, said := readToken(m.T.Context(), m); said != "" {
 			m.T.Fatalf("on %s a reader is told %q; the signer: %v", time.Now().Format(time.DateOnly), said, m.Read("signers/fin"))
 		}
 		m.Advance(day)
 	}
 }
 
-// A signer with a directory imports, proves, promotes and removes its certificates by itself, and no reader notices.
-func TestADirectoryRenewsCertificates(t *testing.T) {
+// A signer with a directory imports, verifies, promotes and removes its certificates by itself, and no reader notices.
+func TestDirectoryRenewsCertificates(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		kept(m)
-		first := trusted(m)
-		works(m, 32)
-		if now := trusted(m); now == first || strings.Contains(now, " ") {
+		addManagedSigner(m)
+		first := trustedAliases(m)
+		readDaily(m, 32)
+		if now := trustedAliases(m); now == first || strings.Contains(now, " ") {
 			t.Errorf("the domain trusted %s, and now %s", first, now)
 		}
 		mounttest.AssertFields(t, "after a month", m.Read("signers/fin"), map[string]any{"state": "ok"})
@@ -62,15 +62,16 @@ func TestADirectoryRenewsCertificates(t *testing.T) {
 	})
 }
 
-// Without one a person imports it late: readers notice nothing up to the last day, and are well again when he did.
-func TestAPersonRenewsACertificate(t *testing.T) {
+// Without a directory, an operator imports the certificate late. Readers get tokens until the old one expires, and again after
+// the import.
+func TestOperatorRenewsCertificate(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		signed(m, shortLived)
+		addSigner(m, shortLived)
 		m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
-		works(m, 14)
+		readDaily(m, 14)
 		mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok"})
-		works(m, 4)
+		readDaily(m, 4)
 		next := m.Read("signers/fin/certificate")
 		mounttest.AssertFields(t, "the next one is there", next, map[string]any{"phase": "next"})
 		status := m.Read("status/gl")
@@ -80,35 +81,35 @@ func TestAPersonRenewsACertificate(t *testing.T) {
 		m.TrustSigner("fin")
 		m.Advance(2 * time.Hour)
 		mounttest.AssertFields(t, "imported", m.Read("status/gl"), map[string]any{"state": "ok"})
-		works(m, 1)
+		readDaily(m, 1)
 
-		m.Advance(36 * day) // nobody comes for as long as two certificates live
+		m.Advance(36 * day) // nobody acts for about two lifetimes of a certificate
 		m.TrustSigner("fin")
 		m.Advance(2 * time.Hour)
-		works(m, 1)
+		readDaily(m, 1)
 	})
 }
 
-// The domain does not answer while the old certificate is to be removed: it is removed later.
-func TestARemovalThatFails(t *testing.T) {
+// If the domain is down when the old certificate should be removed, the engine removes it later.
+func TestFailedCertificateRemovalIsRetried(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		kept(m)
+		addManagedSigner(m)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Advance(10 * time.Minute)
 		m.SharedPod.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(true)) })
 		m.Advance(3 * time.Hour)
 		m.SharedPod.Outside(func() { mounttest.Must(t, m.Sim.Pod().SetDomainDown(false)) })
 		m.Advance(3 * time.Hour)
-		if now := trusted(m); strings.Contains(now, " ") {
+		if now := trustedAliases(m); strings.Contains(now, " ") {
 			t.Errorf("the domain still trusts %s, and the signer says %v", now, m.Read("signers/fin")["message"])
 		}
 	})
 }
 
-// The directory's client may not manage certificates, or the application comes later: the message says so, and it is well once that
-// is mended.
-func TestADirectoryThatMayNot(t *testing.T) {
+// The signer stays unproven while its directory cannot import the certificate, here because the application is missing. It
+// recovers once that is repaired.
+func TestImportIsRetriedUntilApplicationExists(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 		m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
@@ -122,20 +123,20 @@ func TestADirectoryThatMayNot(t *testing.T) {
 	})
 }
 
-// An old snapshot of the storage, restored after a renewal, holds a key that the domain trusts no more.
-func TestAnOldSnapshotAfterARenewal(t *testing.T) {
+// A snapshot from before a renewal has a key that the domain has stopped trusting.
+func TestRestoreOfSnapshotFromBeforeRenewal(t *testing.T) {
 	t.Parallel()
 	for name, directory := range map[string]bool{"with a directory": true, "without": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
 				if directory {
-					kept(m)
+					addManagedSigner(m)
 				} else {
-					signed(m, shortLived)
+					addSigner(m, shortLived)
 					m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 				}
-				works(m, 5)
+				readDaily(m, 5)
 				old := m.Stored()
 				first := m.Read("signers/fin/certificate")["alias"].(string)
 				m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
@@ -143,11 +144,11 @@ func TestAnOldSnapshotAfterARenewal(t *testing.T) {
 					m.TrustSigner("fin")
 				}
 				m.Advance(4 * time.Hour)
-				if !directory { // as the message asks
+				if !directory { // as the message advises
 					mounttest.Must(t, m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, first))
 					mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(first))
 				}
-				works(m, 1)
+				readDaily(m, 1)
 				m.Stop()
 				for key := range m.Stored() {
 					mounttest.Must(t, m.Storage.Delete(m.T.Context(), key))
@@ -158,7 +159,7 @@ func TestAnOldSnapshotAfterARenewal(t *testing.T) {
 				m.Restart()
 				m.Advance(day)
 				if directory {
-					works(m, 2)
+					readDaily(m, 2)
 					return
 				}
 				signer := m.Read("signers/fin")
@@ -170,29 +171,29 @@ func TestAnOldSnapshotAfterARenewal(t *testing.T) {
 				}
 				m.TrustSigner("fin")
 				m.Advance(13 * time.Hour)
-				works(m, 1)
+				readDaily(m, 1)
 				mounttest.AssertFields(t, "imported again", m.Read("signers/fin"), map[string]any{"state": "ok"})
 			})
 		})
 	}
 }
 
-// Once it begins, a renewal by a directory takes seconds.
-func TestARenewalIsQuick(t *testing.T) {
+// With a directory, a renewal takes seconds once it has begun.
+func TestRenewalByDirectoryTakesSeconds(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		kept(m)
+		addManagedSigner(m)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Advance(5 * time.Second)
 		mounttest.AssertFields(t, "after 5 s", m.Read("signers/fin/certificate"), map[string]any{"phase": "current"})
 	})
 }
 
-// After a leak one step replaces the key that waits, too: the old next one gets no token any more, wherever it is trusted.
-func TestANextKeyIsDiscarded(t *testing.T) {
+// After a leak, one request replaces the next key too. The discarded key gets no more tokens, even where it is trusted.
+func TestDiscardNextReplacesNextKey(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		signed(m, nil)
+		addSigner(m, nil)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.TrustSigner("fin")
@@ -217,31 +218,32 @@ func TestANextKeyIsDiscarded(t *testing.T) {
 		m.TrustSigner("fin")
 		m.Advance(2 * time.Hour)
 		mounttest.AssertFields(t, "imported", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": next["alias"]})
-		works(m, 2)
+		readDaily(m, 2)
 	})
 }
 
-// What a directory has imported of a discarded key it removes again.
-func TestADiscardedCertificateLeavesTheDomain(t *testing.T) {
+// The directory removes the certificate of a discarded key that it has already imported.
+func TestDiscardedCertificateIsRemovedFromDomain(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		kept(m)
-		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)) // the emergency brake
+		addManagedSigner(m)
+		// What an administrator does first after a leak.
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		leaked := m.Read("signers/fin/certificate")["alias"].(string)
 		m.Advance(5 * time.Minute)
-		if !strings.Contains(trusted(m), leaked) {
-			t.Fatalf("the domain trusts %s", trusted(m))
+		if !strings.Contains(trustedAliases(m), leaked) {
+			t.Fatalf("the domain trusts %s", trustedAliases(m))
 		}
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", map[string]any{"discard_next": true})
 		m.Advance(5 * time.Minute)
-		if strings.Contains(trusted(m), leaked) {
+		if strings.Contains(trustedAliases(m), leaked) {
 			t.Errorf("the domain still trusts %s", leaked)
 		}
 		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
 		m.Advance(4 * time.Hour)
-		works(m, 1)
-		if now := trusted(m); strings.Contains(now, " ") {
+		readDaily(m, 1)
+		if now := trustedAliases(m); strings.Contains(now, " ") {
 			t.Errorf("in the end the domain trusts %s", now)
 		}
 	})
@@ -250,7 +252,7 @@ func TestADiscardedCertificateLeavesTheDomain(t *testing.T) {
 func TestImportInterruptedByARestartIsRepeatedAtOnce(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		kept(m)
+		addManagedSigner(m)
 		m.Spy.Hang(mounttest.CallImport)
 		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
 		m.Advance(2 * time.Second)

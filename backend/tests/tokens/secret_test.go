@@ -15,8 +15,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// slips finds a private key, an assertion or a token in a text: each JWT begins alike, and so does each PKCS #8 of 2048 bits.
-func slips(m *mounttest.Mount, where, text string, secrets ...string) {
+// wantNoSecret asserts that text contains no private key, assertion or token, and none of secrets. All JWTs begin with the same
+// characters, and so do all 2048-bit keys in PKCS #8.
+func wantNoSecret(m *mounttest.Mount, where, text string, secrets ...string) {
 	m.T.Helper()
 	for _, secret := range append(secrets, "eyJhbGciOi", "MIIEv", "PRIVATE KEY") {
 		if secret != "" && strings.Contains(text, secret) {
@@ -25,9 +26,9 @@ func slips(m *mounttest.Mount, where, text string, secrets ...string) {
 	}
 }
 
-// Nothing of a key, an assertion or a token shows anywhere but in token/: not in answers and errors, logs, events or, but for the
-// wrapped entry of the signer, in storage.
-func TestNothingOfAKeyOrTokenShows(t *testing.T) {
+// Only token/ may show a token. No key, assertion or token may appear in other responses, errors, logs or events, or in storage
+// outside the signer's seal-wrapped entry.
+func TestKeysAndTokensDoNotLeak(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	logged, bus := &bytes.Buffer{}, &mounttest.Bus{}
@@ -37,7 +38,7 @@ func TestNothingOfAKeyOrTokenShows(t *testing.T) {
 		t.Helper()
 		answer, err := m.Do(operation, path, data)
 		text, _ := json.Marshal(answer)
-		slips(m, fmt.Sprint(operation, " ", path), fmt.Sprintf("%s %v", text, err))
+		wantNoSecret(m, fmt.Sprint(operation, " ", path), fmt.Sprintf("%s %v", text, err))
 	}
 	reads := func() {
 		t.Helper()
@@ -73,17 +74,17 @@ func TestNothingOfAKeyOrTokenShows(t *testing.T) {
 	shown(logical.ReadOperation, "token/gl", nil)
 	shown(logical.PatchOperation, "integrations/gl", map[string]any{"password": nil})
 	reads()
-	slips(m, "the log", logged.String(), token)
+	wantNoSecret(m, "the log", logged.String(), token)
 	if logged.Len() == 0 {
 		t.Error("nothing was logged")
 	}
 	for _, event := range bus.Take() {
-		slips(m, "an event", event.Text, token)
+		wantNoSecret(m, "an event", event.Text, token)
 	}
 	wrapped := m.Backend.SpecialPaths().SealWrapStorage
 	found := 0
 	for key, text := range m.Stored() {
-		slips(m, key, strings.ReplaceAll(text, "MIIEv", ""), token)
+		wantNoSecret(m, key, strings.ReplaceAll(text, "MIIEv", ""), token)
 		if strings.Contains(text, "MIIEv") {
 			found++
 			if !slices.ContainsFunc(wrapped, func(prefix string) bool { return strings.HasPrefix(key, prefix) }) {

@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// Each row is laid over a signer that would be accepted, and must change nothing, ask nobody, and say what to do without repeating
-// a value.
+// Each row of signerRefusals changes one field of a valid signer. The write must store nothing and send no request, and its error
+// must name the field without repeating the value.
 var signerRefusals = map[string]struct {
 	field string
 	value any
@@ -80,7 +80,7 @@ func TestSignerRefusals(t *testing.T) {
 	}
 }
 
-// Defaults, what is sent back unchanged, and what null restores.
+// TestSignerFields covers the defaults, writing back what was read, and resetting fields with null.
 func TestSignerFields(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})

@@ -11,8 +11,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/usererror"
 )
 
-// says holds the message of fin after a check against what it has to name.
-func says(m *mounttest.Mount, what, state string, places ...string) {
+// wantSigner checks the signer fin, and asserts that it has the state and that its message contains each of places.
+func wantSigner(m *mounttest.Mount, what, state string, places ...string) {
 	m.T.Helper()
 	signer := m.Ok(logical.UpdateOperation, "signers/fin/check", nil).Data
 	if signer["state"] != state {
@@ -25,8 +25,8 @@ func says(m *mounttest.Mount, what, state string, places ...string) {
 	}
 }
 
-// From nothing to the first token, in the order in which a person can do it: the certificate comes before the application.
-func TestASignerBeforeItsApplication(t *testing.T) {
+// An operator must be able to set up in Oracle's order, in which the certificate is needed before the application exists.
+func TestSignerCanBeCreatedBeforeApplication(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Write()
@@ -36,7 +36,7 @@ func TestASignerBeforeItsApplication(t *testing.T) {
 	delete(fields, "scope")
 	created := m.Ok(logical.UpdateOperation, "signers/fin", fields).Data
 	mounttest.AssertFields(t, "created", created, map[string]any{"state": "unproven", "client_id": nil})
-	says(m, "without an application", "unproven", "signers/fin/certificate", "client_id and scope")
+	wantSigner(m, "without an application", "unproven", "signers/fin/certificate", "client_id and scope")
 	certificate := m.Read("signers/fin/certificate")
 	mounttest.AssertFields(t, "its certificate", certificate, map[string]any{"phase": "next"})
 	steps := ""
@@ -55,12 +55,12 @@ func TestASignerBeforeItsApplication(t *testing.T) {
 	mounttest.Must(t, m.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
 	m.TrustSigner("fin")
 	m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": mounttest.Application, "scope": scope})
-	says(m, "complete", "ok", "The signer works")
+	wantSigner(m, "complete", "ok", "The signer works")
 	mounttest.AssertFields(t, "its certificate", m.Read("signers/fin/certificate"), map[string]any{"phase": "current", "alias": certificate["alias"]})
 }
 
-// A signer that may name users by a pattern only has nobody to name before the first integration. That one brings the user.
-func TestTheFirstUserOfAPattern(t *testing.T) {
+// A signer whose allowed_usernames has only patterns knows no user to check with, until the first integration names one.
+func TestSignerWithOnlyPatternsIsVerifiedByFirstIntegration(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDomainMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "signers/fin", m.SignerFields(nil))
@@ -73,11 +73,11 @@ func TestTheFirstUserOfAPattern(t *testing.T) {
 	fields := m.Fields(map[string]any{"signer": "fin"})
 	delete(fields, "password")
 	m.Ok(logical.UpdateOperation, "integrations/gl", fields)
-	says(m, "after the first integration", "ok", "The signer works")
+	wantSigner(m, "after the first integration", "ok", "The signer works")
 }
 
-// Whatever is wrong in Oracle's console, the message names the place, for a first key as for one that worked.
-func TestWhatADomainRefuses(t *testing.T) {
+// For each mistake in Oracle's console, the message says where to look, both for a new key and for one that has worked.
+func TestDomainRefusalNamesCause(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		spoil  func(m *mounttest.Mount, alias string) error
@@ -107,7 +107,7 @@ func TestWhatADomainRefuses(t *testing.T) {
 			t.Parallel()
 			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 			mounttest.Must(t, row.spoil(m, m.Read("signers/fin/certificate")["alias"].(string)))
-			says(m, "one that worked", "refused", row.places...)
+			wantSigner(m, "one that worked", "refused", row.places...)
 
 			first := mounttest.NewDomainMount(t, oraclesim.Switches{})
 			first.Write()
@@ -115,13 +115,13 @@ func TestWhatADomainRefuses(t *testing.T) {
 			first.Ok(logical.UpdateOperation, "signers/fin", first.SignerFields(nil))
 			first.TrustSigner("fin")
 			mounttest.Must(t, row.spoil(first, first.Read("signers/fin/certificate")["alias"].(string)))
-			says(first, "the first one", "unproven", row.places...)
+			wantSigner(first, "the first one", "unproven", row.places...)
 		})
 	}
 }
 
-// A change of what tokens depend on is not called well before the domain was asked.
-func TestAChangedSignerIsNotCalledWell(t *testing.T) {
+// After a change that affects tokens, the signer is not ok until the domain has issued one.
+func TestChangedSignerIsNotOKUntilChecked(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	changed := m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"}).Data
@@ -130,8 +130,8 @@ func TestAChangedSignerIsNotCalledWell(t *testing.T) {
 	}
 }
 
-// rotate makes one next key, and keeps the current one until the domain trusts it.
-func TestRotateASigner(t *testing.T) {
+// rotate creates one next key, and keeps the current key until the domain trusts the new one.
+func TestSignerRotationKeepsCurrentKeyUntilNextIsTrusted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
@@ -145,11 +145,11 @@ func TestRotateASigner(t *testing.T) {
 	if again := m.Read("signers/fin/certificate"); again["alias"] != next["alias"] {
 		t.Error("a second rotate made a third key, though the second may be on its way into Oracle")
 	}
-	says(m, "not imported", "ok", "Import the next certificate, "+next["alias"].(string))
+	wantSigner(m, "not imported", "ok", "Import the next certificate, "+next["alias"].(string))
 	m.Restart()
-	m.Read("token/gl") // by the current one
+	m.Read("token/gl") // signed with the current key
 	m.TrustSigner("fin")
-	says(m, "imported", "ok", "The signer works", "remove it in Oracle's console", first.(string))
+	wantSigner(m, "imported", "ok", "The signer works", "remove it in Oracle's console", first.(string))
 	m.Restart()
 	m.Read("token/gl")
 	if n := len(m.Read("signers/fin")["certificates"].([]any)); n != 2 {
@@ -157,8 +157,8 @@ func TestRotateASigner(t *testing.T) {
 	}
 }
 
-// What is used stays; what is withdrawn binds the next token.
-func TestPermissionsOfASigner(t *testing.T) {
+// A signer that is in use cannot be deleted. A withdrawn permission applies to the next read of a token.
+func TestSignerPermissionsAndDeletion(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
@@ -184,8 +184,7 @@ func TestPermissionsOfASigner(t *testing.T) {
 	m.RefusedAs(usererror.MissingReference, logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
 }
 
-// A directory that a signer names stays.
-func TestADirectoryOfASigner(t *testing.T) {
+func TestDirectoryUsedBySignerCannotBeDeleted(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))

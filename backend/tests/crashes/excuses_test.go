@@ -1,0 +1,79 @@
+package crashes_test
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/account"
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+)
+
+// charges returns the charges in the user's ledger.
+func (tr *trial) charges(name string) []account.Charge {
+	under := tr.baseStorage()
+	keys, err := logical.CollectKeysWithPrefix(context.Background(), under, "ledger/")
+	mounttest.Must(tr.T, err)
+	for _, key := range keys {
+		entry, err := under.Get(context.Background(), key)
+		mounttest.Must(tr.T, err)
+		if user, ledger, found := mounttest.DecodeLedger(entry); found && strings.EqualFold(mounttest.UserOf(user), name) {
+			return ledger.Charges
+		}
+	}
+	return nil
+}
+
+// excuse returns why an operator is needed, if the protocol allows that, and otherwise "". It does if the engine's budget was
+// spent on logins of which at least one was unanswered, and no directory counts failed logins.
+func (tr *trial) excuse(name string) string {
+	refused, unanswered := 0, 0
+	for _, charge := range tr.charges(name) {
+		switch {
+		case charge.By != account.ByEngine:
+		case charge.State == account.ChargeRefused:
+			refused++
+		default:
+			unanswered++
+		}
+	}
+	switch {
+	case tr.way == mounttest.ThroughDomain, refused+unanswered < account.DefaultPolicy().LoginFailureBudget:
+		return ""
+	case refused == 1 && unanswered == 1:
+		return "one refused and one unanswered"
+	case refused == 0 && unanswered == 2:
+		return "two unanswered"
+	}
+	return ""
+}
+
+// callOperator follows the advice in the status, if the mount has not recovered by itself. It returns the excuse for that, and
+// records a failure if there is none.
+func (tr *trial) callOperator() string {
+	why := tr.problem()
+	if why == "" {
+		return ""
+	}
+	excuse := ""
+	h, _, _ := tr.readEntry("integration/gl")
+	for _, name := range []string{h.target().Username, h.Username, mounttest.AdminUser} {
+		if excuse == "" {
+			excuse = tr.excuse(name)
+		}
+	}
+	if excuse == "" {
+		tr.failf("without an excuse: %s", why)
+		return ""
+	}
+	for range 2 {
+		tr.advance(2 * time.Hour)
+		if tr.followDirectory()+tr.follow() == "" {
+			break
+		}
+	}
+	tr.advance(7 * time.Hour)
+	return excuse
+}

@@ -1,0 +1,124 @@
+package crashes_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+// A process is suspended before a call to Oracle. The next process settles the rotation, and somebody changes the password. When
+// the first process resumes, it must neither send an uncharged login nor change what the other has stored.
+func TestTrap05ResumedProcessChangesNothing(t *testing.T) {
+	for _, at := range []call{callSurvey, callSet, callLookUp} {
+		t.Run(string(at), func(t *testing.T) {
+			runAfterRotation(t, oraclesim.Switches{LockThreshold: 3}, mounttest.RotationModes(), func(t *testing.T, tr *trial) { checkSuspendedAt(t, tr, at) })
+		})
+	}
+}
+
+func checkSuspendedAt(t *testing.T, tr *trial, at call) {
+	t.Helper()
+	name := tr.target().Username
+	resume := tr.suspendAt(at)
+	first := tr.Mount
+	tr.late.Go(func() { _, _ = first.Do("update", "rotate/gl", nil) })
+	time.Sleep(time.Second)
+	firstClient := tr.client
+	tr.restart()
+	tr.advance(10 * time.Minute)
+	tr.wantHealthy("the next process")
+	tr.setByHand(name, handPassword)
+	tr.pod().ResetLogs()
+	_, stored, _ := tr.readEntry("integration/gl")
+	resume()
+	if requests := tr.pod().Requests(); len(requests) != 0 {
+		t.Errorf("%s, the first process asked after its time: %v", tr.way, requests)
+	}
+	if _, got, _ := tr.readEntry("integration/gl"); got != stored {
+		t.Errorf("%s, the first process changed what is stored", tr.way)
+	}
+	firstClient.disk.Kill()
+	first.Backend.Cleanup(t.Context())
+	firstClient.Close()
+	tr.advance(3 * 24 * time.Hour)
+	if got := tr.logins(name); strings.Count(got, "-") > 2 {
+		t.Errorf("%s, the logins since were %q", tr.way, got)
+	}
+}
+
+// Processes die between charging a login and storing its result, until the budgets are spent. The guard then allows no login, and
+// the status must not stay ok.
+func TestTrap07CrashesDuringLoginsSpendBudget(t *testing.T) {
+	runAfterRotation(t, oraclesim.Switches{}, mounttest.RotationModes(), func(t *testing.T, tr *trial) {
+		name, deaths := tr.target().Username, 0
+		tr.setHooks(nil, func(of *hookedClient, what call, username string) {
+			if what == callSurvey && username == name && (tr.way != mounttest.ThroughDomain || deaths < 4) {
+				deaths++
+				of.disk.Kill()
+			}
+		})
+		tr.rotate()
+		for range 6 {
+			tr.revive()
+			tr.advance(2 * time.Minute)
+		}
+		tr.setHooks(nil, nil)
+		if deaths < 2 || deaths > 4 { // the engine's budget, plus that of the operator who rotated
+			t.Fatalf("%d processes died", deaths)
+		}
+		if tr.way == mounttest.ThroughDomain {
+			tr.wantHealthy("the domain has counted no refused login")
+			return
+		}
+		status := tr.Read("status/gl")
+		if status["rotation_phase"] != "unresolved" || status["state"] == "ok" && tr.way != mounttest.AsPair {
+			t.Errorf("rotation_phase %v, %v (%v)", status["rotation_phase"], status["state"], status["message"])
+		}
+		tr.advance(time.Hour)
+		if did := tr.follow(); did != "use_pending" {
+			t.Errorf("a person does %q", did)
+		}
+		tr.wantHealthy("stated")
+		if got := tr.logins(name); strings.Contains(got, "-") {
+			t.Errorf("the logins were %q", got)
+		}
+	})
+}
+
+// This is the only exception to the budget. A self-managed user's password change is refused because somebody else has just
+// changed the password, and that answer is lost.
+func TestTrap14RefusedChangeWithLostAnswer(t *testing.T) {
+	for threshold, locks := range map[int]int{3: 1, 5: 0} {
+		t.Run(fmt.Sprintf("it locks after %d", threshold), func(t *testing.T) {
+			runAfterRotation(t, oraclesim.Switches{LockThreshold: threshold}, []mounttest.RotationMode{mounttest.SelfManaged}, func(t *testing.T, tr *trial) {
+				tr.locked = true
+				tr.failChanges(oraclesim.FaultLostReply, 1)
+				tr.setHooks(func(_ *hookedClient, what call, _ string) {
+					if what == callSet {
+						tr.setByHand(mounttest.User, handPassword)
+					}
+				}, nil)
+				tr.rotate()
+				tr.setHooks(nil, nil)
+				tr.advance(3 * 24 * time.Hour)
+				state, err := tr.pod().State(mounttest.User)
+				mounttest.Must(t, err)
+				tr.wantLogins("verification, change, and each once", mounttest.User, "+---")
+				if state.Locks != locks {
+					t.Errorf("it was locked %d times", state.Locks)
+				}
+				tr.wantStatus("three refused", map[string]any{"state": "unresolved", "rotation_phase": "unresolved"})
+				if did := tr.follow(); locks == 0 && did != "adopt" {
+					t.Errorf("a person does %q", did)
+				}
+				if locks == 0 {
+					tr.wantHealthy("adopted")
+				}
+			})
+		})
+	}
+}

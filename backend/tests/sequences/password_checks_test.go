@@ -1,0 +1,76 @@
+package sequences_test
+
+import (
+	"slices"
+	"strings"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+)
+
+// checkPasswordStored checks that the password in Oracle is in storage (promise 9). That applies if the engine set it for the
+// present integration or directory, and nobody else has set one since.
+func (w *world) checkPasswordStored() {
+	for _, name := range []string{mounttest.User, mounttest.StandbyUser, mounttest.AdminUser} {
+		passwords, _, _, found := w.storedFor(name)
+		if !found || !w.engineSet(name) {
+			continue
+		}
+		live := w.live(name)
+		w.Lock()
+		ours := w.sent[name][live]
+		w.Unlock()
+		if ours && !slices.Contains(passwords, live) {
+			w.checker.failf("promise 9: the password of %s in Oracle is stored nowhere", name)
+		}
+		if ours {
+			w.shared.Counters.Add("live passwords that the engine set", 1)
+		}
+	}
+}
+
+// engineSet reports whether the engine was the last to set the user's password.
+func (w *world) engineSet(name string) bool {
+	changes := w.shared.Pod.PasswordChanges(name)
+	if len(changes) == 0 {
+		return false
+	}
+	by := changes[len(changes)-1].By
+	return by == "self" || strings.HasPrefix(by, "scim:") || strings.HasPrefix(by, "domain:"+mounttest.ClientID)
+}
+
+// changedByHand reports whether somebody else has set a password in Oracle that the engine cannot get back to.
+func (w *world) changedByHand(name string) bool {
+	passwords, current, _, _ := w.storedFor(name)
+	live := w.live(name)
+	return live != current && !w.engineSet(name) || !slices.Contains(passwords, live)
+}
+
+// checkCreds compares the response of creds/ with storage, and with the previous response (promise 11).
+func (w *world) checkCreds() {
+	stored, exists := w.integration()
+	if _, armed := w.injector.state(); !exists || armed {
+		return // a read would trigger the armed fault
+	}
+	got := w.ask("read", "creds/gl", nil, nil)
+	if w.revive(); !got.ok {
+		return
+	}
+	if got.data["password"] != stored.Password || got.data["username"] != stored.Username || got.data["credential_version"] != stored.Version {
+		w.checker.failf("creds serve another credential than the one that is stored")
+	}
+	w.Lock()
+	defer w.Unlock()
+	before := w.served
+	w.served = got.data
+	if before == nil {
+		return
+	}
+	same := before["password"] == got.data["password"] && before["username"] == got.data["username"]
+	sameTime := before["last_vault_rotation"] == got.data["last_vault_rotation"]
+	steps := got.data["credential_version"].(int) - before["credential_version"].(int)
+	// Two changes may lead back to the same credential. Each of them was checked when it was stored.
+	if steps < 0 || steps == 0 && (!same || !sameTime) || steps == 1 && same {
+		w.checker.failf("promise 11: creds moved from version %v, %v, to %v, %v, and the password is the same: %v", before["credential_version"],
+			before["last_vault_rotation"], got.data["credential_version"], got.data["last_vault_rotation"], same)
+	}
+}

@@ -1,0 +1,125 @@
+package tokens_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+const day = 24 * time.Hour
+
+// addSigner creates the signer fin, and assigns it to gl.
+func addSigner(m *mounttest.Mount, more map[string]any) {
+	m.T.Helper()
+	m.AddSigner(more)
+	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
+}
+
+// endPasswordLogins makes Oracle refuse every password.
+func endPasswordLogins(m *mounttest.Mount) {
+	m.T.Helper()
+	mounttest.Must(m.T, m.Sim.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
+	m.Sim.Pod().ResetLogs()
+}
+
+// When Oracle ends password logins, the engine finds out with one login for each account, and tries once more after a lock would
+// have expired. After that it sends no login, holds nothing and rotates nothing.
+func TestPasswordLoginsEnd(t *testing.T) {
+	t.Parallel()
+	for name, arrange := range map[string]func(*mounttest.Mount){
+		"alone": func(*mounttest.Mount) {},
+		"with the domain's directory": func(m *mounttest.Mount) {
+			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+		},
+		"with Fusion's directory": func(m *mounttest.Mount) {
+			m.Ok(logical.UpdateOperation, "directories/idm", m.FusionFields(nil))
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"directory": "idm"})
+		},
+		"as a pair": func(m *mounttest.Mount) {
+			m.Ok(logical.UpdateOperation, "directories/idm", m.DomainFields(nil))
+			m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{
+				"directory": "idm", "standby_username": mounttest.StandbyUser, "standby_password": mounttest.StandbyPassword,
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				arrange(m)
+				addSigner(m, nil)
+				m.Ok(logical.UpdateOperation, "policies/default", map[string]any{"rotation_period": "20d"})
+				m.Advance(2 * day)
+				mounttest.AssertFields(t, "before", m.Read("status/gl"), map[string]any{"state": "ok", "access": "both"})
+				endPasswordLogins(m)
+				m.Advance(25 * time.Hour)
+				for range 3 {
+					status := m.Read("status/gl")
+					mounttest.AssertFields(t, "after", status, map[string]any{
+						"state": "rejected", "severity": "warning", "reason": "password_logins_ended", "held": false, "rotation_phase": "idle", "next_rotation_time": nil,
+					})
+					mounttest.AssertFields(t, "its token", status["token"].(map[string]any), map[string]any{"state": "ok"})
+					m.Advance(8 * day)
+				}
+				for _, user := range []string{mounttest.User, mounttest.StandbyUser, mounttest.AdminUser} {
+					if logins := m.Sim.Pod().Logins(user); len(logins) > 2 {
+						t.Errorf("%s logged in %d times: %v", user, len(logins), logins)
+					}
+				}
+				m.Read("token/gl")
+			})
+		})
+	}
+}
+
+// If tokens fail after password logins have ended, the status names the signer. It does not ask for a password, which would not
+// help.
+func TestTokenFailureAfterPasswordLoginsEndNamesSigner(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addSigner(m, nil)
+		endPasswordLogins(m)
+		m.Advance(2 * day)
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
+		m.Advance(10 * day)
+		status := m.Read("status/gl")
+		mounttest.AssertFields(t, "without tokens", status, map[string]any{"reason": "signer_trouble", "held": false})
+		if text := status["message"].(string); !strings.Contains(text, "signers/fin") || strings.Contains(text, "right password") {
+			t.Errorf("it says %q", text)
+		}
+		m.AssertLogins(1)
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
+		m.Advance(day)
+		mounttest.AssertFields(t, "with tokens again", m.Read("status/gl"), map[string]any{"reason": "password_logins_ended"})
+		m.AssertLogins(2)
+	})
+}
+
+// If the pod refuses both the password and the token, the status reports an ordinary refused login.
+func TestRefusedPasswordAndTokenIsOrdinaryRefusal(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addSigner(m, nil)
+		m.Advance(2 * day)
+		mounttest.Must(t, m.Sim.Pod().Disable(mounttest.User))
+		m.Sim.Pod().ResetLogs()
+		m.Advance(10 * day)
+		mounttest.AssertFields(t, "disabled", m.Read("status/gl"), map[string]any{"state": "rejected", "severity": "critical", "reason": "login_refused", "held": true})
+		if state, err := m.Sim.Pod().State(mounttest.User); err != nil || state.Locks != 0 {
+			t.Errorf("the user was locked %d times (%v)", state.Locks, err)
+		}
+		if n := len(m.Sim.Pod().Logins(mounttest.User)); n < 1 || n > 2 {
+			t.Errorf("%d logins were spent", n)
+		}
+		mounttest.Must(t, m.Sim.Pod().Enable(mounttest.User))
+		m.Advance(2 * day)
+		// Not password_logins_ended.
+		mounttest.AssertFields(t, "enabled", m.Read("status/gl"), map[string]any{"reason": "login_refused"})
+		mounttest.AssertFields(t, "released", m.Ok(logical.UpdateOperation, "reconcile/gl", map[string]any{"action": "release"}).Data, map[string]any{"state": "ok"})
+	})
+}

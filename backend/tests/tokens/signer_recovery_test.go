@@ -1,0 +1,133 @@
+package tokens_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/vault/sdk/logical"
+
+	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
+)
+
+func TestRefusedUserAffectsNeitherSignerNorRenewal(t *testing.T) {
+	t.Parallel()
+	for _, switches := range []oraclesim.Switches{{}, {DomainErrorForm: oraclesim.ErrorFormBare}} {
+		mounttest.InFakeTime(t, switches, func(m *mounttest.Mount) {
+			addManagedSigner(m)
+			m.Advance(time.Minute)
+			fields := m.Fields(map[string]any{"signer": "fin", "username": mounttest.StandbyUser})
+			delete(fields, "password")
+			m.Ok(logical.UpdateOperation, "integrations/ap", fields) // it comes first both by name and by its last token
+			mounttest.Must(t, m.Sim.Pod().RemoveUser(mounttest.StandbyUser))
+			since := m.Read("signers/fin")["state_since"]
+			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Advance(time.Minute)
+			renewed := m.Read("signers/fin/certificate")
+			mounttest.AssertFields(t, "renewed", renewed, map[string]any{"phase": "current"})
+			for range 3 {
+				m.Advance(9 * time.Hour)
+				m.Restart()
+				m.Refused(502, logical.ReadOperation, "token/ap", nil)
+			}
+			mounttest.AssertFields(t, "a day later", m.Read("signers/fin"), map[string]any{"state": "ok", "state_since": since})
+			if got := trustedAliases(m); got != renewed["alias"] {
+				t.Errorf("the domain trusts %s, want %s", got, renewed["alias"])
+			}
+		})
+	}
+}
+
+func TestRepairedSignerServesAtOnce(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addSigner(m, nil)
+		m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+		m.Advance(16 * time.Minute)
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false))
+		wantSigner(m, "while a next key waits", "refused")
+		m.Refused(502, logical.ReadOperation, "token/gl", nil)
+		mounttest.Must(t, m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, true))
+		wantSigner(m, "repaired", "ok")
+		m.Read("token/gl")
+	})
+}
+
+func TestUnplannedKeysAreLimited(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addManagedSigner(m)
+		alias := func() string { return m.Read("signers/fin/certificate")["alias"].(string) }
+		replaced := func(spoil func()) bool {
+			before := alias()
+			m.Advance(16 * time.Minute)
+			spoil()
+			m.Refused(502, logical.ReadOperation, "token/gl", nil)
+			m.Advance(time.Minute)
+			m.Sim.Pod().ClearFaults()
+			return alias() != before
+		}
+		distrust := func() { mounttest.Must(t, m.Sim.Pod().Domain.RemoveCertificate(alias())) }
+		if replaced(func() { failTokens(m, 401, 0, "") }) {
+			t.Error("a 401 without an OAuth error replaced the key")
+		}
+		if first, second := replaced(distrust), replaced(distrust); !first || second {
+			t.Errorf("replaced after the first loss of trust: %v, after the second: %v", first, second)
+		}
+		m.Advance(day)
+		m.Read("token/gl")
+	})
+}
+
+func TestSignerKeepsAtMostThreeCertificates(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+		addManagedSigner(m)
+		mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Method: "DELETE", Status: 409}))
+		for range 4 {
+			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Advance(2 * time.Hour)
+		}
+		if got := strings.Fields(trustedAliases(m)); len(got) != 3 {
+			t.Errorf("the domain trusts %v", got)
+		}
+		wantSigner(m, "removals fail", "ok", "HTTP 409")
+		m.Sim.Pod().ClearFaults()
+		m.Advance(3 * time.Hour)
+		if problem := findProblem(m, true); problem != "" {
+			t.Error(problem)
+		}
+		mounttest.Must(t, m.Sim.Pod().Domain.RemoveApplication(mounttest.Application))
+		m.Ok(logical.DeleteOperation, "integrations/gl", nil)
+		m.Ok(logical.DeleteOperation, "signers/fin", nil)
+		if left := trustedAliases(m); left != "" {
+			t.Errorf("without its application, a deleted signer leaves %s", left)
+		}
+	})
+}
+
+func TestFailedImportNamesCause(t *testing.T) {
+	t.Parallel()
+	mounttest.InFakeTime(t, oraclesim.Switches{TokenLifetime: time.Minute}, func(m *mounttest.Mount) {
+		addManagedSigner(m)
+		for _, status := range []int{400, 403, 503, 401} { // 401 for a new token means that an app role is missing
+			m.Sim.Pod().ClearFaults()
+			mounttest.Must(t, m.Sim.Pod().Inject(oraclesim.Fault{Kind: oraclesim.FaultStatus, Domain: true, Path: "/admin/v1/OAuth", Status: status}))
+			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Advance(61 * time.Minute)
+			message := m.Read("signers/fin")["message"].(string)
+			if !strings.Contains(message, fmt.Sprint("HTTP ", status)) || strings.Contains(message, "manage certificates") != (status == 401 || status == 403) {
+				t.Errorf("after %d: %s", status, message)
+			}
+		}
+	})
+}
+
+func TestRefusalNamesWrongClock(t *testing.T) {
+	t.Parallel()
+	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+	m.SkipTime(time.Hour)
+	wantSigner(m, "an hour behind", "refused", "behind the domain's")
+}
