@@ -1,3 +1,5 @@
+//go:build sim
+
 package generator_test
 
 import (
@@ -5,11 +7,8 @@ import (
 	"crypto/rand"
 	"math"
 	mathrand "math/rand/v2"
-	"slices"
 	"strings"
 	"testing"
-
-	"vault-plugin-secrets-oracle-financials/internal/generator"
 )
 
 // criticalZ sets the significance of the chi-square tests. It is the normal distribution's quantile for 1e-9, so uniform counts
@@ -126,24 +125,6 @@ func everyOrder(prefix, left string) []string {
 	}
 	return words
 }
-
-// everyWord returns all words of the given length over an alphabet.
-func everyWord(alphabet string, length int) []string {
-	words := []string{""}
-	for range length {
-		var longer []string
-		for _, word := range words {
-			for _, char := range alphabet {
-				longer = append(longer, word+string(char))
-			}
-		}
-		words = longer
-	}
-	return words
-}
-
-// byKind is the alphabet, split into upper case letters, lower case letters, digits and special characters.
-var byKind = []string{"ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz", "0123456789", specials}
 
 // At each position, a character is as frequent as the share of all valid passwords that have it there.
 func TestEachPositionIsUnbiased(t *testing.T) {
@@ -275,10 +256,6 @@ func biasedPosition(t *testing.T, generate func() string) int {
 	return -1
 }
 
-func kindAt(char rune) int {
-	return slices.IndexFunc(byKind, func(kind string) bool { return strings.ContainsRune(kind, char) })
-}
-
 // mixOf encodes in one number how many characters of each kind the password has.
 func mixOf(password string) int {
 	mix := 0
@@ -286,30 +263,4 @@ func mixOf(password string) int {
 		mix += 1 << (4 * kindAt(char))
 	}
 	return mix
-}
-
-// For every size of alphabet, the same number of byte values maps to each character.
-func TestPickHasNoModuloBias(t *testing.T) {
-	t.Parallel()
-	var bytesOnce [256]byte
-	for i := range bytesOnce {
-		bytesOnce[i] = byte(i)
-	}
-	for size := 1; size <= 128; size++ {
-		alphabet := string(bytesOnce[:size])
-		source := bytes.NewReader(bytesOnce[:])
-		times := map[byte]int{}
-		for {
-			char, err := generator.Pick(source, alphabet)
-			if err != nil {
-				break
-			}
-			times[char]++
-		}
-		for i := range size {
-			if times[byte(i)] != 256/size {
-				t.Fatalf("of %d characters the one at %d stands for %d bytes, want %d", size, i, times[byte(i)], 256/size)
-			}
-		}
-	}
 }

@@ -1,6 +1,8 @@
 package generator_test
 
 import (
+	"bytes"
+	"slices"
 	"strings"
 	"testing"
 
@@ -103,4 +105,37 @@ func anyRules(rt *rapid.T) rules {
 		r.Allowed = "aA1#" + rapid.StringOfN(rapid.RuneFrom([]rune(all+"ä")), 30, 90, -1).Draw(rt, "allowed")
 	}
 	return r
+}
+
+// byKind is the alphabet, split into upper case letters, lower case letters, digits and special characters.
+var byKind = []string{"ABCDEFGHIJKLMNOPQRSTUVWXYZ", "abcdefghijklmnopqrstuvwxyz", "0123456789", specials}
+
+func kindAt(char rune) int {
+	return slices.IndexFunc(byKind, func(kind string) bool { return strings.ContainsRune(kind, char) })
+}
+
+// For every size of alphabet, the same number of byte values maps to each character.
+func TestPickHasNoModuloBias(t *testing.T) {
+	t.Parallel()
+	var bytesOnce [256]byte
+	for i := range bytesOnce {
+		bytesOnce[i] = byte(i)
+	}
+	for size := 1; size <= 128; size++ {
+		alphabet := string(bytesOnce[:size])
+		source := bytes.NewReader(bytesOnce[:])
+		times := map[byte]int{}
+		for {
+			char, err := generator.Pick(source, alphabet)
+			if err != nil {
+				break
+			}
+			times[char]++
+		}
+		for i := range size {
+			if times[byte(i)] != 256/size {
+				t.Fatalf("of %d characters the one at %d stands for %d bytes, want %d", size, i, times[byte(i)], 256/size)
+			}
+		}
+	}
 }

@@ -42,39 +42,6 @@ func (tr *trial) follow() string {
 	return ""
 }
 
-// followDirectory is like follow, for the directory's own password.
-func (tr *trial) followDirectory() string {
-	d, _, found := tr.readEntry("directory/idm")
-	if !found || tr.way == mounttest.ThroughDomain {
-		return ""
-	}
-	shown := tr.Read("directories/idm")
-	if shown["rotation_phase"] == "idle" && shown["state"] == "ok" {
-		return ""
-	}
-	live, message := tr.live(mounttest.AdminUser), fmt.Sprint(shown["message"])
-	for _, action := range d.validActions(d.storedUser, live) {
-		switch {
-		case action == actWrite || action == "release" && strings.Contains(message, "to directories/idm"):
-			_, _ = tr.Do(logical.PatchOperation, "directories/idm", map[string]any{"password": live})
-			return actWrite
-		case strings.Contains(message, action):
-			resets := strings.Contains(message, "count_reset=true")
-			_, _ = tr.Do(logical.UpdateOperation, "directories/idm/reconcile", map[string]any{"action": action, "count_reset": resets})
-			return action
-		}
-	}
-	tr.failf("the directory needs one of %v, and the message does not tell: %s", d.validActions(d.storedUser, live), message)
-	return ""
-}
-
-// followIfUnsettled calls follow only if the valid password is in doubt. The next check repairs everything else.
-func (tr *trial) followIfUnsettled() {
-	if tr.isUnsettled() {
-		tr.follow()
-	}
-}
-
 func (tr *trial) perform(action, user, live string) {
 	switch {
 	case action == actCheck:

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -98,16 +98,15 @@ func (tr *trial) wantLogins(when, name string, want ...string) {
 	}
 }
 
-// suspendAt blocks the current process at its next call of the given kind, and returns a function that resumes it.
-func (tr *trial) suspendAt(at call) (resume func()) {
-	wake, stopped := make(chan struct{}), tr.client
-	tr.setHooks(func(of *hookedClient, what call, _ string) {
-		if of == stopped && what == at {
-			<-wake
-		}
-	}, nil)
-	return func() {
-		close(wake)
-		synctest.Wait()
+// rotateAll rotates every account of the integration once, so that each has a previous password.
+func rotateAll(tr *trial) {
+	tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
+	if tr.way == mounttest.AsPair {
+		tr.advance(time.Minute)
+		tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
 	}
+	tr.advance(time.Minute) // otherwise a directory would give the next password the same date
+	tr.sent = nil
 }
+
+const handPassword = "By-Hand-Horse-8"

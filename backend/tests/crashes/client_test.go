@@ -2,8 +2,10 @@ package crashes_test
 
 import (
 	"context"
+	"time"
 
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
+	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
@@ -101,4 +103,39 @@ func (w *hookedClient) SetPasswordByToken(ctx context.Context, directory oracle.
 		}
 	})
 	return setting, done
+}
+
+// A networkFault describes how the pod and the trial produce a fault of the network.
+type networkFault struct {
+	kind oraclesim.FaultKind
+	late time.Duration
+	dies bool
+}
+
+// afterCall completes a network fault that has just hit a call: it kills the process, or schedules the late arrival of the
+// request.
+func (tr *trial) afterCall(d *mounttest.ProcessStorage) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	if tr.armed == nil || len(tr.pod().Faults()) > 0 {
+		return
+	}
+	met := *tr.armed
+	tr.armed, tr.faultHit = nil, true
+	if met.dies {
+		d.Kill()
+	}
+	if met.late > 0 {
+		tr.deliverLate(met.late)
+	}
+}
+
+// deliverLate lets the delayed requests reach Oracle after the given time.
+func (tr *trial) deliverLate(after time.Duration) {
+	tr.late.Go(func() {
+		time.Sleep(after)
+		tr.tick()
+		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
+		tr.checkInvariants("after a late arrival")
+	})
 }

@@ -1,3 +1,5 @@
+//go:build sim
+
 package crashes_test
 
 import (
@@ -158,17 +160,6 @@ func scenarios(t *testing.T, s *mounttest.SharedPod, w mounttest.RotationMode) [
 		all = append(all, directoryScenarios(t, s)...)
 	}
 	return all
-}
-
-// rotateAll rotates every account of the integration once, so that each has a previous password.
-func rotateAll(tr *trial) {
-	tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	if tr.way == mounttest.AsPair {
-		tr.advance(time.Minute)
-		tr.Ok(logical.UpdateOperation, "rotate/gl", nil)
-	}
-	tr.advance(time.Minute) // otherwise a directory would give the next password the same date
-	tr.sent = nil
 }
 
 // awaitRotation lets time pass until a minute before the next scheduled rotation.

@@ -1,3 +1,5 @@
+//go:build sim
+
 package crashes_test
 
 import (
@@ -24,13 +26,6 @@ const (
 	diesLateByMinutes faultKind = "the process dies, and the request arrives 10 min late"
 	diesLateByHours   faultKind = "the process dies, and the request arrives 5 h late"
 )
-
-// A networkFault describes how the pod and the trial produce one of these faults.
-type networkFault struct {
-	kind oraclesim.FaultKind
-	late time.Duration
-	dies bool
-}
 
 func networkFaults() map[faultKind]networkFault {
 	return map[faultKind]networkFault{
@@ -82,34 +77,6 @@ func (tr *trial) arm(p point) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
 	tr.armed = &net
-}
-
-// afterCall completes a network fault that has just hit a call: it kills the process, or schedules the late arrival of the
-// request.
-func (tr *trial) afterCall(d *mounttest.ProcessStorage) {
-	tr.mu.Lock()
-	defer tr.mu.Unlock()
-	if tr.armed == nil || len(tr.pod().Faults()) > 0 {
-		return
-	}
-	met := *tr.armed
-	tr.armed, tr.faultHit = nil, true
-	if met.dies {
-		d.Kill()
-	}
-	if met.late > 0 {
-		tr.deliverLate(met.late)
-	}
-}
-
-// deliverLate lets the delayed requests reach Oracle after the given time.
-func (tr *trial) deliverLate(after time.Duration) {
-	tr.late.Go(func() {
-		time.Sleep(after)
-		tr.tick()
-		tr.shared.Outside(func() { tr.pod().ReleaseLate() })
-		tr.checkInvariants("after a late arrival")
-	})
 }
 
 // disarm cancels the scheduled fault, and reports whether it has happened.

@@ -95,13 +95,6 @@ func (tr *trial) checkUser(name, text, when string) {
 	}
 }
 
-// isUnsettled reports whether a rotation is in progress, or a stored password is not the valid one.
-func (tr *trial) isUnsettled() bool {
-	h, _, _ := tr.readEntry("integration/gl")
-	wrong := h.Rotation.Turn.Phase != "" || tr.live(h.Username) != h.Password
-	return wrong || h.Standby != nil && tr.live(h.Standby.Username) != h.Standby.Password
-}
-
 // problem returns what keeps the mount from being healthy and idle, or "" if nothing does.
 func (tr *trial) problem() string {
 	status := tr.Read("status/gl")
@@ -133,4 +126,12 @@ func (tr *trial) firstFailure() string {
 		return ""
 	}
 	return fmt.Sprintf("%s (%d in all)", tr.failures[0], len(tr.failures))
+}
+
+// target returns the account that a rotation changes.
+func (h storedEntry) target() storedUser {
+	if h.Standby != nil {
+		return *h.Standby
+	}
+	return h.storedUser
 }

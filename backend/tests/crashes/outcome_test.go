@@ -1,3 +1,5 @@
+//go:build sim
+
 package crashes_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build sim
+
 package crashes_test
 
 import (
@@ -10,8 +12,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
-
-const handPassword = "By-Hand-Horse-8"
 
 // reconcileScenarios returns the scenarios in which an operator settles a rotation that the engine may not. Each combines a
 // password that is valid in Oracle with an action.
@@ -49,14 +49,6 @@ func (s *snapshot) reconcile(action string, live func(k storedUser, pending stri
 		_, _ = tr.Do(logical.UpdateOperation, "reconcile/gl", data)
 	}
 	return scenario{name: "reconcile " + action, start: s, run: run, again: (*trial).followIfUnsettled}
-}
-
-// target returns the account that a rotation changes.
-func (h storedEntry) target() storedUser {
-	if h.Standby != nil {
-		return *h.Standby
-	}
-	return h.storedUser
 }
 
 // leaveUnresolved starts a rotation whose answers are lost, and uses up the engine's budget. It loses the answers to the logins
@@ -103,4 +95,18 @@ func (tr *trial) wantPhase(phase account.Phase) {
 	if status := tr.Read("status/gl"); status["rotation_phase"] != string(phase) {
 		tr.T.Fatalf("the rotation is %v and not %s: %v %v", status["rotation_phase"], phase, status["reason"], status["message"])
 	}
+}
+
+// followIfUnsettled calls follow only if the valid password is in doubt. The next check repairs everything else.
+func (tr *trial) followIfUnsettled() {
+	if tr.isUnsettled() {
+		tr.follow()
+	}
+}
+
+// isUnsettled reports whether a rotation is in progress, or a stored password is not the valid one.
+func (tr *trial) isUnsettled() bool {
+	h, _, _ := tr.readEntry("integration/gl")
+	wrong := h.Rotation.Turn.Phase != "" || tr.live(h.Username) != h.Password
+	return wrong || h.Standby != nil && tr.live(h.Standby.Username) != h.Standby.Password
 }

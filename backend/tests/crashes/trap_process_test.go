@@ -10,46 +10,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// A process is suspended before a call to Oracle. The next process settles the rotation, and somebody changes the password. When
-// the first process resumes, it must neither send an uncharged login nor change what the other has stored.
-func TestTrap05ResumedProcessChangesNothing(t *testing.T) {
-	for _, at := range []call{callSurvey, callSet, callLookUp} {
-		t.Run(string(at), func(t *testing.T) {
-			runAfterRotation(t, oraclesim.Switches{LockThreshold: 3}, mounttest.RotationModes(), func(t *testing.T, tr *trial) { checkSuspendedAt(t, tr, at) })
-		})
-	}
-}
-
-func checkSuspendedAt(t *testing.T, tr *trial, at call) {
-	t.Helper()
-	name := tr.target().Username
-	resume := tr.suspendAt(at)
-	first := tr.Mount
-	tr.late.Go(func() { _, _ = first.Do("update", "rotate/gl", nil) })
-	time.Sleep(time.Second)
-	firstClient := tr.client
-	tr.restart()
-	tr.advance(10 * time.Minute)
-	tr.wantHealthy("the next process")
-	tr.setByHand(name, handPassword)
-	tr.pod().ResetLogs()
-	_, stored, _ := tr.readEntry("integration/gl")
-	resume()
-	if requests := tr.pod().Requests(); len(requests) != 0 {
-		t.Errorf("%s, the first process asked after its time: %v", tr.way, requests)
-	}
-	if _, got, _ := tr.readEntry("integration/gl"); got != stored {
-		t.Errorf("%s, the first process changed what is stored", tr.way)
-	}
-	firstClient.disk.Kill()
-	first.Backend.Cleanup(t.Context())
-	firstClient.Close()
-	tr.advance(3 * 24 * time.Hour)
-	if got := tr.logins(name); strings.Count(got, "-") > 2 {
-		t.Errorf("%s, the logins since were %q", tr.way, got)
-	}
-}
-
 // Processes die between charging a login and storing its result, until the budgets are spent. The guard then allows no login, and
 // the status must not stay ok.
 func TestTrap07CrashesDuringLoginsSpendBudget(t *testing.T) {

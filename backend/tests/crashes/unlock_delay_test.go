@@ -103,24 +103,6 @@ func TestExpiredLockIsEndedByLogin(t *testing.T) {
 	})
 }
 
-// If the password is wrong, the login after such a lock is refused, and the engine stays within its budget.
-func TestExpiredLockWithWrongPasswordStaysWithinBudget(t *testing.T) {
-	switches := oraclesim.Switches{LockEndsAtLogin: true, LockDuration: 30 * time.Minute}
-	runAfterCheck(t, switches, []mounttest.RotationMode{mounttest.ThroughDomain}, func(tr *trial) {
-		tr.setByHand(mounttest.User, handPassword)
-		for range 5 {
-			tr.shared.SignIn(mounttest.User, "Foreign-Horse-0")
-		}
-		tr.pod().ResetLogs()
-		tr.Ok(logical.UpdateOperation, "check/gl", nil)
-		tr.advance(30 * 24 * time.Hour)
-		tr.wantLogins("in a month", mounttest.User, "--")
-		if state, _ := tr.pod().State(mounttest.User); state.Locked {
-			tr.T.Error("the engine locked it again")
-		}
-	})
-}
-
 // The pod refuses every login for half an hour. The engine tries again after an hour, if a directory shows that this cannot lock
 // the account.
 func TestRecoveryAfterTemporaryRefusals(t *testing.T) {

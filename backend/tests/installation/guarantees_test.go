@@ -1,5 +1,5 @@
-// Package installation_test simulates whole installations for years of fake time, and asserts the guarantees of
-// docs/guarantees.md on what applications experience.
+//go:build sim
+
 package installation_test
 
 import (

@@ -1,3 +1,5 @@
+//go:build sim
+
 package sequences_test
 
 // The kinds of integration that sequences are played on.

@@ -1,3 +1,5 @@
+//go:build sim
+
 package tokens_test
 
 import (
@@ -10,15 +12,6 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend/mounttest"
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
-
-const day = 24 * time.Hour
-
-// addSigner creates the signer fin, and assigns it to gl.
-func addSigner(m *mounttest.Mount, more map[string]any) {
-	m.T.Helper()
-	m.AddSigner(more)
-	m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"signer": "fin"})
-}
 
 // endPasswordLogins makes Oracle refuse every password.
 func endPasswordLogins(m *mounttest.Mount) {

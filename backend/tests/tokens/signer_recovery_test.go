@@ -1,3 +1,5 @@
+//go:build sim
+
 package tokens_test
 
 import (
@@ -130,4 +132,93 @@ func TestRefusalNamesWrongClock(t *testing.T) {
 	m := mounttest.NewTokenMount(t, oraclesim.Switches{})
 	m.SkipTime(time.Hour)
 	wantSigner(m, "an hour behind", "refused", "behind the domain's")
+}
+
+// For each mistake in Oracle's console, the message says where to look, both for a new key and for one that has worked.
+func TestDomainRefusalNamesCause(t *testing.T) {
+	t.Parallel()
+	for name, row := range map[string]struct {
+		spoil  func(m *mounttest.Mount, alias string) error
+		places []string
+	}{
+		"not a trusted partner certificate": {func(m *mounttest.Mount, alias string) error { return m.Sim.Pod().Domain.RemoveCertificate(alias) }, []string{"trusted partner certificates"}},
+		"not in the application": {func(m *mounttest.Mount, alias string) error {
+			return m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, alias)
+		}, []string{"both in the application"}},
+		"the application is not active": {func(m *mounttest.Mount, _ string) error {
+			return m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)
+		}, []string{"application is active"}},
+		"another application": {func(m *mounttest.Mount, _ string) error {
+			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": "other"})
+			return nil
+		}, []string{"client_id is right"}},
+		"another scope": {func(m *mounttest.Mount, _ string) error {
+			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"})
+			return nil
+		}, []string{"scope", "copy it again"}},
+		"a user who is not there": {func(m *mounttest.Mount, _ string) error {
+			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "NOBODY"})
+			return nil
+		}, []string{"the user NOBODY exists in this domain"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
+			mounttest.Must(t, row.spoil(m, m.Read("signers/fin/certificate")["alias"].(string)))
+			wantSigner(m, "one that worked", "refused", row.places...)
+
+			first := mounttest.NewDomainMount(t, oraclesim.Switches{})
+			first.Write()
+			mounttest.Must(t, first.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
+			first.Ok(logical.UpdateOperation, "signers/fin", first.SignerFields(nil))
+			first.TrustSigner("fin")
+			mounttest.Must(t, row.spoil(first, first.Read("signers/fin/certificate")["alias"].(string)))
+			wantSigner(first, "the first one", "unproven", row.places...)
+		})
+	}
+}
+
+// Deleting a signer also removes its certificates from the domain. If the engine cannot remove one, it names it in a warning and
+// still deletes the signer.
+func TestDeletingSignerRemovesCertificates(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		alone  bool // the signer has no directory
+		before func(*mounttest.Mount)
+		left   bool
+	}{
+		"by its directory": {},
+		"after a renewal": {before: func(m *mounttest.Mount) {
+			m.Ok(logical.UpdateOperation, "signers/fin/rotate", nil)
+			m.Advance(time.Minute)
+		}},
+		"without one": {alone: true, left: true},
+		"the domain is down": {left: true, before: func(m *mounttest.Mount) {
+			m.SharedPod.Outside(func() { mounttest.Must(m.T, m.Sim.Pod().SetDomainDown(true)) })
+		}},
+		"the domain hangs": {left: true, before: func(m *mounttest.Mount) { m.Spy.Hang(mounttest.CallRemove) }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
+				addUnusedSigner(m, !tt.alone)
+				if tt.before != nil {
+					tt.before(m)
+				}
+				aliases := strings.Fields(trustedAliases(m))
+				warned := strings.Join(m.Ok(logical.DeleteOperation, "signers/fin", nil).Warnings, " ")
+				if len(aliases) == 0 || !tt.left && (warned != "" || trustedAliases(m) != "") {
+					t.Errorf("the domain trusted %v and now %q; it warns %q", aliases, trustedAliases(m), warned)
+				}
+				for _, alias := range aliases {
+					if tt.left && !strings.Contains(warned, alias) {
+						t.Errorf("%s is still trusted, and it warns %q", alias, warned)
+					}
+				}
+				if left := m.Listed("signers/"); strings.Contains(left, "fin") {
+					t.Errorf("there is still %s", left)
+				}
+			})
+		})
+	}
 }

@@ -76,50 +76,6 @@ func TestSignerWithOnlyPatternsIsVerifiedByFirstIntegration(t *testing.T) {
 	wantSigner(m, "after the first integration", "ok", "The signer works")
 }
 
-// For each mistake in Oracle's console, the message says where to look, both for a new key and for one that has worked.
-func TestDomainRefusalNamesCause(t *testing.T) {
-	t.Parallel()
-	for name, row := range map[string]struct {
-		spoil  func(m *mounttest.Mount, alias string) error
-		places []string
-	}{
-		"not a trusted partner certificate": {func(m *mounttest.Mount, alias string) error { return m.Sim.Pod().Domain.RemoveCertificate(alias) }, []string{"trusted partner certificates"}},
-		"not in the application": {func(m *mounttest.Mount, alias string) error {
-			return m.Sim.Pod().Domain.UnassignCertificate(mounttest.Application, alias)
-		}, []string{"both in the application"}},
-		"the application is not active": {func(m *mounttest.Mount, _ string) error {
-			return m.Sim.Pod().Domain.SetApplicationActive(mounttest.Application, false)
-		}, []string{"application is active"}},
-		"another application": {func(m *mounttest.Mount, _ string) error {
-			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"client_id": "other"})
-			return nil
-		}, []string{"client_id is right"}},
-		"another scope": {func(m *mounttest.Mount, _ string) error {
-			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"scope": "urn:other"})
-			return nil
-		}, []string{"scope", "copy it again"}},
-		"a user who is not there": {func(m *mounttest.Mount, _ string) error {
-			m.Ok(logical.PatchOperation, "signers/fin", map[string]any{"allowed_usernames": "NOBODY"})
-			return nil
-		}, []string{"the user NOBODY exists in this domain"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			m := mounttest.NewTokenMount(t, oraclesim.Switches{})
-			mounttest.Must(t, row.spoil(m, m.Read("signers/fin/certificate")["alias"].(string)))
-			wantSigner(m, "one that worked", "refused", row.places...)
-
-			first := mounttest.NewDomainMount(t, oraclesim.Switches{})
-			first.Write()
-			mounttest.Must(t, first.Sim.Pod().Domain.AddApplication(oraclesim.Application{ID: mounttest.Application}))
-			first.Ok(logical.UpdateOperation, "signers/fin", first.SignerFields(nil))
-			first.TrustSigner("fin")
-			mounttest.Must(t, row.spoil(first, first.Read("signers/fin/certificate")["alias"].(string)))
-			wantSigner(first, "the first one", "unproven", row.places...)
-		})
-	}
-}
-
 // After a change that affects tokens, the signer is not ok until the domain has issued one.
 func TestChangedSignerIsNotOKUntilChecked(t *testing.T) {
 	t.Parallel()

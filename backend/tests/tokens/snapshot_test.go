@@ -1,3 +1,5 @@
+//go:build sim
+
 package tokens_test
 
 import (
@@ -22,13 +24,6 @@ type snapshot struct {
 	at      time.Time
 	entries map[string]string
 	trusted []storedKey
-}
-
-// storedKey is a signer's key as it is stored.
-type storedKey struct {
-	Alias       string `json:"alias"`
-	Certificate string `json:"certificate"`
-	Private     string `json:"private"`
 }
 
 // newSnapshot creates a mount with a directory for the domain and the application, runs before on it, and returns the resulting
@@ -90,25 +85,6 @@ func (s *snapshot) play(t *testing.T, act func(*mounttest.Mount)) {
 	s.shared.Run(t, s.at, oraclesim.Switches{}, mounttest.NewProcessStorage(base, nil), act)
 }
 
-// keysOf returns the keys of every signer in the storage.
-func keysOf(storage logical.Storage) []storedKey {
-	names, err := storage.List(context.Background(), "signer/")
-	if err != nil {
-		return nil
-	}
-	var all []storedKey
-	for _, name := range names {
-		entry, err := storage.Get(context.Background(), "signer/"+name)
-		var signer struct {
-			Keys []storedKey `json:"keys"`
-		}
-		if err == nil && entry != nil && json.Unmarshal(entry.Value, &signer) == nil {
-			all = append(all, signer.Keys...)
-		}
-	}
-	return all
-}
-
 // trusts reports whether the domain has the certificate both as a trusted partner certificate and in the application.
 func trusts(p *oraclesim.Pod, alias string) bool {
 	return slices.ContainsFunc(p.Domain.Certificates(), func(c oraclesim.CertificateState) bool {
@@ -146,4 +122,30 @@ func findProblem(m *mounttest.Mount, directory bool) string {
 		return "a reader is told: " + said
 	}
 	return ""
+}
+
+// storedKey is a signer's key as it is stored.
+type storedKey struct {
+	Alias       string `json:"alias"`
+	Certificate string `json:"certificate"`
+	Private     string `json:"private"`
+}
+
+// keysOf returns the keys of every signer in the storage.
+func keysOf(storage logical.Storage) []storedKey {
+	names, err := storage.List(context.Background(), "signer/")
+	if err != nil {
+		return nil
+	}
+	var all []storedKey
+	for _, name := range names {
+		entry, err := storage.Get(context.Background(), "signer/"+name)
+		var signer struct {
+			Keys []storedKey `json:"keys"`
+		}
+		if err == nil && entry != nil && json.Unmarshal(entry.Value, &signer) == nil {
+			all = append(all, signer.Keys...)
+		}
+	}
+	return all
 }
