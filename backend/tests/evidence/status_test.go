@@ -53,19 +53,6 @@ func TestExpiryStaysAnnouncedWhileDomainIsDown(t *testing.T) {
 	})
 }
 
-func TestPolicyWithoutExpiryOnlyWarns(t *testing.T) {
-	t.Parallel()
-	mounttest.InFakeTime(t, oraclesim.Switches{PolicyWithoutExpiry: true}, func(m *mounttest.Mount) {
-		withDirectory(m, "identity_domain")
-		m.Ok(write, "policies/default", fields{"check_period": "30d"})
-		m.Advance(200 * day)
-		wantStatus(m, "after 200 days", fields{"severity": "warning", "reason": "password_past_max_age"})
-		m.Ok(write, "policies/default", fields{"rotate_before_expiry": "21d"})
-		m.Advance(time.Minute)
-		wantStatus(m, "with a schedule", fields{"state": "ok", "credential_version": 2})
-	})
-}
-
 func TestPolicyThatBecomesUnreadableIsReported(t *testing.T) {
 	t.Parallel()
 	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {

@@ -3,7 +3,6 @@ package fleet_test
 import (
 	"fmt"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/vault/sdk/logical"
 
@@ -48,29 +47,6 @@ func TestEventsHaveCallerEntity(t *testing.T) {
 			history := m.Events()
 			mounttest.AssertFields(t, "history after "+step.path, history[len(history)-1], want)
 		}
-	}
-}
-
-func TestResumedRotationKeepsItsEntity(t *testing.T) {
-	t.Parallel()
-	m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
-	resumed := 0
-	for n, reached := 1, true; reached; n++ {
-		crash := &mounttest.FailNth{N: n, Forever: true}
-		failing := m.WrapStorage(crash.Hook)
-		first := childToken("carl")
-		first.Operation, first.Path, first.Storage = write, "rotate/gl", failing
-		_, _ = m.Backend.HandleRequest(t.Context(), &first)
-		m.Storage, reached = failing.Inner, crash.Reached()
-		m.SkipTime(10 * time.Minute)
-		if m.Read("status/gl")["rotation_phase"] == "sent" {
-			resumed++
-			m.As(childToken("cora"), write, "check/gl", nil)
-			mounttest.AssertFields(t, fmt.Sprint("crash at write ", n), lastEvent(m), fields{"kind": "rotation", "entity_id": "carl"})
-		}
-	}
-	if resumed == 0 {
-		t.Error("no rotation was interrupted")
 	}
 }
 

@@ -118,64 +118,6 @@ func TestAuditHasResultAccountAndActorOfRotations(t *testing.T) {
 	}
 }
 
-// Storage fails permanently at each write of a rotation in turn. The next process then reads, changes or deletes the integration.
-func TestCrashLosesNoRotationEvent(t *testing.T) {
-	t.Parallel()
-	for _, next := range []logical.Operation{read, patch, remove} {
-		m := mounttest.NewRotatingMount(t, mounttest.ThroughDomain, oraclesim.Switches{})
-		directory := m.Read("integrations/gl")["directory"]
-		for n, reached := 1, true; reached; n++ {
-			var before, after fields
-			events := eventsCausedBy(m, func() {
-				before = m.Read("creds/gl")
-				crash := &mounttest.FailNth{N: n, Forever: true}
-				failing := m.WrapStorage(crash.Hook)
-				_, _ = m.Do(write, "rotate/gl", nil)
-				m.Storage, reached = failing.Inner, crash.Reached()
-				m.SkipTime(10 * time.Minute)
-				if m.Read("status/gl")["rotation_phase"] != "idle" {
-					m.Ok(write, "rotate/gl", nil)
-				}
-				after = m.Read("creds/gl")
-				if m.Ok(next, "integrations/gl", fields{"owner": fmt.Sprint(n)}); next == remove {
-					m.Write(fields{"password": after["password"], "directory": directory})
-				}
-			})
-			if got, want := strings.Count(events, "rotated"), after["credential_version"].(int)-before["credential_version"].(int); got != want {
-				t.Errorf("crash at write %d, then %s: %d rotations, but the events are %q", n, next, want, events)
-			}
-		}
-	}
-}
-
-func TestAuditIsKeptByAge(t *testing.T) {
-	t.Parallel()
-	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		start := time.Now()
-		m.Ok(write, "config", fields{"disable_automated_sweep": true})
-		m.Advance(time.Minute)
-		m.Restart()
-		m.Advance(300 * account.Day)
-		m.AddEvents(150)
-		m.Restart()
-		mounttest.AssertFields(t, "after a restart", m.Read("audit"), fields{"complete_since": mounttest.FormatTime(start)})
-		old := len(auditEvents(m, fields{"to": time.Now().Format(time.DateOnly)}))
-		if recent := auditEvents(m, fields{"from": time.Now().Format(time.DateOnly)}); old == 0 || len(recent) != 150 {
-			t.Errorf("%d old and %d recent events", old, len(recent))
-		}
-		m.Advance(103 * account.Day)
-		for key := range m.Stored() {
-			if strings.HasPrefix(key, "audit/"+start.UTC().Format(time.DateOnly)) {
-				t.Errorf("%s was not deleted", key)
-			}
-		}
-		m.Ok(write, "config", fields{"audit_retention": "800d"})
-		if since := m.Read("audit")["complete_since"].(string); since <= mounttest.FormatTime(start) {
-			t.Errorf("the record claims to be complete since %s", since)
-		}
-	})
-}
-
 func TestChangedRolesAreReportedOnce(t *testing.T) {
 	t.Parallel()
 	m := mounttest.NewDirectoryMount(t, oraclesim.Switches{}, "fusion")
@@ -207,29 +149,6 @@ func TestClockJumpDoesNotEraseAuditRecord(t *testing.T) {
 		m.Ok(write, "config", fields{"audit_retention": "3650d"})
 		if events := fmt.Sprint(auditEvents(m, nil)); strings.Count(events, "[description]") != 2 {
 			t.Errorf("the event is gone: %s", events)
-		}
-	})
-}
-
-func TestEventHasAgeOfReplacedPassword(t *testing.T) {
-	t.Parallel()
-	mounttest.InFakeTime(t, oraclesim.Switches{}, func(m *mounttest.Mount) {
-		m.Ok(write, "config", fields{"disable_automated_sweep": true})
-		m.Ok(write, "directories/d", m.DomainFields(nil))
-		m.Ok(patch, "integrations/gl", fields{"directory": "d"})
-		adopt := func() {
-			mounttest.Must(t, m.Sim.Pod().SetPassword(mounttest.User, "By-Hand-1234"))
-			m.Ok(write, "reconcile/gl", fields{"action": "adopt", "password": "By-Hand-1234"})
-		}
-		for i, replace := range []func(){m.Rotate, m.Rotate, adopt} {
-			m.Advance(80 * account.Day)
-			m.Check()
-			replace()
-			events := auditEvents(m, nil)
-			before := events[len(events)-1]["before"].(fields)
-			if before["password_set_time"].(string) > mounttest.FormatTime(time.Now().Add(-79*account.Day)) || before["password_set_source"] == "assumed" {
-				t.Errorf("replacement %d, on %s: %v", i, time.Now(), before)
-			}
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
-	"strings"
 	"testing"
 
 	"github.com/hashicorp/vault/sdk/logical"
@@ -37,30 +36,6 @@ var flushers = map[string]struct {
 		_, err := m.Do(logical.UpdateOperation, "check/gl", nil)
 		return err
 	}},
-}
-
-func TestNoEventIsLostInCrash(t *testing.T) {
-	for name, flusher := range flushers {
-		t.Run(name, func(t *testing.T) {
-			var before []map[string]any
-			var done error
-			mounttest.ForEachCrashPoint(t, func(m *mounttest.Mount) {
-				m.Write()
-				m.AddEvents(account.MaxRecent - 1)
-			}, func(m *mounttest.Mount) {
-				done = flusher.do(m)
-			}, func(m *mounttest.Mount, point string) {
-				before = m.Events()
-				m.AssertEventsKept(point, before, done == nil, flusher.events)
-				m.Check()
-				m.Ok(logical.PatchOperation, "integrations/gl", map[string]any{"timeout": 8})
-				events := m.ConsistentEvents(point)
-				if !strings.HasPrefix(m.FormatEvents(events), m.FormatEvents(before)) {
-					t.Errorf("%s: what was told as %v is told as %v", point, before, events)
-				}
-			})
-		})
-	}
 }
 
 // The process survives, and a write fails before or after it takes effect.

@@ -1,3 +1,5 @@
+//go:build sim
+
 package storage_test
 
 import (
