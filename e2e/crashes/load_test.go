@@ -250,14 +250,7 @@ func (l *load) try(verb, path string, data e2etest.Fields) (e2etest.Answer, erro
 	l.mu.Lock()
 	ctx := l.epoch
 	l.mu.Unlock()
-	got, err := l.asked.Load().Try(ctx, verb, path, func(ctx context.Context, c *api.Logical, full string) (err error) {
-		if verb == "read" {
-			_, err = c.ReadWithContext(ctx, full)
-		} else {
-			_, err = c.WriteWithContext(ctx, full, data)
-		}
-		return err
-	})
+	got, err := try(ctx, *l.asked.Load(), verb, path, data)
 	l.revive(got)
 	return got, err
 }
@@ -289,4 +282,16 @@ func (l *load) awaitSet() {
 	ctx, cancel := context.WithTimeout(l.t.Context(), 2*time.Second)
 	defer cancel()
 	_, _ = l.pod.Pod().AwaitRequest(ctx, func(r oraclesim.Request) bool { return e2etest.SetsPassword(r) && r.Time.After(now) })
+}
+
+// try sends one read or write, which may fail without failing the test.
+func try(ctx context.Context, m e2etest.Mount, verb, path string, data e2etest.Fields) (e2etest.Answer, error) {
+	return m.Try(ctx, verb, path, func(ctx context.Context, c *api.Logical, full string) (err error) {
+		if verb == "read" {
+			_, err = c.ReadWithContext(ctx, full)
+		} else {
+			_, err = c.WriteWithContext(ctx, full, data)
+		}
+		return err
+	})
 }
