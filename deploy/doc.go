@@ -1,4 +1,4 @@
-// Package deploy holds the files that operators install. Its tests check the systemd units and the paths in README.md. The chart and
+// Package deploy holds the files that operators install. Its tests check the systemd units. The chart and
 // the container image are tested in tools/chart.
 package deploy
 

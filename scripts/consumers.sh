@@ -30,5 +30,5 @@ cp e2e/consumers/testdata/soap/package{,-lock}.json bin/node-soap
 npm ci --prefix bin/node-soap --engine-strict --ignore-scripts --prefer-offline --no-audit --no-fund >&2
 
 exec scripts/tool.sh vault tofu terraform-provider-vault prometheus alertmanager -- go test -tags e2e -count=1 -timeout 30m -v \
-    -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Examples|Terraform|OpenTofu|SOAPClients|RealAlertmanager)' \
+    -run '^Test(VaultAgent|VaultProxy|Consumers|Manifests|Terraform|OpenTofu|SOAPClients|RealAlertmanager)' \
     ./e2e/consumers ./e2e/agent

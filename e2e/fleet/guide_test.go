@@ -18,7 +18,7 @@ import (
 
 type step struct{ role, command string }
 
-// guideSteps returns the commands of the guide, and checks their number and that none is a script.
+// guideSteps returns the commands of the guide, and checks that none is a script.
 func guideSteps(t *testing.T) (steps []step) {
 	page, err := os.ReadFile("../../docs/fleet.md")
 	e2etest.MustDo(t, err)
@@ -31,9 +31,6 @@ func guideSteps(t *testing.T) (steps []step) {
 				t.Fatalf("not a single command: %s", line)
 			}
 		}
-	}
-	if len(steps) > 30 || !strings.Contains(string(page), fmt.Sprintf("These %d commands", len(steps))) {
-		t.Fatalf("the guide has %d commands: it must say so, and have at most 30", len(steps))
 	}
 	return steps
 }

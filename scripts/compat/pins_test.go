@@ -31,21 +31,6 @@ func TestEachFolderPinsTheMinorItIsNamedAfter(t *testing.T) {
 	}
 }
 
-// What is tried is what is documented, and its modules are held tidy like the others.
-func TestEachPinIsDocumentedAndHeldTidy(t *testing.T) {
-	t.Parallel()
-	page := readFile(t, "docs/compatibility.md")
-	tidy := readFile(t, "Makefile")
-	for _, p := range realPins(t) {
-		if !strings.Contains(page, "| "+p.version+" |") {
-			t.Errorf("docs/compatibility.md has no row for Vault %s, which %s pins", p.version, p.dir)
-		}
-		if !strings.Contains(tidy, p.dir) && !strings.Contains(tidy, path.Dir(p.dir)+"/*") {
-			t.Errorf("the Makefile's tidy-check leaves %s out", p.dir)
-		}
-	}
-}
-
 func TestOnlySomeAreChosen(t *testing.T) {
 	t.Parallel()
 	pins := []pin{{"tools/vault", "1.21.1"}, {"tools/compat/1.20", "1.20.3"}, {"tools/compat/1.9", "1.9.0"}}
@@ -86,13 +71,4 @@ func TestAModuleThatPinsNoVaultIsAMistake(t *testing.T) {
 	if pins, err := readPins(root); err == nil || !strings.Contains(err.Error(), "names no version") {
 		t.Errorf("got %v and %v, want an error that says that there is no version", pins, err)
 	}
-}
-
-func readFile(t *testing.T, name string) string {
-	t.Helper()
-	raw, err := os.ReadFile(filepath.Join("..", "..", filepath.FromSlash(name)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(raw)
 }

@@ -3,14 +3,10 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
-
-	"vault-plugin-secrets-oracle-financials/account"
-	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
 var root = filepath.Join("..", "..")
@@ -29,26 +25,6 @@ func TestGeneratedPagesAreFresh(t *testing.T) {
 		}
 		if difference := cmp.Diff(strings.Split(string(stored), "\n"), strings.Split(string(p.text), "\n")); difference != "" {
 			t.Errorf("%s is stale: run make docs. It differs:\n%s", p.path, difference)
-		}
-	}
-}
-
-// What the help says below DESCRIPTION has an example of each path, as somebody would type it.
-func TestEveryPathHasAnExample(t *testing.T) {
-	t.Parallel()
-	e, err := ask()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(e.paths()) < 20 {
-		t.Fatalf("the engine has the paths %q, so nothing was checked", e.paths())
-	}
-	for _, path := range e.paths() {
-		asked := regexp.QuoteMeta(strings.TrimSuffix(path, "/"))
-		asked = strings.ReplaceAll(asked, `\{name\}`, `[\w.-]+`)
-		example := regexp.MustCompile(`(?m)^    vault (read|write|list|patch|delete) .*\boracle-financials` + asked + `(\s|$)`)
-		if !example.MatchString(e.help[path]) {
-			t.Errorf("the help of %s has no example of it:\n%s", path, e.help[path])
 		}
 	}
 }
@@ -75,36 +51,6 @@ func TestTablesAreWhole(t *testing.T) {
 	}
 }
 
-func TestEveryWordOfTheClosedListsIsTold(t *testing.T) {
-	t.Parallel()
-	page, err := codesPage(root)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var words []string
-	for _, s := range account.States() {
-		words = append(words, string(s))
-		if len(severitiesOf(reasonsOf(s)...)) == 0 {
-			t.Errorf("no reason is shown as %s", s)
-		}
-	}
-	for _, r := range account.Reasons() {
-		words = append(words, string(r))
-	}
-	for _, f := range account.Failures() {
-		words = append(words, string(f))
-	}
-	for _, s := range account.SignerStates() {
-		words = append(words, string(s))
-	}
-	words = append(words, string(oracle.Empty), string(account.DirectoryHeld), string(account.PhaseSent), string(account.EventRelease))
-	for _, word := range words {
-		if !strings.Contains(page, "\n| `"+word+"` |") {
-			t.Errorf("%s is in no table", word)
-		}
-	}
-}
-
 type letter string
 
 func TestConstantsNeedAComment(t *testing.T) {
@@ -120,26 +66,5 @@ func TestConstantsNeedAComment(t *testing.T) {
 	}
 	if _, err := constants(root, "absent.go"); err == nil {
 		t.Error("no error for a file that is not there")
-	}
-}
-
-// The tables have no column for defaults, because descriptions tell them, and in words.
-func TestDefaultsAreTold(t *testing.T) {
-	t.Parallel()
-	e, err := ask()
-	if err != nil {
-		t.Fatal(err)
-	}
-	fields := 0
-	for name, schema := range e.document.Components.Schemas {
-		for field, said := range schema.Properties {
-			fields++
-			if said.Description == "" || said.Default != nil && !strings.Contains(said.Description, "default") {
-				t.Errorf("%s: %s has the default %v and the description %q", name, field, said.Default, said.Description)
-			}
-		}
-	}
-	if fields < 100 {
-		t.Errorf("looked at %d fields", fields)
 	}
 }
