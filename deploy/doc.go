@@ -1,5 +1,5 @@
-// Package deploy holds the files that operators install. Its tests check the systemd units. The chart and
-// the container image are tested in tools/chart.
+// Package deploy holds the files that operators install. Its tests check the systemd units. The chart and the container image
+// are tested in tools/chart.
 package deploy
 
 import _ "embed" // for WebhookSchema

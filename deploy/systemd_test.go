@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// unit is what a unit file says: for each section and key, the values in their order.
+// unit maps "Section.Key" to its values in a unit file, in their order.
 type unit map[string][]string
 
 func readUnit(t *testing.T, name string) unit {
@@ -40,7 +40,7 @@ func read(t *testing.T, file string) string {
 
 const receiversDropIn = "/etc/systemd/system/oracle-financials-agent.service.d/receivers.conf"
 
-// hereDocument is what the page on installing has people write into a file.
+// hereDocument returns the text that the commands in README.md write to a file.
 func hereDocument(t *testing.T, file string) string {
 	t.Helper()
 	found := regexp.MustCompile(`(?s)cat >>? `+regexp.QuoteMeta(file)+` <<'END'\n(.*?)END\n`).FindAllStringSubmatch(read(t, "README.md"), -1)
@@ -54,9 +54,9 @@ func hereDocument(t *testing.T, file string) string {
 	return text.String()
 }
 
-// The service's user may read nothing but what systemd hands over, so each secret of the page's configuration is a credential
-// that the unit or the page's drop-in loads, from a file that the page makes.
-func TestTheServiceCanReadEverySecretOfItsConfiguration(t *testing.T) {
+// The service can read only the credentials that systemd passes to it. So the unit or the README's drop-in must load each secret
+// of the README's configuration, from a file that the README creates.
+func TestServiceLoadsEveryConfiguredSecret(t *testing.T) {
 	loaded := map[string]bool{}
 	for _, text := range []string{read(t, "systemd/oracle-financials-agent.service"), hereDocument(t, receiversDropIn)} {
 		for _, credential := range regexp.MustCompile(`(?m)^LoadCredential=([^:\n]+):(\S+)$`).FindAllStringSubmatch(text, -1) {
@@ -77,8 +77,8 @@ func TestTheServiceCanReadEverySecretOfItsConfiguration(t *testing.T) {
 	}
 }
 
-// The settings that somebody's alarm, or login, rests on.
-func TestUnitsSayWhatOperationsRestOn(t *testing.T) {
+// Monitoring and the login to Vault depend on these settings.
+func TestUnitsHaveRequiredSettings(t *testing.T) {
 	for name, wanted := range map[string]map[string]string{
 		"oracle-financials-agent.service": {
 			"Service.Type":                  "notify",
@@ -87,7 +87,7 @@ func TestUnitsSayWhatOperationsRestOn(t *testing.T) {
 			"Service.Restart":               "on-failure",
 			"Service.WatchdogSec":           "2min",
 			"Service.StateDirectory":        "oracle-financials-agent",
-			"Unit.StartLimitIntervalSec":    "0", // never given up
+			"Unit.StartLimitIntervalSec":    "0", // never stop restarting
 			"Service.Environment":           "ORACLE_FINANCIALS_AGENT_STATE_DIR=%S/oracle-financials-agent",
 			"Install.WantedBy":              "multi-user.target",
 			"Service.SuccessExitStatus":     "",
@@ -103,20 +103,20 @@ func TestUnitsSayWhatOperationsRestOn(t *testing.T) {
 		"oracle-financials-sweep.service": {
 			"Service.Type":              "oneshot",
 			"Service.ExecStart":         "/usr/local/bin/oracle-financials-agent sweep --config /etc/oracle-financials-agent/sweep.yaml",
-			"Service.SuccessExitStatus": "1", // a warning is no failure of the unit; critical and unknown are
-			"Service.Restart":           "",  // the next sweep is the next try
+			"Service.SuccessExitStatus": "1", // a warning does not fail the unit; critical and unknown do
+			"Service.Restart":           "",  // the next sweep is the retry
 			"Service.StateDirectory":    "oracle-financials-sweep",
 			"Service.Environment": "ORACLE_FINANCIALS_AGENT_STATE_DIR=/var/lib/oracle-financials-agent " +
-				"XDG_CACHE_HOME=%S/oracle-financials-sweep", // where a refused login is remembered
+				"XDG_CACHE_HOME=%S/oracle-financials-sweep", // remembers a refused login
 			"Service.TimeoutStartSec": "20min",
 		},
 		"oracle-financials-proxy@.service": {
 			"Service.Type":               "notify",
 			"Service.ExecStart":          "/usr/local/bin/oracle-financials-agent proxy %i --config /etc/oracle-financials-agent/proxy-%i.yaml",
 			"Service.Restart":            "always",
-			"Unit.StartLimitIntervalSec": "0",    // never given up
-			"Service.TimeoutStartSec":    "2min", // longer than the first reading of the access may take
-			"Service.TimeoutStopSec":     "30s",  // longer than the end of requests that are under way may take
+			"Unit.StartLimitIntervalSec": "0",    // never stop restarting
+			"Service.TimeoutStartSec":    "2min", // longer than the first read of the credential may take
+			"Service.TimeoutStopSec":     "30s",  // longer than running requests may take to finish
 			"Service.Environment":        "XDG_CACHE_HOME=%S/oracle-financials-proxy-%i",
 			"Service.StateDirectory":     "oracle-financials-proxy-%i",
 			"Service.RuntimeDirectory":   "oracle-financials-proxy-%i",
@@ -139,29 +139,29 @@ func TestUnitsSayWhatOperationsRestOn(t *testing.T) {
 	}
 }
 
-// What the services write apart is how they start and end; the walls around them are the same.
-func TestServicesHaveTheSameWalls(t *testing.T) {
+// The services differ in how they start and stop, but have the same sandbox settings.
+func TestServicesHaveSameSandbox(t *testing.T) {
 	agent := readUnit(t, "oracle-financials-agent.service")
-	apart := map[string]bool{
+	mayDiffer := map[string]bool{
 		"Service.Type": true, "Service.ExecStart": true, "Service.ExecReload": true, "Service.Restart": true,
 		"Service.RestartSec": true, "Service.WatchdogSec": true, "Service.TimeoutStopSec": true, "Service.TimeoutStartSec": true,
 		"Service.SuccessExitStatus": true, "Service.Environment": true, "Service.StateDirectory": true, "Service.StateDirectoryMode": true,
 		"Service.RuntimeDirectory": true, "Service.LoadCredential": true, "Service.MemoryMax": true,
 	}
 	sweep, proxy := readUnit(t, "oracle-financials-sweep.service"), readUnit(t, "oracle-financials-proxy@.service")
-	walls := 0
+	compared := 0
 	for _, pair := range [][2]unit{{agent, sweep}, {sweep, agent}, {agent, proxy}, {proxy, agent}} {
 		for setting, values := range pair[0] {
-			if !strings.HasPrefix(setting, "Service.") || apart[setting] {
+			if !strings.HasPrefix(setting, "Service.") || mayDiffer[setting] {
 				continue
 			}
-			walls++
+			compared++
 			if other, said := pair[1][setting]; !said || strings.Join(values, "\n") != strings.Join(other, "\n") {
 				t.Errorf("%s is %q in one service and %q in the other", setting, values, other)
 			}
 		}
 	}
-	if walls < 40 {
-		t.Errorf("only %d settings compared", walls)
+	if compared < 40 {
+		t.Errorf("only %d settings compared", compared)
 	}
 }

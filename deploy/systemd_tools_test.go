@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// analyze runs systemd-analyze on copies of the units whose program is one that is there.
+// analyze runs systemd-analyze on copies of the units that name an existing program.
 func analyze(t *testing.T, args ...string) {
 	t.Helper()
 	program, err := exec.LookPath("systemd-analyze")
@@ -49,7 +49,7 @@ func analyze(t *testing.T, args ...string) {
 	case err != nil:
 		t.Errorf("systemd-analyze %s: %v\n%s", strings.Join(args, " "), err, text)
 	case args[0] == "verify":
-		for line := range strings.Lines(text) { // it says what it ignores, and ends well
+		for line := range strings.Lines(text) { // it prints the settings that it ignores, but still exits with 0
 			if strings.Contains(line, "oracle-financials") {
 				t.Errorf("systemd-analyze verify: %s", line)
 			}
@@ -57,17 +57,17 @@ func analyze(t *testing.T, args ...string) {
 	}
 }
 
-func TestSystemdTakesTheUnits(t *testing.T) {
+func TestSystemdVerifiesUnits(t *testing.T) {
 	analyze(t, "verify", "--man=no", "--recursive-errors=no")
 }
 
-// The exposure that is left, 1.2 of 10, is what a program with a network has. 1.3 is where the test begins to fail.
-func TestSystemdFindsTheServicesHardened(t *testing.T) {
+// The services have an exposure of 1.2 out of 10, which comes from their network access. The test fails at 1.3.
+func TestSystemdRatesServicesAsHardened(t *testing.T) {
 	analyze(t, "security", "--offline=true", "--threshold=13", "--no-pager")
 }
 
-// A unit that stays enabled would start again. Each instance of the proxy's unit is one, and patterns are not taken there.
-func TestTheReadmeDisablesEveryUnit(t *testing.T) {
+// A unit that stays enabled would start again. Each instance of the proxy must be named, because systemctl disable accepts no patterns.
+func TestReadmeCommandDisablesEveryUnit(t *testing.T) {
 	program, err := exec.LookPath("systemctl")
 	if err != nil {
 		t.Skip("systemctl is not installed")

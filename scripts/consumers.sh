@@ -7,7 +7,7 @@
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-# A rotation takes a minute to reach a consumer that waits for the ttl, so make test plays only one.
+# A rotation takes a minute to reach a consumer that waits for the ttl, so make test-e2e plays only one.
 export TTL_ROTATIONS=${TTL_ROTATIONS:-3}
 export SOAP_CLIENTS=1 NODE_PATH=$PWD/bin/node-soap/node_modules
 export ZEEP_PYTHON=${ZEEP_PYTHON:-/usr/bin/python3} JAXWS_JAR=${JAXWS_JAR:-/usr/share/java/jaxws-rt.jar}

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Runs the pinned golangci-lint (tools/lint/go.mod) with the arguments given; the first time it is built.
+# Runs the pinned golangci-lint (tools/lint/go.mod) with the given arguments, and builds it on first use.
 #
 #   scripts/lint.sh run ./...
 #   scripts/lint.sh fmt --diff
-#   scripts/lint.sh -C tools/browser run ./...   in another module of ours
+#   scripts/lint.sh -C tools/browser run ./...   in another module
 set -euo pipefail
 
 program=$("$(dirname "${BASH_SOURCE[0]}")/tool.sh" golangci-lint)

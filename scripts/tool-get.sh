@@ -1,9 +1,9 @@
 # shellcheck shell=bash
-# The ways in which tool.sh gets a tool: built from source, from conda-forge, taken out of a Debian package, downloaded with npm.
-# Meant to be sourced by it, from the root of the source tree.
+# The functions with which tool.sh gets a tool: from source, from conda-forge, from a Debian package, or with npm.
+# tool.sh sources this file from the root of the source tree.
 #
-# Everything goes into one cache, which may be deleted at any time, and gets there whole or not at all. Several runs may want
-# the same at once: one gets it, and the others wait for that one.
+# Each tool is moved atomically into one cache, which may be deleted at any time. If several runs need the same tool at once,
+# one gets it and the others wait.
 
 export GOWORK=off
 
@@ -16,7 +16,7 @@ die() {
     exit 1
 }
 
-# join WORDS... prints them as a sentence has them.
+# join WORDS... prints the words as "a, b and c".
 join() {
     local last=${!#} rest
     (($# > 1)) || {
@@ -29,7 +29,7 @@ join() {
 
 duration() { printf '%dm%02ds' $(($1 / 60)) $(($1 % 60)); }
 
-# --- Built from source: a module tools/DIR pins the tool, and whatever changes the program changes its place in the cache.
+# --- Built from source: the module tools/DIR pins the tool. Its path in the cache depends on all inputs of the build.
 
 # pinned_version DIR MODULE prints which version of the module tools/DIR pins, without the v.
 pinned_version() {
@@ -39,7 +39,7 @@ pinned_version() {
     printf '%s\n' "$version"
 }
 
-# cached_path DIR MODULE PACKAGE TAGS prints where the program of tools/DIR belongs.
+# cached_path DIR MODULE PACKAGE TAGS prints the path in the cache of the program that tools/DIR pins.
 cached_path() {
     local dir=$1 version key
     version=$(pinned_version "$dir" "$2") || exit 1
@@ -69,8 +69,8 @@ get_build() {
     say "Built $title in $(duration $((SECONDS - began)))"
 }
 
-# watch WHAT PATTERN OF UNIT shows how far the last background command is until it ends, and returns its status: the lines
-# of its log that match are counted. On a terminal one line is updated; elsewhere a line comes every half minute.
+# watch WHAT PATTERN OF UNIT waits for the last background command and returns its status. As progress it shows how many
+# lines of the log match PATTERN. On a terminal it updates one line; elsewhere it prints a line every 30 seconds.
 watch() {
     local what=$1 pattern=$2 of=$3 unit=$4 began=$SECONDS shown=$SECONDS line
     child=$!
@@ -92,12 +92,12 @@ watch() {
     wait "$ended"
 }
 
-# --- From conda-forge, where micromamba is installed. tools/DIR/release says which version.
+# --- From conda-forge, where micromamba is installed. tools/DIR/release names the version.
 
-# released DIR prints where the released Vault of tools/DIR belongs.
+# released DIR prints the path in the cache of the Vault release that tools/DIR names.
 released() { printf '%s/vault-%s-release/vault\n' "$cache" "$(<"tools/$1/release")"; }
 
-# get_vault is get_build, but first tries to get the released program, which takes seconds instead of minutes.
+# get_vault is like get_build, but first tries to get the released program, which takes seconds instead of minutes.
 get_vault() {
     if command -v micromamba >/dev/null && (get_release vault); then
         return
@@ -120,19 +120,19 @@ get_conda() {
     mv "$(find "$scratch/env" -type f -perm -100 -name "${target##*/}")" "$target"
 }
 
-# --- Taken out of a Debian package, without installing it.
+# --- Extracted from a Debian package, without installing it.
 
-# get_package FOLDER PACKAGE unpacks the package into FOLDER, and beside it the libraries that it names.
+# get_package FOLDER PACKAGE unpacks the package and the libraries that it depends on into FOLDER.
 get_package() {
     local folder=$1 package=$2 file
     local -a wanted
     begin "$folder" "Debian's package $package" || return 0
     say "Downloading Debian's package $package, once"
-    # With lists of its own, apt does this for everybody, and whatever state the system's lists are in.
+    # With separate package lists, apt needs no root and does not depend on the state of the system's lists.
     mkdir -p "$scratch/state/lists/partial" "$scratch/cache/archives/partial" "$scratch/root"
     local -a own=(-o "Dir::State=$scratch/state" -o "Dir::Cache=$scratch/cache" -o "APT::Sandbox::User=$(id -un)")
     apt-get "${own[@]}" update >"$log" 2>&1 || fail_with_log "could not read Debian's list of packages: is a Debian mirror reachable?"
-    # Without those that every system has, and without web pages' scripts.
+    # Skip the libraries that every system has, and JavaScript libraries.
     mapfile -t wanted < <(LC_ALL=C apt-cache "${own[@]}" depends --no-recommends --no-suggests --no-conflicts --no-breaks \
         --no-replaces --no-enhances "$package" | awk '/ Depends: lib/ && $2 !~ /^lib(c6|crypt1|gcc|perl|odbc|js-)/ { print $2 }')
     (cd "$scratch" && apt-get "${own[@]}" download "$package" "${wanted[@]}") >"$log" 2>&1 ||
@@ -146,10 +146,10 @@ get_package() {
 # --- Downloaded with npm.
 
 axe_version=4.14.1
-# Of the package, in hexadecimal: npm view axe-core@VERSION dist.integrity says the same in base64.
+# The package's digest in hexadecimal. npm view axe-core@VERSION dist.integrity prints it in Base64.
 axe_sha512=1477dafa598d8d065f273d6af302aa203c02e83131707b7fa648cd41bd3d6b734f8c22a0dab86ee6a6f64b8afbe804b214d36db85a2826965edfb3a0b9d546b5
 
-# get_axe TARGET takes one file of the package axe-core. Nothing is installed, and nothing of it is run here.
+# get_axe TARGET extracts one file from the package axe-core. It neither installs the package nor runs its code.
 get_axe() {
     local target=$1 package
     begin "$target" "axe-core $axe_version" || return 0
@@ -172,10 +172,10 @@ sha512() {
     fi
 }
 
-# --- What they share: a lock, a folder for what is half made, and a log.
+# --- Shared by all of these: a lock, a scratch directory and a log.
 
-# begin TARGET TITLE takes the lock of TARGET and makes $scratch and $log, until the shell ends; it fails if another run has
-# made TARGET meanwhile.
+# begin TARGET TITLE locks TARGET and creates $scratch and $log, which last until the shell exits. It fails if another run has
+# created TARGET meanwhile.
 begin() {
     mkdir -p "$(dirname "$1")"
     lock=$1.lock scratch='' locked='' child=''
@@ -189,8 +189,8 @@ begin() {
     : >"$log"
 }
 
-# take_lock waits until no other run gets the same. A lock whose owner is gone is taken over. Should two runs do that at once,
-# both get the tool, which costs time and breaks nothing.
+# take_lock waits until no other run is getting the same tool. It takes over a lock whose owner has exited. If two runs do
+# that at once, both get the tool, which only costs time.
 take_lock() {
     local owner said=
     until ln -s "$$" "$lock" 2>/dev/null; do
@@ -209,7 +209,7 @@ take_lock() {
 }
 
 clean_up() {
-    # Background commands of a script don't hear an interrupt, so they are ended here.
+    # Background commands of a script ignore an interrupt, so kill them here.
     [[ -z $child ]] || kill "$child" 2>/dev/null || true
     [[ -z $scratch ]] || rm -rf "$scratch"
     [[ -z $locked ]] || rm -f "$lock"

@@ -5,10 +5,10 @@
 #   scripts/tool.sh --print NAME...      find each, or fail
 #   scripts/tool.sh NAME... -- COMMAND   find or get each, and run the command with their paths in its environment
 #
-# A tool is looked for in this order: the file that its variable names; the PATH; what was got earlier, in the cache. What
-# only root can install is asked for before anything is got. `describe` below lists the tools.
+# The script looks for a tool in this order: the file that its variable names, the PATH, and the cache. It installs system
+# packages, which needs root, before it downloads anything else. The function `describe` lists the tools.
 #
-# Standard output is paths, one a line, and nothing else; everything said to people goes to standard error.
+# Standard output has only the paths, one on each line. All messages go to standard error.
 set -euo pipefail
 
 called_from=$PWD
@@ -16,13 +16,13 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/tool-get.sh
 source scripts/tool-get.sh
 
-# describe NAME says of a tool:
-#   title     what people call it
-#   variable  names its file, in the environment
-#   commands  its names on the PATH; empty: one from there is not used, because another version does other things
-#   cached    its file in the cache; empty: it is installed in the system
+# describe NAME sets these variables for a tool:
+#   title     its name in messages
+#   variable  the environment variable that can name its file
+#   commands  its names on the PATH; empty if only the pinned version will do
+#   cached    its file in the cache; empty for a system package
 #   get       the function of tool-get.sh that gets it, with its arguments
-#   packages  what has to be installed in the system for that, as Debian calls it, if `needs` (a command) is missing
+#   packages  the Debian packages to install if the command in `needs` is missing
 describe() {
     variable='' commands='' cached='' needs='' packages='' get=()
     case "$1" in
@@ -91,7 +91,7 @@ conda() {
     get=(get_conda "$cached" "$title $2" "$1=$2")
 }
 
-# unpacked PACKAGE FILE describes a program that is taken from a package of Debian's without installing it.
+# unpacked PACKAGE FILE describes a program that is extracted from a Debian package without installing it.
 unpacked() {
     cached=$cache/$1-package/$2
     get=(get_package "$cache/$1-package" "$1") needs=dpkg packages=''
@@ -121,7 +121,7 @@ main() {
             describe "$name"
             [[ ${#get[@]} != 0 ]] || continue
             [[ -z $commands ]] || say "There is no $commands on the PATH, which would be used, and $variable names none."
-            # In a subshell, whose end cleans up after it.
+            # Use a subshell, whose exit trap cleans up.
             ("${get[@]}")
         done
     fi
@@ -139,7 +139,7 @@ main() {
     printf '%s\n' "${found[@]}"
 }
 
-# find_tool NAME prints where it is, or fails.
+# find_tool NAME prints the tool's path, or fails.
 find_tool() {
     local command named
     describe "$1"
@@ -159,7 +159,7 @@ find_tool() {
     [[ -n $cached && -f $cached ]] && printf '%s\n' "$cached"
 }
 
-# install_packages NAME... installs what getting these tools needs of the system, or says in one sentence how root does.
+# install_packages NAME... installs the system packages that these tools need. Without root, it prints the command and fails.
 install_packages() {
     local name
     local -a wanted=() titles=() more

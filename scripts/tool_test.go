@@ -1,6 +1,6 @@
 //go:build e2e
 
-// Package scripts has no code, only tests: of the shell scripts in this folder.
+// Package scripts has only the tests of the shell scripts in this directory.
 package scripts_test
 
 import (
@@ -14,9 +14,9 @@ import (
 
 const cacheFolder = ".cache/vault-plugin-secrets-oracle-financials"
 
-// A tool is taken from its variable, else from the PATH, else from the cache. Where it cannot be got, one sentence says how
-// to install it, before anything else is got.
-func TestWhereToolsComeFrom(t *testing.T) {
+// A tool comes from its variable, or else from the PATH, or else from the cache. If one cannot be installed, the script explains
+// how to install it before it downloads anything else.
+func TestToolLookupOrder(t *testing.T) {
 	t.Parallel()
 	folder := t.TempDir()
 	mine := file(t, folder, "own/mine", 0o755)
@@ -26,7 +26,7 @@ func TestWhereToolsComeFrom(t *testing.T) {
 	for name, tc := range map[string]struct {
 		args, environ []string
 		path, home    string
-		out, err      string // err: words of what is said instead
+		out, err      string // err is part of the expected standard error
 	}{
 		"the variable first":            {args: []string{"promtool"}, environ: []string{"PROMTOOL_BIN=" + mine}, path: "path", home: "home", out: mine},
 		"then the path":                 {args: []string{"promtool"}, path: "path", home: "home", out: onPath},
@@ -65,7 +65,7 @@ func TestWhereToolsComeFrom(t *testing.T) {
 	}
 }
 
-// A command is not run when a tool is missing: it would go on with an empty path.
+// The command must not run if a tool is missing, because it would get an empty path.
 func TestNoCommandWithoutItsTools(t *testing.T) {
 	t.Parallel()
 	ran := filepath.Join(t.TempDir(), "ran")
@@ -79,8 +79,8 @@ func TestNoCommandWithoutItsTools(t *testing.T) {
 	}
 }
 
-// Where micromamba is installed, the released Vault comes from conda-forge; if it does not, Vault is built from source.
-func TestTheReleasedVault(t *testing.T) {
+// If micromamba is installed, the released Vault comes from conda-forge. If that download fails, Vault is built from source.
+func TestVaultIsDownloadedOrBuilt(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("../tools/vault/release")
 	if err != nil {
@@ -102,7 +102,7 @@ func TestTheReleasedVault(t *testing.T) {
 			t.Parallel()
 			home, programs := t.TempDir(), t.TempDir()
 			program(t, programs, "micromamba", tc.micromamba, 0o755)
-			program(t, programs, "go", `[ "$1" = version ]`, 0o755) // so that the build from source ends at once
+			program(t, programs, "go", `[ "$1" = version ]`, 0o755) // makes the build from source fail at once
 			cmd := exec.CommandContext(t.Context(), "/bin/bash", "./tool.sh", "vault")
 			cmd.Env = []string{"HOME=" + home, "PATH=" + programs + ":" + system(t, "cat", "chmod", "cksum", "find", "grep", "kill", "ln", "mkdir",
 				"mktemp", "mv", "readlink", "rm", "sed", "sleep", "sort", "tail", "wc", "xargs")}
@@ -134,7 +134,7 @@ func program(t *testing.T, folder, name, does string, mode os.FileMode) string {
 	return path
 }
 
-// system is a folder with what the script itself needs, and without apt, dpkg and npm.
+// system returns a directory with the programs that the script itself needs, but without apt, dpkg and npm.
 func system(t *testing.T, more ...string) string {
 	t.Helper()
 	folder := t.TempDir()

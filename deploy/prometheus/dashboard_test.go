@@ -10,7 +10,7 @@ import (
 
 const dashboardFile = "../grafana/dashboard.json"
 
-// datasource is what every query of the dashboard asks: the one that is chosen at its top.
+// datasource is the variable that every query of the dashboard must use as its data source.
 const datasource = "${datasource}"
 
 type source struct{ Type, UID string }
@@ -55,9 +55,9 @@ func readDashboard(t *testing.T) dashboard {
 	return board
 }
 
-func TestThePanelsHaveTheirPlaces(t *testing.T) {
+func TestPanelsFitGridAndUseDatasource(t *testing.T) {
 	t.Parallel()
-	const width = 24 // of Grafana's grid
+	const width = 24 // columns of Grafana's grid
 	ids, taken := map[int]bool{}, map[[2]int]string{}
 	for _, p := range readDashboard(t).Panels {
 		if ids[p.ID] || p.ID == 0 {
@@ -94,14 +94,14 @@ func TestThePanelsHaveTheirPlaces(t *testing.T) {
 
 var variable = regexp.MustCompile(`\$\{?(\w+)\}?`)
 
-// Whatever a query calls with a dollar is chosen at the top, and the other way round.
-func TestTheVariablesAreChosenAtTheTop(t *testing.T) {
+// The queries use exactly the variables that the dashboard defines.
+func TestDashboardDefinesItsVariables(t *testing.T) {
 	t.Parallel()
 	board := readDashboard(t)
 	var chosen, used []string
 	for _, v := range board.Templating.List {
 		chosen = append(chosen, v.Name)
-		promised(t, "the variable "+v.Name, v.Definition)
+		contractMetrics(t, "the variable "+v.Name, v.Definition)
 	}
 	for _, query := range append(queries(board), datasource) {
 		for _, found := range variable.FindAllStringSubmatch(query, -1) {
@@ -125,14 +125,14 @@ func queries(board dashboard) []string {
 	return all
 }
 
-func TestTheDashboardShowsWhatTheAgentPromises(t *testing.T) {
+func TestDashboardShowsEveryMetric(t *testing.T) {
 	t.Parallel()
 	shown := map[string]bool{}
 	for _, query := range queries(readDashboard(t)) {
-		for _, name := range promised(t, query, query) {
+		for _, name := range contractMetrics(t, query, query) {
 			shown[name] = true
 		}
-		namesWhatThereIs(t, query)
+		wantKnownValues(t, query)
 	}
 	for name := range contract {
 		if !shown[name] {

@@ -1,8 +1,7 @@
-// Package prometheus has no code, only tests. They hold together what operators are given to be told by: the alerts
-// (rules.yaml), their unit tests (rules_test.yaml, rules_days_test.yaml), the runbook (docs/runbook) and the dashboard
-// (deploy/grafana).
+// Package prometheus has only tests. They keep these files consistent: the alerts (rules.yaml), their unit tests (*_test.yaml),
+// the runbook (docs/runbook) and the dashboard (deploy/grafana).
 //
-// promtool, which is Prometheus' own, says whether rules and queries are right; where it comes from is said in
-// scripts/tool.sh. What promtool cannot know is checked here: that each alert has a page and a unit test, that a
-// metric or a state that is named exists, and that the commands of the runbook are commands of the product.
+// The tests with the tag e2e check the rules and queries with promtool, which scripts/tool.sh provides. The others check what
+// promtool cannot: that each alert has a page and a unit test, that the metrics and states exist, and that the product accepts
+// the runbook's commands.
 package prometheus

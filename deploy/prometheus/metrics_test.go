@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/agent/metrics"
 )
 
-// contract is the metrics that the agent promises, and the labels of each.
+// contract lists the metrics that the agent promises, with their labels.
 var contract = map[string][]string{
 	"oracle_financials_credential_state":                                {"mount", "name", "state"},
 	"oracle_financials_credential_reason":                               {"mount", "name", "reason"},
@@ -54,8 +54,8 @@ var (
 	matcher = regexp.MustCompile(`(\w+)\s*(?:=~|!~|!=|=)\s*"([^"]*)"`)
 )
 
-// promised checks that the metrics and labels that a query names are ones of the contract, and returns the metrics.
-func promised(t *testing.T, where, query string) []string {
+// contractMetrics returns the metrics in a query, and checks that they and their labels are in the contract.
+func contractMetrics(t *testing.T, where, query string) []string {
 	t.Helper()
 	var named []string
 	for _, found := range metric.FindAllStringSubmatch(query, -1) {
@@ -74,8 +74,8 @@ func promised(t *testing.T, where, query string) []string {
 	return named
 }
 
-// namesWhatThereIs checks that the states and reasons that a query names exist.
-func namesWhatThereIs(t *testing.T, query string) {
+// wantKnownValues checks that the states and reasons in a query exist.
+func wantKnownValues(t *testing.T, query string) {
 	t.Helper()
 	for _, found := range metric.FindAllStringSubmatch(query, -1) {
 		known := map[string][]string{"state": texts(account.States()), "reason": texts(account.Reasons())}
@@ -103,8 +103,8 @@ func texts[T ~string](list []T) []string {
 	return all
 }
 
-// What is promised is what the agent describes, so that neither an alert nor a page waits for what never comes.
-func TestTheAgentKeepsTheContract(t *testing.T) {
+// The agent describes exactly the metrics of the contract, so that no alert or panel depends on a missing one.
+func TestAgentMetricsMatchContract(t *testing.T) {
 	t.Parallel()
 	described := make(chan *client.Desc)
 	go func() {
@@ -136,13 +136,13 @@ func TestTheAgentKeepsTheContract(t *testing.T) {
 	}
 }
 
-func TestAlertsRestOnWhatTheAgentPromises(t *testing.T) {
+func TestAlertsUseOnlyContractMetrics(t *testing.T) {
 	t.Parallel()
 	for _, r := range alerts(t) {
 		name := r.Alert
-		if len(promised(t, name, r.Expr)) == 0 && name != watchdog {
+		if len(contractMetrics(t, name, r.Expr)) == 0 && name != watchdog {
 			t.Errorf("%s rests on no metric of ours", name)
 		}
-		namesWhatThereIs(t, r.Expr)
+		wantKnownValues(t, r.Expr)
 	}
 }

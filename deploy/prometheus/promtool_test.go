@@ -38,7 +38,7 @@ type unitTest struct {
 type assertion map[string]yaml.Node
 
 // With SOAK set, the files run unchanged. Otherwise each test is shortened, because promtool evaluates every rule at every step.
-func TestAlertsFireAndDoNot(t *testing.T) {
+func TestAlertUnitTestsPass(t *testing.T) {
 	t.Parallel()
 	program, all := promtool(t), alerts(t)
 	for _, name := range unitTestFiles(t) {
@@ -94,13 +94,13 @@ func writeYAML(t *testing.T, value any) string {
 	return path
 }
 
-// promtool is the program, which is got if there is none.
+// promtool returns the path of promtool, which it downloads if necessary.
 func promtool(t *testing.T) string {
 	t.Helper()
 	return strings.TrimSpace(succeeds(t, exec.CommandContext(t.Context(), "../../scripts/tool.sh", "promtool")))
 }
 
-// succeeds is the standard output of a command that must not fail.
+// succeeds runs a command that must succeed, and returns its standard output.
 func succeeds(t *testing.T, cmd *exec.Cmd) string {
 	t.Helper()
 	var stdout, stderr strings.Builder
@@ -111,8 +111,8 @@ func succeeds(t *testing.T, cmd *exec.Cmd) string {
 	return stdout.String()
 }
 
-// promtool reads every query, as the rule that would record it.
-func TestPrometheusUnderstandsTheDashboard(t *testing.T) {
+// promtool parses each query as a recording rule.
+func TestDashboardQueriesParse(t *testing.T) {
 	t.Parallel()
 	type recording struct {
 		Record string `yaml:"record"`

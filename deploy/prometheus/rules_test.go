@@ -17,12 +17,12 @@ import (
 
 const (
 	rulesFile = "rules.yaml"
-	// prefix keeps our alerts apart from everybody else's in one Alertmanager.
+	// prefix separates these alerts from others in the same Alertmanager.
 	prefix   = "OracleFinancials"
 	watchdog = prefix + "Watchdog"
 )
 
-// rule is one alert, as rules.yaml has it.
+// rule is one alert in rules.yaml.
 type rule struct {
 	Alert       string            `yaml:"alert"`
 	Expr        string            `yaml:"expr"`
@@ -43,7 +43,7 @@ func alertNames(t *testing.T) map[string]bool {
 	return names
 }
 
-// alerts are all of rules.yaml, by name and severity.
+// alerts returns the alerts of rules.yaml, by name and severity.
 func alerts(t *testing.T) map[string]rule {
 	t.Helper()
 	var file struct {
@@ -76,7 +76,7 @@ func read(t *testing.T, file string, into any) {
 	}
 }
 
-func TestAnAlertSaysWhatPeopleNeed(t *testing.T) {
+func TestAlertsHaveRequiredFields(t *testing.T) {
 	t.Parallel()
 	base := ""
 	for _, r := range alerts(t) {
@@ -114,8 +114,8 @@ func TestAnAlertSaysWhatPeopleNeed(t *testing.T) {
 	}
 }
 
-// Every state has an alert of its own, but those that need nobody. What only silences an alert asks for several (=~).
-func TestEveryStateIsTold(t *testing.T) {
+// Every state except ok and paused has its own alert. Matchers with =~ do not count, because they only suppress other alerts.
+func TestEveryBadStateHasAlert(t *testing.T) {
 	t.Parallel()
 	var told []string
 	for _, r := range alerts(t) {
@@ -133,9 +133,9 @@ func TestEveryStateIsTold(t *testing.T) {
 	}
 }
 
-// What works and still wants a hand has no state of its own, so that its reason is what is told. Of a directory and of a
-// signer every state is told but those that need nobody.
-func TestTroubleBesideAStateIsTold(t *testing.T) {
+// A problem of an integration in the state ok needs an alert for its reason. Every state of a directory or signer that needs
+// action also has an alert.
+func TestWarningsDirectoriesAndSignersHaveAlerts(t *testing.T) {
 	t.Parallel()
 	told := map[string]bool{}
 	for _, r := range alerts(t) {
@@ -144,7 +144,7 @@ func TestTroubleBesideAStateIsTold(t *testing.T) {
 				told[found[1]+" "+value] = true
 			}
 		}
-		if strings.Contains(r.Expr, "credential_held == 1") { // which is what this reason says
+		if strings.Contains(r.Expr, "credential_held == 1") { // equivalent to this reason
 			told["credential_reason "+string(account.ReasonLoginsHeld)] = true
 		}
 	}
@@ -165,7 +165,7 @@ func TestTroubleBesideAStateIsTold(t *testing.T) {
 	}
 }
 
-// unitTestFiles are the files of promtool's unit tests.
+// unitTestFiles returns the files with promtool's unit tests.
 func unitTestFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("*_test.yaml")
@@ -175,7 +175,7 @@ func unitTestFiles(t *testing.T) []string {
 	return files
 }
 
-// Whether they hold says promtool.
+// promtool runs the unit tests; this test only checks that they exist.
 func TestEachAlertHasAUnitTest(t *testing.T) {
 	t.Parallel()
 	fires, silent := map[string]bool{}, map[string]bool{}

@@ -18,7 +18,7 @@ const (
 	index   = "README.md"
 )
 
-// pages are the pages of the runbook, by the alert that each is for.
+// pages returns the pages of the runbook, by alert name.
 func pages(t *testing.T) map[string]string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(runbook, "[A-Z]*.md")) // pages in lower case are for incidents without an alert
@@ -53,7 +53,7 @@ func TestEachAlertHasAPage(t *testing.T) {
 	}
 }
 
-// agentCommands are what the agent takes.
+// agentCommands are the agent's commands that the runbook may use.
 var agentCommands = []string{"run", "sweep", "plan", "check", "status", "rotate", "validate", "notify", "policy", "version"}
 
 var (
@@ -62,8 +62,8 @@ var (
 	given   = regexp.MustCompile(`(?:^|[ '])(\w+)=(\S*)`)
 )
 
-// What the pages and the alerts tell people to type is what the engine and the agent take.
-func TestTheCommandsAreTheProducts(t *testing.T) {
+// The engine and the agent accept the commands in the runbook and in the alerts' descriptions.
+func TestRunbookCommandsExist(t *testing.T) {
 	t.Parallel()
 	engine := newEngine(t)
 	texts := pages(t)
@@ -77,7 +77,7 @@ func TestTheCommandsAreTheProducts(t *testing.T) {
 			line, _, _ = strings.Cut(line, "  #")
 			if found := ofVault.FindStringSubmatch(line); found != nil {
 				said++
-				engine.takes(t, name, found[1], strings.Trim(found[3], "`."), found[4])
+				engine.wantAccepted(t, name, found[1], strings.Trim(found[3], "`."), found[4])
 			}
 			if found := ofAgent.FindStringSubmatch(line); found != nil {
 				said++
@@ -92,7 +92,7 @@ func TestTheCommandsAreTheProducts(t *testing.T) {
 	}
 }
 
-// engine is the real one, which is asked for its help.
+// engine is a real backend, whose help shows its paths and fields.
 type engine struct{ logical.Backend }
 
 func newEngine(t *testing.T) engine {
@@ -107,8 +107,8 @@ func newEngine(t *testing.T) engine {
 	return engine{b}
 }
 
-// takes checks that the engine knows a path and the fields that are sent to it.
-func (e engine) takes(t *testing.T, where, verb, path, arguments string) {
+// wantAccepted checks that the engine has the path, and the fields in arguments.
+func (e engine) wantAccepted(t *testing.T, where, verb, path, arguments string) {
 	t.Helper()
 	path, ours := strings.CutPrefix(path, "oracle-financials/")
 	if !ours {

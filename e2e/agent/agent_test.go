@@ -13,11 +13,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// What befalls an account reaches the metrics at the next interval, and a scheduler by exit codes. The agent runs with
-// the shipped policy, in a process of its own.
+// Each change of an account's state reaches the metrics, the status page and the exit codes. The agent runs in its own process,
+// with the shipped policy.
 func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0, "failure_threshold": 1}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain", "policy": "now", "timeout": 1, "retry_attempts": 0})).Want(http.StatusOK)
 	a := agentFor(m)
@@ -31,7 +31,7 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 		t.Errorf("not ready: %d %s", status, body)
 	}
 	down := func(down bool) error { return pod.Pod().SetDown(down) }
-	for _, story := range []struct {
+	for _, incident := range []struct {
 		what  string
 		do    func() error
 		state string
@@ -40,36 +40,36 @@ func TestSmokeAgentReportsAccountStates(t *testing.T) {
 	}{
 		{"locked", func() error { return pod.Pod().Lock(e2etest.User) }, "locked", 2, func() error { return pod.Pod().Unlock(e2etest.User) }},
 		{"expired", func() error { return pod.Pod().Expire(e2etest.User) }, "expired", 2, func() error {
-			m.Write("integrations/gl", e2etest.Fields{"password": e2etest.SetElsewhere(t, pod, e2etest.User)}).Want(http.StatusOK)
+			m.Write("integrations/gl", e2etest.Fields{"password": e2etest.ChangeInOracle(t, pod, e2etest.User)}).Want(http.StatusOK)
 			return nil
 		}},
 		{"its pod is down", func() error { return down(true) }, "unreachable", 2, func() error { return down(false) }},
 	} {
-		e2etest.MustDo(t, story.do())
-		m.CheckInTurn("gl").Has(e2etest.Fields{"state": story.state})
-		a.awaitState("gl", story.state)
-		if output := a.wantExit(story.exit, "status", "gl"); !strings.Contains(output, story.state) {
-			t.Errorf("%s: status shows %s", story.what, output)
+		e2etest.MustDo(t, incident.do())
+		m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": incident.state})
+		a.awaitState("gl", incident.state)
+		if output := a.wantExit(incident.exit, "status", "gl"); !strings.Contains(output, incident.state) {
+			t.Errorf("%s: status shows %s", incident.what, output)
 		}
-		a.wantExit(story.exit, "check", "gl")
-		a.wantShown("/", "gl", story.state)
-		a.wantShown("/integrations/"+m.Path+"/gl", "newest first", story.state, e2etest.User)
-		e2etest.MustDo(t, story.undo())
-		e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckInTurn("gl").Data["state"] == "ok" })
+		a.wantExit(incident.exit, "check", "gl")
+		a.wantShown("/", "gl", incident.state)
+		a.wantShown("/integrations/"+m.Path+"/gl", "newest first", incident.state, e2etest.User)
+		e2etest.MustDo(t, incident.undo())
+		e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 		a.awaitState("gl", "ok")
 		a.wantExit(0, "check", "gl")
 	}
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
-	e2etest.Await(t, tellLimit, "the series of what was deleted to go", func() bool {
+	e2etest.Await(t, updateLimit, "the series of what was deleted to go", func() bool {
 		_, all := a.get("/metrics")
 		return !strings.Contains(all, `name="gl"`)
 	})
 }
 
-// A schedule, a timer or a CronJob runs what is due, without a daemon and without a file.
-func TestAgentSweepsFromOutside(t *testing.T) {
+// A timer or a CronJob can run the due checks with the sweep command, without the daemon.
+func TestSweepCommandRunsDueCheck(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	m.Write("config", e2etest.Fields{"disable_automated_sweep": true}).Want(http.StatusNoContent)
 	m.Write("policies/default", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 	a := agentFor(m)
@@ -84,7 +84,7 @@ func TestAgentSweepsFromOutside(t *testing.T) {
 	if n := e2etest.Logins(pod, e2etest.User); n != before {
 		t.Fatalf("planning spent %d logins", n-before)
 	}
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	output := a.wantExit(2, "sweep", "--output", "json")
 	var said struct {
 		Schema string `json:"schema"`
@@ -100,8 +100,8 @@ func TestAgentSweepsFromOutside(t *testing.T) {
 	}
 }
 
-// Who runs the agent under an operator's token can rotate with it; the agent's own policy does not allow it.
-func TestAgentRotatesOnlyForAnOperator(t *testing.T) {
+// The rotate command works with an operator's token, but not with the agent's own policy.
+func TestRotateCommandNeedsOperatorToken(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -111,11 +111,11 @@ func TestAgentRotatesOnlyForAnOperator(t *testing.T) {
 	if output := a.wantExit(3, "rotate", "gl", "--yes"); !strings.Contains(output, "rotate") {
 		t.Errorf("the agent's own token: %s", output)
 	}
-	a.wantExit(3, "rotate", "gl") // nobody is there to say yes
-	token := m.Person(e2etest.OperatorPolicy).Client.Token()
-	a.configure(m.Client.Address(), "{method: token_file, token_file: "+a.keep("token", token)+"}")
+	a.wantExit(3, "rotate", "gl") // there is no terminal to confirm on
+	token := m.WithPolicy(e2etest.OperatorPolicy).Client.Token()
+	a.configure(m.Client.Address(), "{method: token_file, token_file: "+a.writeFile("token", token)+"}")
 	a.wantExit(0, "rotate", "gl", "--yes")
-	if fault := r.Lost(pod.Pod(), m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})); fault != "" {
+	if fault := r.Problem(pod.Pod(), m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})); fault != "" {
 		t.Error(fault)
 	}
 }

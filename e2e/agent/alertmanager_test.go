@@ -24,14 +24,14 @@ import (
 func TestRealAlertmanagerRoutesAndResolves(t *testing.T) {
 	t.Parallel()
 	manager := startAlertmanager(t)
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain", "policy": "now"})).Want(http.StatusOK)
 	a := agentFor(m)
 	a.configure(m.Client.Address(), a.appRole(m))
 	receiver := excerpt(t, "deploy/agent/config.example.yaml", `(  - name: alertmanager\n(?:    .*\n)+)`)
 	receiver = regexp.MustCompile(`https?://\S+`).ReplaceAllString(receiver, "http://"+manager.address)
-	a.tells(&listeners{yaml: "state_dir: ./state\nreceivers:\n" + receiver})
+	a.addReceivers(&receivers{yaml: "state_dir: ./state\nreceivers:\n" + receiver})
 	a.start()
 	a.awaitState("gl", "ok")
 	startPrometheus(t, a.address(), manager.address)
@@ -41,12 +41,12 @@ func TestRealAlertmanagerRoutesAndResolves(t *testing.T) {
 	fromAgent := routedAlert{"operators", "OracleFinancialsTrouble", "critical", "gl"}
 	fromRules := routedAlert{"operators", "OracleFinancialsAccountLocked", "critical", "gl"}
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
-	m.CheckInTurn("gl").Has(e2etest.Fields{"state": "locked"})
+	m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "locked"})
 	want[fromAgent], want[fromRules] = "firing", "firing"
 	manager.await(t, want)
 
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckInTurn("gl").Data["state"] == "ok" })
+	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 	want[fromAgent], want[fromRules] = "resolved", "resolved"
 	manager.await(t, want)
 }

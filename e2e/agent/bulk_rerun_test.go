@@ -18,7 +18,7 @@ func cutoffNow() string {
 	return flags
 }
 
-func TestBulkReplaceRecognizesALeakedPasswordThatWasStoredAgain(t *testing.T) {
+func TestBulkReplaceRecognizesRestoredLeakedPassword(t *testing.T) {
 	t.Parallel()
 	f := newBulkFixture(t, e2etest.ThroughDomain)
 	f.addPlain("plain")
@@ -27,11 +27,11 @@ func TestBulkReplaceRecognizesALeakedPasswordThatWasStoredAgain(t *testing.T) {
 	f.Write("integrations/plain", e2etest.Fields{"password": e2etest.NewPassword(), "verify_connection": false}).Want(http.StatusOK)
 	f.Write("integrations/plain", e2etest.Fields{"password": leaked.password}).Want(http.StatusOK)
 	f.run(line, 2, "plain=skipped")
-	f.Write("integrations/plain", e2etest.Fields{"password": e2etest.SetElsewhere(t, f.pod, leaked.username)}).Want(http.StatusOK)
+	f.Write("integrations/plain", e2etest.Fields{"password": e2etest.ChangeInOracle(t, f.pod, leaked.username)}).Want(http.StatusOK)
 	f.run(line, 0, "plain=unchanged")
 }
 
-func TestBulkReplaceRotatesAStandbyThatGotItsLeakedPasswordBack(t *testing.T) {
+func TestBulkReplaceRotatesStandbyWithRestoredLeakedPassword(t *testing.T) {
 	t.Parallel()
 	f := newBulkFixture(t, e2etest.ThroughDomain)
 	pair := f.AddRotating(f.pod, "pair", e2etest.AsPair)
@@ -49,7 +49,7 @@ func TestBulkRecoverTestsAgainOnEachRun(t *testing.T) {
 	f := newBulkFixture(t, e2etest.AsPair)
 	line := "recover gl" + cutoffNow()
 	f.run(line, 0, "gl=done")
-	planted := basicLogin{"API_GL_B", e2etest.SetElsewhere(t, f.pod, "API_GL_B")}
+	planted := basicLogin{"API_GL_B", e2etest.ChangeInOracle(t, f.pod, "API_GL_B")}
 	f.run(line, 0, "gl=done")
 	f.wantAtPod(http.StatusUnauthorized, planted)
 	e2etest.MustDo(t, f.pod.Pod().SetPrivilege("API_GL", oraclesim.GeneralLedger, oraclesim.AccessDenied)) // the standby by now

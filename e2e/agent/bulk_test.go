@@ -24,13 +24,13 @@ type bulkFixture struct {
 	operator *agentProcess
 }
 
-func newBulkFixture(t *testing.T, way e2etest.Way) bulkFixture {
+func newBulkFixture(t *testing.T, way e2etest.RotationMode) bulkFixture {
 	t.Helper()
 	b := &behindProxy{Mount: e2etest.NewMount(t, e2etest.SharedVault(t), ""), pod: e2etest.StartRotatingPod(t, oraclesim.Switches{})}
 	b.Write("config", e2etest.Fields{"disable_automated_sweep": true}) // so that only commands send requests to the pod
 	b.AddRotating(b.pod, "gl", way)
 	operator := agentFor(b.Mount)
-	operator.configure(b.Client.Address(), fmt.Sprintf("{method: token_file, token_file: %s}", operator.keep("token", b.Token(e2etest.OperatorPolicy, false))))
+	operator.configure(b.Client.Address(), fmt.Sprintf("{method: token_file, token_file: %s}", operator.writeFile("token", b.Token(e2etest.OperatorPolicy, false))))
 	return bulkFixture{b, operator}
 }
 
@@ -149,7 +149,7 @@ func TestBulkReplaceReportsPasswordsThatStillWork(t *testing.T) {
 		t.Error("the output does not name the users to deactivate")
 	}
 	e2etest.MustDo(t, f.pod.Pod().Enable("API_GL_B"))
-	f.Patch("integrations/plain", e2etest.Fields{"password": e2etest.SetElsewhere(t, f.pod, "API_PLAIN")}).Want(http.StatusOK)
+	f.Patch("integrations/plain", e2etest.Fields{"password": e2etest.ChangeInOracle(t, f.pod, "API_PLAIN")}).Want(http.StatusOK)
 	f.run(line, 0, "gl=done plain=unchanged")
 	f.Read("status/gl").Has(e2etest.Fields{"credential_version": 3})
 }
@@ -159,7 +159,7 @@ func TestBulkReleaseLiftsTheHoldsOfAPod(t *testing.T) {
 	f := newBulkFixture(t, e2etest.AsPair)
 	f.addPlain("plain")
 	f.addPlain("wrong")
-	e2etest.SetElsewhere(t, f.pod, "API_WRONG")
+	e2etest.ChangeInOracle(t, f.pod, "API_WRONG")
 	e2etest.Inject(t, f.pod, oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: http.StatusUnauthorized})
 	f.operator.wantExit(2, "check", "--all")
 	f.pod.Pod().ClearFaults()
@@ -177,7 +177,7 @@ func TestBulkReleaseLiftsTheHoldsOfAPod(t *testing.T) {
 func TestBulkRecoverAfterARefresh(t *testing.T) {
 	t.Parallel()
 	f := newBulkFixture(t, e2etest.AsPair)
-	f.signed()
+	f.addSigner()
 	for _, name := range []string{"gone", "held", "roleless"} {
 		f.AddRotating(f.pod, name, e2etest.ThroughDomain)
 	}
@@ -202,8 +202,8 @@ func TestBulkRecoverAfterARefresh(t *testing.T) {
 			t.Errorf("the output lacks %q", advice)
 		}
 	}
-	adopt := e2etest.Fields{"action": "adopt", "password": e2etest.SetElsewhere(t, f.pod, "ADMIN_GL")}
-	f.Person(e2etest.AdminPolicy).Write("directories/gl/reconcile", adopt).Want(http.StatusOK)
+	adopt := e2etest.Fields{"action": "adopt", "password": e2etest.ChangeInOracle(t, f.pod, "ADMIN_GL")}
+	f.WithPolicy(e2etest.AdminPolicy).Write("directories/gl/reconcile", adopt).Want(http.StatusOK)
 	e2etest.MustDo(t, pod.AddUser(oraclesim.User{Name: "API_GONE", Password: e2etest.NewPassword()}))
 	e2etest.MustDo(t, pod.SetPrivilege("API_ROLELESS", oraclesim.GeneralLedger, oraclesim.AccessGranted))
 	f.run(line, 0, "signers/fin=unchanged gl=done gone=done held=unchanged roleless=unchanged")
@@ -255,7 +255,7 @@ func TestBulkDisableReplaceAndEnableBehindAProxy(t *testing.T) {
 func TestBulkRetireSparesPasswordsInUse(t *testing.T) {
 	t.Parallel()
 	f := newBulkFixture(t, e2etest.ThroughDomain)
-	f.signed()
+	f.addSigner()
 	f.addPlain("plain")
 	pair := f.AddRotating(f.pod, "pair", e2etest.AsPair)
 	f.run("set pair signer=fin", 0, "pair=done")
@@ -282,7 +282,7 @@ func TestBulkMoveNeedsBothRoles(t *testing.T) {
 	address := strings.Replace(f.pod.URL(), "localhost", "127.0.0.1", 1) // another name of the same simulated pod
 	age := f.Read("integrations/gl").Text("password_set_time")
 	f.operator.wantExit(3, "move", "prod", "--yes")
-	administrator := f.Person(e2etest.AdminPolicy)
+	administrator := f.WithPolicy(e2etest.AdminPolicy)
 	administrator.Write("config", e2etest.Fields{"allowed_hosts": "localhost,127.0.0.1"})
 	if response := administrator.Write("moves/prod", e2etest.Fields{"server_url": f.pod.URL(), "new_server_url": address}); len(response.Errors) > 0 {
 		t.Fatal(response.Errors)
@@ -304,11 +304,11 @@ func TestBulkMoveNeedsBothRoles(t *testing.T) {
 func TestDisabledSignerStopsAProxyThatCouldUseThePassword(t *testing.T) {
 	t.Parallel()
 	f := newBulkFixture(t, e2etest.ThroughDomain)
-	f.signed()
+	f.addSigner()
 	proxy := f.proxy()
 	works := func() bool { return proxy.ask(t, ledgersPath, "", "") == http.StatusOK }
 	e2etest.Await(t, time.Minute, "the proxy to work", works)
-	f.Person(e2etest.AdminPolicy).Patch("signers/fin", e2etest.Fields{"disabled": true}).Want(http.StatusOK)
+	f.WithPolicy(e2etest.AdminPolicy).Patch("signers/fin", e2etest.Fields{"disabled": true}).Want(http.StatusOK)
 	e2etest.Await(t, time.Minute, "the proxy to stop", func() bool { return !works() })
 	f.wantAtPod(http.StatusOK, f.served("gl"))
 }

@@ -28,7 +28,7 @@ func TestPluginThatCannotStartIsAnOutage(t *testing.T) {
 	}
 	password := connector.Text("oracle-financials-password")
 	a := agentFor(b.Mount)
-	a.configure(server.Address(), "{method: token_file, token_file: "+a.keep("token", server.RootToken())+"}")
+	a.configure(server.Address(), "{method: token_file, token_file: "+a.writeFile("token", server.RootToken())+"}")
 	a.start()
 	a.awaitState("gl", "ok")
 
@@ -54,7 +54,7 @@ func TestPluginThatCannotStartIsAnOutage(t *testing.T) {
 	}
 	binary, err := e2etest.PluginBinary(e2etest.FirstVersion)
 	e2etest.MustDo(t, err)
-	file := e2etest.PlaceOf(server, binary)
+	file := e2etest.PluginPath(server, binary)
 	e2etest.MustDo(t, os.Remove(file)) // it is a link to the file that all tests share
 	e2etest.MustDo(t, os.WriteFile(file, e2etest.ReadAll(t, binary), 0o600))
 	e2etest.KillPlugin(t, server)

@@ -24,42 +24,42 @@ import (
 )
 
 const (
-	// agentInterval is the shortest that the agent's configuration takes.
+	// agentInterval is the shortest interval that the agent's configuration accepts.
 	agentInterval = time.Second
-	// tellLimit is several intervals on a busy machine: within it, what the engine knows has to be in the metrics.
-	tellLimit = 3 * time.Minute
-	// askLimit is for one answer of the agent, which has it in memory.
+	// updateLimit is the time within which a change in the engine must reach the agent's metrics on a busy machine.
+	updateLimit = 3 * time.Minute
+	// askLimit is the timeout of one HTTP request to the agent, which answers from memory.
 	askLimit = 10 * time.Second
 )
 
-// agentProcess is an agent that runs.
+// agentProcess is an agent with its files.
 type agentProcess struct {
 	t      *testing.T
-	dir    string // of its configuration, secrets and log
+	dir    string // holds its configuration, secrets and log
 	mount  string
 	cmd    *exec.Cmd
 	exited chan error
 
 	logFile  *os.File
-	launched int // how long the log was when it was launched last
+	launched int // length of the log at the last launch
 }
 
-// agentFor is the configuration of an agent, without how it logs in, and the directory for its files.
+// agentFor returns an agent for the mount. It is neither configured nor started yet.
 func agentFor(m e2etest.Mount) *agentProcess {
 	m.T.Helper()
-	e2etest.AgentProgram(m.T) // before anything has a limit, for it may take minutes
+	e2etest.AgentProgram(m.T) // build it before any timeout starts, because that may take minutes
 	return &agentProcess{t: m.T, dir: m.T.TempDir(), mount: m.Path}
 }
 
-// configure writes its configuration file.
+// configure writes the agent's configuration file.
 func (a *agentProcess) configure(address, auth string) {
 	a.t.Helper()
-	a.keep("agent.yaml", fmt.Sprintf("vault:\n  address: %s\n  auth: %s\nmounts: [%s]\ninterval: %s\nlisten: 127.0.0.1:0\n",
+	a.writeFile("agent.yaml", fmt.Sprintf("vault:\n  address: %s\n  auth: %s\nmounts: [%s]\ninterval: %s\nlisten: 127.0.0.1:0\n",
 		address, auth, a.mount, agentInterval))
 }
 
-// keep writes a file of the agent, at once as a whole.
-func (a *agentProcess) keep(name, text string) (path string) {
+// writeFile atomically writes a file in the agent's directory, and returns its path.
+func (a *agentProcess) writeFile(name, text string) (path string) {
 	a.t.Helper()
 	path = filepath.Join(a.dir, name)
 	e2etest.MustDo(a.t, os.WriteFile(path+".new", []byte(text), 0o600))
@@ -67,7 +67,7 @@ func (a *agentProcess) keep(name, text string) (path string) {
 	return path
 }
 
-// start runs the daemon until the test ends. Its log must hold no password and no token.
+// start runs the daemon until the test ends. Its log must contain no password and no token.
 func (a *agentProcess) start() {
 	a.t.Helper()
 	log, err := os.Create(filepath.Join(a.dir, "log"))
@@ -87,7 +87,7 @@ func (a *agentProcess) launch(log *os.File) {
 	go func(cmd *exec.Cmd) { exited <- cmd.Wait() }(a.cmd)
 }
 
-// kill ends it at once, and launches it again after what happens meanwhile.
+// kill kills the agent, calls meanwhile, and starts the agent again.
 func (a *agentProcess) kill(meanwhile func()) {
 	a.t.Helper()
 	e2etest.MustDo(a.t, a.cmd.Process.Kill())
@@ -105,13 +105,13 @@ func (a *agentProcess) end(log *os.File) {
 		if err != nil {
 			a.t.Errorf("the agent ended with %v", err)
 		}
-	case <-time.After(tellLimit):
+	case <-time.After(updateLimit):
 		a.t.Error("the agent does not end when it is told to")
 		_ = a.cmd.Process.Kill()
 	}
 	_ = log.Close()
 	said := a.log()
-	for _, found := range append(e2etest.Sightings([]byte(said), e2etest.Mark), e2etest.Sightings([]byte(said), "hvs.")...) {
+	for _, found := range append(e2etest.Occurrences([]byte(said), e2etest.Marker), e2etest.Occurrences([]byte(said), "hvs.")...) {
 		a.t.Errorf("the agent's log shows a secret: %s", found)
 	}
 	if strings.Contains(said, "DATA RACE") {
@@ -124,7 +124,7 @@ func (a *agentProcess) end(log *os.File) {
 
 func (a *agentProcess) log() string { return string(e2etest.ReadAll(a.t, filepath.Join(a.dir, "log"))) }
 
-// command runs one command of the agent as a scheduler would, and gives its exit code and output.
+// command runs one command of the agent as a scheduler would, and returns its exit code and output.
 func (a *agentProcess) command(args ...string) (code int, stdout string) {
 	a.t.Helper()
 	ctx, cancel := context.WithTimeout(a.t.Context(), e2etest.StartLimit)
@@ -136,13 +136,13 @@ func (a *agentProcess) command(args ...string) (code int, stdout string) {
 	if failed := (*exec.ExitError)(nil); err != nil && !errors.As(err, &failed) {
 		a.t.Fatalf("run the agent: %v", err)
 	}
-	for _, found := range e2etest.Sightings(append(out.Bytes(), complaint.Bytes()...), e2etest.Mark) {
+	for _, found := range e2etest.Occurrences(append(out.Bytes(), complaint.Bytes()...), e2etest.Marker) {
 		a.t.Errorf("%q shows a password: %s", args, found)
 	}
 	return cmd.ProcessState.ExitCode(), out.String() + complaint.String()
 }
 
-// wantExit runs a command and holds its exit code.
+// wantExit runs a command, checks its exit code, and returns its output.
 func (a *agentProcess) wantExit(want int, args ...string) (output string) {
 	a.t.Helper()
 	code, output := a.command(args...)
@@ -154,7 +154,7 @@ func (a *agentProcess) wantExit(want int, args ...string) (output string) {
 
 var listening = regexp.MustCompile(`Listening on: address=(\S+)\n`)
 
-// address is where the agent listens, as it logs at each launch; empty until then.
+// address returns the listen address that the agent has logged since its last launch, or "".
 func (a *agentProcess) address() string {
 	if found := listening.FindStringSubmatch(a.log()[a.launched:]); found != nil {
 		return found[1]
@@ -162,7 +162,7 @@ func (a *agentProcess) address() string {
 	return ""
 }
 
-// get asks the agent over HTTP. No answer is status 0.
+// get sends an HTTP request to the agent. The status is 0 if there is no response.
 func (a *agentProcess) get(path string) (status int, body string) {
 	a.t.Helper()
 	ctx, cancel := context.WithTimeout(a.t.Context(), askLimit)
@@ -179,7 +179,7 @@ func (a *agentProcess) get(path string) (status int, body string) {
 	return response.StatusCode, string(read)
 }
 
-// wantShown holds that a page shows all of this, in whatever case.
+// wantShown checks that a page contains each of the texts, ignoring case.
 func (a *agentProcess) wantShown(path string, want ...string) {
 	a.t.Helper()
 	status, body := a.get(path)
@@ -190,7 +190,7 @@ func (a *agentProcess) wantShown(path string, want ...string) {
 	}
 }
 
-// awaitMetric waits for a sample: a metric with its labels but the mount, and its value.
+// awaitMetric waits until a metric has the value. The labels are those after the label mount.
 func (a *agentProcess) awaitMetric(name, labels, value string) {
 	a.t.Helper()
 	line := fmt.Sprintf("oracle_financials_%s{mount=%q%s} %s\n", name, a.mount, labels, value)
@@ -200,7 +200,7 @@ func (a *agentProcess) awaitMetric(name, labels, value string) {
 			a.t.Logf("the agent's metrics were:\n%s", last)
 		}
 	}()
-	e2etest.Await(a.t, tellLimit, "the metric "+line, func() bool {
+	e2etest.Await(a.t, updateLimit, "the metric "+line, func() bool {
 		_, last = a.get("/metrics")
 		return strings.Contains(last, line)
 	})
@@ -225,15 +225,15 @@ func (a *agentProcess) awaitState(name, state string) {
 // awaitLog waits for a line of the agent's log.
 func (a *agentProcess) awaitLog(text string) {
 	a.t.Helper()
-	e2etest.Await(a.t, tellLimit, "the log to say "+text, func() bool { return strings.Contains(a.log(), text) })
+	e2etest.Await(a.t, updateLimit, "the log to say "+text, func() bool { return strings.Contains(a.log(), text) })
 }
 
-// appRole lets the agent log in with the shipped policy, and returns its configuration of that.
+// appRole creates an AppRole with the agent's shipped policy, and returns the auth section of the configuration.
 func (a *agentProcess) appRole(m e2etest.Mount) string {
 	a.t.Helper()
 	ctx, logical, path := a.t.Context(), m.Client.Logical(), m.Path+"-approle"
 	e2etest.MustDo(a.t, m.Client.Sys().EnableAuthWithOptionsWithContext(ctx, path, &api.EnableAuthOptions{Type: "approle"}))
-	e2etest.MustDo(a.t, m.Client.Sys().PutPolicyWithContext(ctx, path, m.Shipped(e2etest.AgentPolicy)))
+	e2etest.MustDo(a.t, m.Client.Sys().PutPolicyWithContext(ctx, path, m.ShippedPolicy(e2etest.AgentPolicy)))
 	role := "auth/" + path + "/role/agent"
 	_, err := logical.WriteWithContext(ctx, role, e2etest.Fields{"token_policies": path, "token_no_default_policy": false, "token_ttl": "1h"})
 	e2etest.MustDo(a.t, err)
@@ -241,6 +241,6 @@ func (a *agentProcess) appRole(m e2etest.Mount) string {
 	e2etest.MustDo(a.t, err)
 	secret, err := logical.WriteWithContext(ctx, role+"/secret-id", nil)
 	e2etest.MustDo(a.t, err)
-	file := a.keep("secret-id", fmt.Sprint(secret.Data["secret_id"]))
+	file := a.writeFile("secret-id", fmt.Sprint(secret.Data["secret_id"]))
 	return fmt.Sprintf("{method: approle, mount: %s, role_id: %s, secret_id_file: %s}", path, id.Data["role_id"], file)
 }

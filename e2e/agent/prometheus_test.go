@@ -24,7 +24,7 @@ import (
 // A real Prometheus scrapes the agent and fires the shipped rules.
 func TestPrometheusFiresTheShippedRules(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain", "policy": "now"})).Want(http.StatusOK)
 	a := agentFor(m)
@@ -35,7 +35,7 @@ func TestPrometheusFiresTheShippedRules(t *testing.T) {
 	prometheus.awaitAlerts(t, "OracleFinancialsWatchdog")
 
 	e2etest.MustDo(t, pod.Pod().Lock(e2etest.User))
-	m.CheckInTurn("gl").Has(e2etest.Fields{"state": "locked"})
+	m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "locked"})
 	for _, alert := range prometheus.awaitAlerts(t, "OracleFinancialsWatchdog", "OracleFinancialsAccountLocked") {
 		if alert.Labels["alertname"] != "OracleFinancialsAccountLocked" {
 			continue
@@ -48,14 +48,14 @@ func TestPrometheusFiresTheShippedRules(t *testing.T) {
 		}
 	}
 	e2etest.MustDo(t, pod.Pod().Unlock(e2etest.User))
-	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckInTurn("gl").Data["state"] == "ok" })
+	e2etest.Await(t, e2etest.AnswerLimit, "the recovery", func() bool { return m.CheckWhenAllowed("gl").Data["state"] == "ok" })
 	prometheus.awaitAlerts(t, "OracleFinancialsWatchdog")
 }
 
 // prometheusProcess is a Prometheus that scrapes one target every second.
 type prometheusProcess struct{ url string }
 
-// firing is an alert as Prometheus' API shows it.
+// firing is an alert in the format of Prometheus' API.
 type firing struct {
 	Labels      map[string]string `json:"labels"`
 	Annotations map[string]string `json:"annotations"`
@@ -101,7 +101,7 @@ func startProgram(t *testing.T, binary string, args ...string) {
 	})
 }
 
-// prometheusProgram is the program, which is got if there is none.
+// prometheusProgram returns the path of Prometheus, which it downloads if necessary.
 func prometheusProgram(t *testing.T) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), e2etest.StartLimit)
@@ -113,7 +113,7 @@ func prometheusProgram(t *testing.T) string {
 	return strings.TrimSpace(string(path))
 }
 
-// awaitAlerts waits until just these fire, and gives them.
+// awaitAlerts waits until exactly the named alerts fire, and returns them.
 func (p prometheusProcess) awaitAlerts(t *testing.T, want ...string) (alerts []firing) {
 	t.Helper()
 	e2etest.Await(t, 3*time.Minute, fmt.Sprintf("the alerts %v and no others", want), func() bool {

@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// ask sends a GET to the proxy with a user name and a password, and gives the answer's status.
+// ask sends a GET with a Basic login to the proxy, and returns the HTTP status.
 func (p *proxyProcess) ask(t *testing.T, path, username, password string) int {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, p.url+path, nil)
@@ -24,8 +24,9 @@ func (p *proxyProcess) ask(t *testing.T, path, username, password string) int {
 	return response.StatusCode
 }
 
-// A connector that was configured once, by what connector/ shows, goes on when passwords end: Vault alone moves it.
-func TestAConnectorIsMovedByVault(t *testing.T) {
+// A connector that was configured once from connector/ keeps working after Oracle ends password logins. Only Vault's
+// configuration changes.
+func TestConnectorSurvivesEndOfPasswordLogins(t *testing.T) {
 	t.Parallel()
 	b := newBehindProxy(t)
 	p := b.proxy("--login", "connector")
@@ -35,7 +36,7 @@ func TestAConnectorIsMovedByVault(t *testing.T) {
 	if server != p.url || b.pod.Pod().HasPassword(username, password) {
 		t.Fatalf("connector/ shows %s and a password that opens Oracle", server)
 	}
-	connector := stranger{"a connector", []string{"python3", "pages.py"}, needsRequests, "30 items"}
+	connector := externalProgram{"a connector", []string{"python3", "pages.py"}, needsRequests, "30 items"}
 	b.phases(func(t *testing.T) {
 		before := len(b.pod.Pod().Requests())
 		for _, wrong := range []string{"", b.old, password + "x"} {
@@ -51,13 +52,13 @@ func TestAConnectorIsMovedByVault(t *testing.T) {
 	})
 }
 
-// A redirect to another host is the program's to follow, and what opens Oracle does not go there.
-func TestNoAccessFollowsARedirect(t *testing.T) {
+// The proxy passes a redirect to another host on to the program, and the other host gets no credentials.
+func TestRedirectTargetGetsNoCredentials(t *testing.T) {
 	t.Parallel()
 	b := newBehindProxy(t)
 	p := b.proxy()
-	b.passwordsEnd()
-	if status := p.ask(t, "/fscmRestApi/resources", e2etest.User, b.old); status != http.StatusOK { // so that the proxy has a token to lose
+	b.endPasswordLogins()
+	if status := p.ask(t, "/fscmRestApi/resources", e2etest.User, b.old); status != http.StatusOK { // make the proxy cache a token that could leak
 		t.Errorf("with a token the proxy answers %d", status)
 	}
 	var mu sync.Mutex
@@ -69,7 +70,7 @@ func TestNoAccessFollowsARedirect(t *testing.T) {
 	}))
 	t.Cleanup(elsewhere.Close)
 	e2etest.Inject(t, b.pod, oraclesim.Fault{Kind: oraclesim.FaultRedirect, Path: "/away", Location: elsewhere.URL + "/there"})
-	follows := stranger{"curl", []string{"curl", "--silent", "--fail", "--location", "--user", e2etest.User + ":" + b.old}, "command -v curl", ""}
+	follows := externalProgram{"curl", []string{"curl", "--silent", "--fail", "--location", "--user", e2etest.User + ":" + b.old}, "command -v curl", ""}
 	follows.run(t, p.url+"/away")
 	mu.Lock()
 	defer mu.Unlock()

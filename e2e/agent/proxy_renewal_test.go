@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	// callsAtLeast is how many requests a renewal has to endure, and callers how many programs send them.
+	// callsAtLeast is the minimum number of requests during a renewal, and callers is the number of concurrent programs.
 	callsAtLeast = 200
 	callers      = 4
-	// passwordsInFlight is how many requests a rotation can surprise, as package client bounds them.
+	// passwordsInFlight is the limit of package client for concurrent requests with a password. A rotation can make that many fail.
 	passwordsInFlight = 3
 )
 
-// calls sends requests over the proxy, several at a time, GETs and short POSTs in turn, until something has happened. None may fail.
+// calls sends concurrent GETs and short POSTs through the proxy until meanwhile has returned. All of them must succeed.
 func (p *proxyProcess) calls(t *testing.T, mark string, meanwhile func()) (sent int) {
 	t.Helper()
 	var count atomic.Int64
@@ -48,7 +48,7 @@ func (p *proxyProcess) calls(t *testing.T, mark string, meanwhile func()) (sent 
 	return int(count.Load())
 }
 
-// call sends one, and says what is wrong with its answer.
+// call sends one request. It returns a description of a wrong response, or "".
 func (p *proxyProcess) call(t *testing.T, i int, mark string) string {
 	method, path, body := http.MethodGet, "/fscmRestApi/resources/latest/ledgersLOV?limit=1&n=", ""
 	if i%2 == 1 {
@@ -71,8 +71,8 @@ func (p *proxyProcess) call(t *testing.T, i int, mark string) string {
 	return ""
 }
 
-// No program notices that a password is rotated, that tokens take its place, or that the key behind these is renewed.
-func TestRenewalsAreNotSeenBehindTheProxy(t *testing.T) {
+// No request fails while the password is rotated, while tokens replace it, or while the signer's key is renewed.
+func TestNoProxiedRequestFailsDuringRenewals(t *testing.T) {
 	t.Parallel()
 	b := newBehindProxy(t)
 	p := b.proxy()
@@ -83,14 +83,14 @@ func TestRenewalsAreNotSeenBehindTheProxy(t *testing.T) {
 		{"rotations", func() {
 			for n := range 4 {
 				b.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2})
-				e2etest.Pause(t, time.Second) // a request that meets two rotations is refused, and nobody rotates twice a second
+				e2etest.Pause(t, time.Second) // a request that spans two rotations is refused, but real rotations are never that close
 			}
 		}},
-		{"the-end-of-passwords", b.passwordsEnd},
+		{"the-end-of-passwords", b.endPasswordLogins},
 		{"another-key", func() {
 			before := b.Read("signers/fin/certificate").Text("alias")
 			b.Write("signers/fin/rotate", nil).Want(http.StatusOK)
-			b.trusted()
+			b.importCertificate()
 			if alias := b.Read("signers/fin/certificate").Text("alias"); alias == before {
 				t.Errorf("the signer still has the key of %s", alias)
 			}

@@ -16,13 +16,13 @@ import (
 // Four proxies under load go through ten rotations, and one of them restarts during each.
 func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 	t.Parallel()
-	for name, way := range map[string]e2etest.Way{"password": e2etest.ThroughDomain, "pair": e2etest.AsPair, "token": e2etest.ThroughDomain} {
+	for name, way := range map[string]e2etest.RotationMode{"password": e2etest.ThroughDomain, "pair": e2etest.AsPair, "token": e2etest.ThroughDomain} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			b := &behindProxy{Mount: e2etest.NewMount(t, e2etest.SharedVault(t), ""), pod: e2etest.StartRotatingPod(t, oraclesim.Switches{})}
 			integration := b.AddRotating(b.pod, "gl", way)
 			if name == "token" {
-				b.signed()
+				b.addSigner()
 			}
 			var sent atomic.Int64
 			start := func() (stop func()) {
@@ -55,7 +55,7 @@ func TestReplicasSurviveRotationsAndRestarts(t *testing.T) {
 			for _, stop := range replicas {
 				stop()
 			}
-			if lost := integration.Lost(b.pod.Pod(), b.Read("creds/gl")); lost != "" {
+			if lost := integration.Problem(b.pod.Pod(), b.Read("creds/gl")); lost != "" {
 				t.Error(lost)
 			}
 			state, err := b.pod.Pod().State(e2etest.User)

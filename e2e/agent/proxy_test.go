@@ -24,20 +24,20 @@ import (
 
 const (
 	proxyPolicy = "proxy"
-	// application of the domain that may name users.
+	// trustedApplication is the application in the domain that may request tokens for users.
 	trustedApplication = "app-0a1b2c"
-	// programLimit is for one run of a program of others, on a busy machine.
+	// programLimit is the timeout for one run of an external program on a busy machine.
 	programLimit = 2 * time.Minute
 )
 
-// behindProxy is an integration whose programs reach its pod over a proxy.
+// behindProxy is an integration whose programs reach the pod through a proxy.
 type behindProxy struct {
 	e2etest.Mount
 	pod *oraclesim.Server
-	old string // a password that the programs still know, and the pod no longer
+	old string // the programs' password, which the pod does not accept
 }
 
-// newBehindProxy makes the integration "gl", with a user name and a password.
+// newBehindProxy creates the integration "gl" with a password.
 func newBehindProxy(t *testing.T) *behindProxy {
 	t.Helper()
 	b := &behindProxy{Mount: e2etest.NewMount(t, e2etest.SharedVault(t), ""), pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}), old: e2etest.NewPassword()}
@@ -45,20 +45,20 @@ func newBehindProxy(t *testing.T) *behindProxy {
 	return b
 }
 
-// signed gives the integration a signer that the pod's domain trusts.
-func (b *behindProxy) signed() {
+// addSigner gives the integration a signer that the pod's domain trusts.
+func (b *behindProxy) addSigner() {
 	b.T.Helper()
 	e2etest.MustDo(b.T, b.pod.Pod().Domain.AddApplication(oraclesim.Application{ID: trustedApplication}))
 	b.Write("signers/fin", e2etest.Fields{
 		"url": b.pod.DomainURL(), "client_id": trustedApplication, "scope": b.pod.Pod().Domain.FusionScope(), "allowed_usernames": "API_*",
 		"allowed_server_hosts": "localhost", "ca_cert": string(b.pod.CACertPEM()),
 	}).Want(http.StatusOK)
-	b.trusted()
+	b.importCertificate()
 	b.Patch("integrations/gl", e2etest.Fields{"signer": "fin"}).Want(http.StatusOK)
 }
 
-// trusted imports the signer's newest certificate, as a person does in Oracle's console, and lets the engine find out.
-func (b *behindProxy) trusted() {
+// importCertificate imports the signer's newest certificate, as an administrator does in Oracle's console, and checks the signer.
+func (b *behindProxy) importCertificate() {
 	b.T.Helper()
 	made := b.Read("signers/fin/certificate").Want(http.StatusOK)
 	alias, certificate := made.Text("alias"), []byte(made.Text("certificate"))
@@ -67,14 +67,14 @@ func (b *behindProxy) trusted() {
 	b.Write("signers/fin/check", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 }
 
-// passwordsEnd lets Oracle take no password any more, after the integration got a signer.
-func (b *behindProxy) passwordsEnd() {
+// endPasswordLogins gives the integration a signer, and then makes the pod refuse all passwords.
+func (b *behindProxy) endPasswordLogins() {
 	b.T.Helper()
-	b.signed()
+	b.addSigner()
 	e2etest.MustDo(b.T, b.pod.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
 }
 
-// proxyProcess is a proxy that runs, as oracle-financials-agent proxy.
+// proxyProcess is a running "oracle-financials-agent proxy".
 type proxyProcess struct {
 	*agentProcess
 	url  string
@@ -83,14 +83,14 @@ type proxyProcess struct {
 
 var proxyListens = regexp.MustCompile(`the proxy is listening: .*address=(\S+)`)
 
-// proxy starts one for "gl" that may do what its policy says, and waits until it listens.
+// proxy starts a proxy for "gl" with the shipped policy, and waits until it listens.
 func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 	b.T.Helper()
 	a := agentFor(b.Mount)
 	log, err := os.Create(filepath.Join(a.dir, "log"))
 	e2etest.MustDo(b.T, err)
 	flags = append([]string{
-		"proxy", "gl", "--listen", "127.0.0.1:0", "--server-ca-cert", a.keep("pod.pem", string(b.pod.CACertPEM())),
+		"proxy", "gl", "--listen", "127.0.0.1:0", "--server-ca-cert", a.writeFile("pod.pem", string(b.pod.CACertPEM())),
 		"--address", b.Client.Address(), "--mount", b.Path,
 	}, flags...)
 	a.cmd = exec.Command(e2etest.AgentProgram(b.T), flags...)
@@ -100,7 +100,7 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 	go func() { a.exited <- a.cmd.Wait() }()
 	stop := sync.OnceFunc(func() {
 		a.end(log)
-		if strings.Contains(a.log(), "eyJ") { // as every JWT begins
+		if strings.Contains(a.log(), "eyJ") { // the start of every JWT
 			b.T.Error("the proxy's log shows an access token")
 		}
 	})
@@ -109,30 +109,30 @@ func (b *behindProxy) proxy(flags ...string) *proxyProcess {
 	return &proxyProcess{agentProcess: a, stop: stop, url: "http://" + proxyListens.FindStringSubmatch(a.log())[1]}
 }
 
-// stranger is a program of others that knows an address, a user name and a password, and gets them as its first arguments.
-type stranger struct {
+// externalProgram is a client that takes an address, a user name and a password as its first arguments.
+type externalProgram struct {
 	name    string
 	command []string
-	needs   string // a line of shell that fails where the machine lacks something
+	needs   string // a shell command that fails if the program cannot run on this machine
 	says    string
 }
 
 const needsRequests = `python3 -c 'import importlib.util, sys; sys.exit(importlib.util.find_spec("requests") is None)'`
 
-func strangers() []stranger {
-	return []stranger{
+func externalPrograms() []externalProgram {
+	return []externalProgram{
 		{"curl", []string{"sh", "post.sh"}, "command -v curl", "received"},
 		{"Python requests", []string{"python3", "pages.py"}, needsRequests, "30 items"},
-		{"Java", []string{"java", "-XX:TieredStopAtLevel=1", "Kept.java"}, "command -v java", "done"}, // which starts sooner
+		{"Java", []string{"java", "-XX:TieredStopAtLevel=1", "Kept.java"}, "command -v java", "done"}, // the flag shortens the start
 		{"Node", []string{"node", "kept.mjs"}, "command -v node", "done"},
-		// Two at a time, because that is what the proxy's memory is held to.
+		// Two SOAP clients run at once, because memoryLimit must hold for that load.
 		{"a SOAP client", []string{"python3", "journal.py"}, "command -v python3", "imported"},
 		{"another SOAP client", []string{"python3", "journal.py"}, "command -v python3", "imported"},
 	}
 }
 
-// run lets a program do its work.
-func (s stranger) run(t *testing.T, arguments ...string) {
+// run runs the program and checks its output. It skips the test if the machine lacks the program.
+func (s externalProgram) run(t *testing.T, arguments ...string) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), programLimit)
 	defer cancel()
@@ -150,7 +150,7 @@ func (s stranger) run(t *testing.T, arguments ...string) {
 	}
 }
 
-// wantOnce holds that Oracle carried out each request that the programs marked exactly once.
+// wantOnce checks that Oracle executed each request with the mark exactly once.
 func (b *behindProxy) wantOnce(t *testing.T, mark string, requests int) {
 	t.Helper()
 	carriedOut := map[string]int{}
@@ -175,7 +175,7 @@ func (b *behindProxy) wantOnce(t *testing.T, mark string, requests int) {
 	}
 }
 
-// wantNoOtherPassword holds that Oracle saw no password but the integration's.
+// wantNoOtherPassword checks that Oracle received only the integration's password.
 func (b *behindProxy) wantNoOtherPassword() {
 	b.T.Helper()
 	for _, login := range b.pod.Pod().Logins(e2etest.User) {
@@ -185,12 +185,12 @@ func (b *behindProxy) wantNoOtherPassword() {
 	}
 }
 
-// memoryLimit is what a proxy may have at most, in kB, whatever passes through it.
+// memoryLimit is the proxy's maximum resident memory in kB, for any traffic.
 const memoryLimit = 64 << 10
 
 var highWater = regexp.MustCompile(`VmHWM:\s+(\d+) kB`)
 
-// wantLittleMemory holds what the proxy ever had against the limit, where the system tells, and nothing watches for races.
+// wantLittleMemory compares the proxy's peak memory with memoryLimit. It does so only on Linux and without the race detector.
 func (p *proxyProcess) wantLittleMemory() {
 	p.t.Helper()
 	if runtime.GOOS != "linux" || len(e2etest.RaceFlag) > 0 {
@@ -208,12 +208,12 @@ func (p *proxyProcess) wantLittleMemory() {
 	}
 }
 
-// phases are before and after Oracle ends logins by password.
+// phases runs check twice: before and after Oracle ends password logins.
 func (b *behindProxy) phases(check func(t *testing.T)) {
 	for _, phase := range []struct {
 		name  string
 		begin func()
-	}{{"before", func() {}}, {"after", b.passwordsEnd}} {
+	}{{"before", func() {}}, {"after", b.endPasswordLogins}} {
 		phase.begin()
 		b.pod.Pod().ResetLogs()
 		b.T.Run(phase.name, check)
@@ -221,15 +221,15 @@ func (b *behindProxy) phases(check func(t *testing.T)) {
 	}
 }
 
-// TestProgramsMoveByTheirAddressAlone runs programs of others, which know an old password, before and after Oracle ends logins
-// by password. The proxy is not started again meanwhile.
-func TestProgramsMoveByTheirAddressAlone(t *testing.T) {
+// External programs with an outdated password work through the proxy before and after Oracle ends password logins. The proxy is
+// not restarted in between.
+func TestExternalProgramsWorkThroughProxy(t *testing.T) {
 	t.Parallel()
 	b := newBehindProxy(t)
 	p := b.proxy()
 	requests := map[string]int{"curl": 2, "Python requests": 5, "Java": 12, "Node": 9, "a SOAP client": 1, "another SOAP client": 1}
 	b.phases(func(t *testing.T) {
-		for _, program := range strangers() {
+		for _, program := range externalPrograms() {
 			t.Run(program.name, func(t *testing.T) {
 				t.Parallel()
 				mark := strings.ReplaceAll(program.name, " ", "-")

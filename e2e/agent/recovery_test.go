@@ -15,9 +15,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// Whatever happens to Vault, the agent is healthy, says what is wrong, shows what it knew, and goes on by itself. It asks
-// a standby, as behind a load balancer.
-func TestAgentRecoversByItself(t *testing.T) {
+// During each failure of Vault, the agent stays healthy, reports the problem and shows the last known state. Afterwards it
+// recovers by itself. It connects to a standby, as it may behind a load balancer.
+func TestAgentRecoversFromVaultFailures(t *testing.T) {
 	t.Parallel()
 	cluster := e2etest.OwnCluster(t)
 	node := cluster.Nodes()[1]
@@ -31,41 +31,41 @@ func TestAgentRecoversByItself(t *testing.T) {
 	a.start()
 	a.awaitState("gl", "ok")
 
-	a.endures(node.Kill, func() error { return node.Restart(t.Context()) }, "cannot connect to Vault")
-	// The active node is lost: another answers for it.
-	active, err := cluster.AwaitWhole(t.Context())
+	a.wantOutageHandled(node.Kill, func() error { return node.Restart(t.Context()) }, "cannot connect to Vault")
+	// Another node becomes active.
+	active, err := cluster.AwaitHealthy(t.Context())
 	e2etest.MustDo(t, err)
-	reign, err := active.Reign(t.Context())
+	term, err := active.Term(t.Context())
 	e2etest.MustDo(t, err)
 	e2etest.MustDo(t, active.StepDown(t.Context()))
-	_, err = cluster.AwaitReign(t.Context(), reign)
+	_, err = cluster.AwaitNewTerm(t.Context(), term)
 	e2etest.MustDo(t, err)
-	active, err = cluster.AwaitWhole(t.Context())
+	active, err = cluster.AwaitHealthy(t.Context())
 	e2etest.MustDo(t, err)
 	m = m.On(active)
-	another := e2etest.SetElsewhere(t, pod, e2etest.User)
+	another := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK)
-	a.awaitState("gl", "rejected") // which only the new one knows
+	a.awaitState("gl", "rejected") // only the new active node has seen this state
 	m.Write("integrations/gl", e2etest.Fields{"password": another}).Want(http.StatusOK)
 	a.awaitState("gl", "ok")
 
-	// All its tokens are revoked: one login, and no more, also through the reloads below.
+	// After its tokens are revoked, the agent logs in exactly once more, even with the reloads below.
 	e2etest.MustDo(t, m.Client.Sys().RevokePrefixWithContext(t.Context(), "auth/"+m.Path+"-approle/login"))
-	e2etest.Await(t, tellLimit, "a second login", func() bool { return strings.Count(a.log(), "logged in to Vault") >= 2 })
+	e2etest.Await(t, updateLimit, "a second login", func() bool { return strings.Count(a.log(), "logged in to Vault") >= 2 })
 	a.awaitMetric("source_up", "", "1")
 
-	// The mount is moved: the new configuration finds it, a bad one changes nothing.
+	// The mount is moved. An invalid configuration changes nothing, and a valid one finds the mount.
 	moved := m
 	moved.Path += "-moved"
 	e2etest.MustDo(t, m.Client.Sys().RemountWithContext(t.Context(), m.Path, moved.Path))
 	a.awaitMetric("source_up", "", "0")
-	a.keep("agent.yaml", "mounts: nonsense: here")
+	a.writeFile("agent.yaml", "mounts: nonsense: here")
 	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGHUP))
-	e2etest.Await(t, tellLimit, "the bad configuration to be refused", func() bool {
+	e2etest.Await(t, updateLimit, "the bad configuration to be refused", func() bool {
 		_, all := a.get("/metrics")
 		return strings.Contains(all, "oracle_financials_config_last_reload_successful 0\n")
 	})
-	e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), m.Path+"-approle", moved.Shipped(e2etest.AgentPolicy)))
+	e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), m.Path+"-approle", moved.ShippedPolicy(e2etest.AgentPolicy)))
 	a.mount = moved.Path
 	a.configure(node.Address(), auth)
 	e2etest.MustDo(t, a.cmd.Process.Signal(syscall.SIGHUP))
@@ -77,11 +77,11 @@ func TestAgentRecoversByItself(t *testing.T) {
 	if n := strings.Count(a.log(), "logged in to Vault"); n != 2 {
 		t.Errorf("it logged in %d times, want at the start and after the tokens were revoked", n)
 	}
-	e2etest.MustDo(t, m.Client.Sys().RemountWithContext(t.Context(), moved.Path, m.Path)) // where the clean-up finds it
+	e2etest.MustDo(t, m.Client.Sys().RemountWithContext(t.Context(), moved.Path, m.Path)) // move it back, so that the cleanup can unmount it
 }
 
-// endures holds what an agent does while Vault does not answer: it says so, is healthy, and shows what it knew.
-func (a *agentProcess) endures(begin, end func() error, says string) {
+// wantOutageHandled checks that during an outage of Vault the agent reports the cause, stays healthy and shows the last known state.
+func (a *agentProcess) wantOutageHandled(begin, end func() error, says string) {
 	a.t.Helper()
 	e2etest.MustDo(a.t, begin())
 	a.awaitMetric("source_up", "", "0")
@@ -97,24 +97,24 @@ func (a *agentProcess) endures(begin, end func() error, says string) {
 	a.awaitMetric("source_up", "", "1")
 }
 
-func TestAgentEnduresASeal(t *testing.T) {
+func TestAgentRecoversFromSealedVault(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartRaft)
-	m, _, _ := e2etest.Verified(t, server)
+	m, _, _ := e2etest.NewVerifiedMount(t, server)
 	a := agentFor(m)
 	a.configure(server.Address(), a.appRole(m))
 	a.start()
 	a.awaitState("gl", "ok")
-	a.endures(func() error { return server.Seal(t.Context()) }, func() error { return server.Unseal(t.Context()) }, "sealed")
+	a.wantOutageHandled(func() error { return server.Seal(t.Context()) }, func() error { return server.Unseal(t.Context()) }, "sealed")
 }
 
-// A token file that another program keeps is read again when it is replaced, also after the token in it has died.
+// The agent reads its token file again when another program replaces it, even after the old token was revoked.
 func TestAgentReadsItsTokenFileAgain(t *testing.T) {
 	t.Parallel()
-	m, _, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, _, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	a := agentFor(m)
-	first := m.Person(e2etest.AgentPolicy).Client.Token()
-	file := a.keep("token", first)
+	first := m.WithPolicy(e2etest.AgentPolicy).Client.Token()
+	file := a.writeFile("token", first)
 	a.configure(m.Client.Address(), "{method: token_file, token_file: "+file+"}")
 	a.start()
 	a.awaitState("gl", "ok")
@@ -122,7 +122,7 @@ func TestAgentReadsItsTokenFileAgain(t *testing.T) {
 	a.awaitMetric("source_up", "", "0")
 	token, err := m.Client.Auth().Token().CreateWithContext(t.Context(), &api.TokenCreateRequest{Policies: []string{m.Path + "-" + e2etest.AgentPolicy}, TTL: "1h"})
 	e2etest.MustDo(t, err)
-	a.keep("token", token.Auth.ClientToken)
+	a.writeFile("token", token.Auth.ClientToken)
 	a.awaitMetric("source_up", "", "1")
 	if status, body := a.get("/-/ready"); status != http.StatusOK {
 		t.Errorf("not ready: %d %s", status, body)

@@ -17,20 +17,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// application is what reads creds: it asks every so often, and each time logs in to Oracle with what it read, by a GET
-// of a resource. As applications should, it does not try again with a password that Oracle has refused, but waits until
-// it reads another one: otherwise it would lock its account by itself.
+// application reads creds/ at short intervals, and sends a GET to Oracle with each result. As applications should, it never
+// repeats a password that Oracle has refused, because it would lock its own account.
 type application struct {
 	e2etest.Mount
 	client *http.Client
 	pod    *oraclesim.Server
 
 	mu       sync.Mutex
-	version  string        // of the credential that it used last
-	moved    chan struct{} // closed when that is another one
+	version  string        // credential version of the last accepted login
+	moved    chan struct{} // closed when version changes
 	refused  map[string]int
 	logins   int
-	withheld int // readings of a password that was refused before
+	withheld int // reads that returned a password that was already refused
 }
 
 // readEvery is how often the application reads.
@@ -38,7 +37,7 @@ const readEvery = 50 * time.Millisecond
 
 func startApplication(t *testing.T, m e2etest.Mount, pod *oraclesim.Server) *application {
 	t.Helper()
-	a := &application{Mount: m.Person(e2etest.ApplicationPolicy), client: e2etest.PodClient(t, pod), pod: pod, moved: make(chan struct{}), refused: map[string]int{}}
+	a := &application{Mount: m.WithPolicy(e2etest.ApplicationPolicy), client: e2etest.PodClient(t, pod), pod: pod, moved: make(chan struct{}), refused: map[string]int{}}
 	ctx, cancel := context.WithCancel(t.Context())
 	var running sync.WaitGroup
 	running.Go(func() {
@@ -113,7 +112,7 @@ func (a *application) note(version string, status int) {
 	}
 }
 
-// await waits until it has logged in with this version.
+// await waits until the application has logged in with this credential version.
 func (a *application) await(version string) {
 	a.T.Helper()
 	limit := time.NewTimer(time.Minute)
@@ -133,14 +132,14 @@ func (a *application) await(version string) {
 	}
 }
 
-// rotateUnder rotates an integration so many times while an application uses it, each time some while after that has the
-// last password, and gives how many of its logins were refused.
-func rotateUnder(t *testing.T, w e2etest.Way, rotations int, meet func(n int, pod *oraclesim.Server)) (refused int) {
+// rotateUnder rotates an integration several times while an application uses it, and returns the number of the application's
+// refused logins. Each rotation starts shortly after the application has picked up the previous one.
+func rotateUnder(t *testing.T, w e2etest.RotationMode, rotations int, meet func(n int, pod *oraclesim.Server)) (refused int) {
 	t.Helper()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", w)
-	chance := rand.New(rand.NewPCG(e2etest.Seed(t), 0))
+	random := rand.New(rand.NewPCG(e2etest.Seed(t), 0))
 	a := startApplication(t, m, pod)
 	a.await("1")
 	var longest time.Duration
@@ -151,11 +150,11 @@ func rotateUnder(t *testing.T, w e2etest.Way, rotations int, meet func(n int, po
 		if rotated.Text("credential_version") == version {
 			longest = max(longest, time.Since(lastChange(pod, r)))
 		}
-		a.await(version) // also when the engine had to settle it
+		a.await(version) // also if the engine had to settle the rotation
 		e2etest.Await(t, time.Minute, "the rotation to end", func() bool { return e2etest.Settled(m.Read("status/gl")) })
-		e2etest.Pause(t, time.Duration(chance.Int64N(int64(readEvery))))
+		e2etest.Pause(t, time.Duration(random.Int64N(int64(readEvery))))
 	}
-	if fault := r.Lost(pod.Pod(), m.Read("creds/gl")); fault != "" {
+	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
 	}
 	for _, user := range r.Users {
@@ -178,7 +177,7 @@ func rotateUnder(t *testing.T, w e2etest.Way, rotations int, meet func(n int, po
 	return refused
 }
 
-// lastChange is when Oracle last changed a password of the integration.
+// lastChange returns when Oracle last changed a password of the integration.
 func lastChange(pod *oraclesim.Server, r e2etest.Rotating) (last time.Time) {
 	for _, user := range r.Users {
 		for _, change := range pod.Pod().PasswordChanges(user) {
@@ -190,13 +189,13 @@ func lastChange(pod *oraclesim.Server, r e2etest.Rotating) (last time.Time) {
 	return last
 }
 
-// With a pair no login of an application is ever refused, whatever befalls a rotation: what it read stays valid until the
-// rotation after the one that replaces it. Between two rotations it has to read once, for which the test waits.
-func TestApplicationOfAPairNeverHoldsADeadPassword(t *testing.T) {
+// With a pair, no login of an application is refused, even if a rotation fails. A password stays valid until the second rotation
+// after it was served. The application must read once between two rotations, and the test waits for that.
+func TestApplicationOfPairIsNeverRefused(t *testing.T) {
 	t.Parallel()
 	trouble := []oraclesim.FaultKind{oraclesim.FaultLostReply, oraclesim.FaultReset}
-	// With five lost answers of one account within a day, the engine waits: each may still be carried out.
-	const inTrouble = 40 // rotations: every fifth of them, and the accounts take turns
+	// After five lost responses for one account within a day, the engine waits, because each request may still be executed.
+	const inTrouble = 40 // rotations, of which every fifth fails; the accounts take turns
 	refused := rotateUnder(t, e2etest.AsPair, e2etest.Rounds(t, "SOAK_ROTATIONS", 10), func(n int, pod *oraclesim.Server) {
 		if n%5 == 3 && n < inTrouble {
 			e2etest.Inject(t, pod, oraclesim.Fault{Kind: trouble[n/5%2], Method: http.MethodPatch, Path: "/hcmRestApi/scim/", Count: 1})
@@ -207,16 +206,16 @@ func TestApplicationOfAPairNeverHoldsADeadPassword(t *testing.T) {
 	}
 }
 
-// With one account there is a gap between Oracle's change and its promotion, as long as the login that verifies it and the
-// write that stores it, in which what creds serves is dead; and what was read right before dies on its way to Oracle.
-// Nobody can close it: Oracle knows one password of a user at a time.
+// With one account, creds/ serves an invalid password from Oracle's change until the engine has verified and stored the new one.
+// A password that was read just before the change is also invalid when it arrives. This gap cannot be closed, because Oracle has
+// only one password for a user.
 //
-// The bound: an application that does not repeat a refused password is refused once in a rotation at most. So is each
-// further one, and as many as Oracle's threshold, all of them within the gap, would lock the account: the accepted login
-// that verifies the rotation ends each row, but only at the end of the gap. Then a pair is what is needed.
-func TestApplicationOfOneAccountIsRefusedOnceARotationAtMost(t *testing.T) {
+// An application that does not repeat a refused password is refused at most once in each rotation. The same holds for each
+// further application. If as many as Oracle's lock threshold log in during the gap, they lock the account, because the engine's
+// own login resets the count only at the end of the gap. Such a user needs a pair.
+func TestApplicationOfOneAccountIsRefusedAtMostOncePerRotation(t *testing.T) {
 	t.Parallel()
-	for _, w := range []e2etest.Way{e2etest.ThroughFusion, e2etest.ThroughDomain, e2etest.ByItself} {
+	for _, w := range []e2etest.RotationMode{e2etest.ThroughFusion, e2etest.ThroughDomain, e2etest.SelfManaged} {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			rotations := e2etest.Rounds(t, "SOAK_ROTATIONS", 10)

@@ -18,22 +18,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// caller is an application that asks Oracle in loops, through the package client, with only the right to read its own
-// credential.
+// caller is an application that sends requests to Oracle in several loops through package client. It may only read its own credential.
 type caller struct {
 	client *client.Client
 
 	mu       sync.Mutex
-	versions []int // by loop, what it held before the last request that succeeded
+	versions []int // for each loop, the credential version before its last successful request
 	asked    int
-	withheld int      // by the client, with ErrRefused
-	failed   []string // all others
+	withheld int      // requests that the client failed with ErrRefused
+	failed   []string // all other errors
 }
 
-// call starts so many loops over one client, until the test ends.
+// call starts the loops with one shared client. They run until the test ends.
 func call(t *testing.T, m e2etest.Mount, pod *oraclesim.Server, loops int, options client.Options) *caller {
 	t.Helper()
-	application := m.Person(e2etest.ApplicationPolicy)
+	application := m.WithPolicy(e2etest.ApplicationPolicy)
 	options.Vault, options.Path, options.Base = application.Client.Logical(), application.Path+"/creds/gl", e2etest.PodClient(t, pod).Transport
 	used, err := client.New(options)
 	e2etest.MustDo(t, err)
@@ -45,7 +44,7 @@ func call(t *testing.T, m e2etest.Mount, pod *oraclesim.Server, loops int, optio
 			for ctx.Err() == nil {
 				version, err := c.ask(ctx)
 				c.note(ctx, loop, version, err)
-				e2etest.Pause(t, time.Millisecond) // a refusal without a request takes no time
+				e2etest.Pause(t, time.Millisecond) // ErrRefused returns at once, so avoid a busy loop
 			}
 		})
 	}
@@ -56,7 +55,7 @@ func call(t *testing.T, m e2etest.Mount, pod *oraclesim.Server, loops int, optio
 	return c
 }
 
-// ask reads one row, and gives the version that was held before.
+// ask reads one row from the pod, and returns the credential version that the client had before.
 func (c *caller) ask(ctx context.Context) (version int, err error) {
 	credential, err := c.client.Credential(ctx)
 	if err != nil {
@@ -94,8 +93,8 @@ func (c *caller) note(ctx context.Context, loop, version int, err error) {
 	}
 }
 
-// awaitVersion waits until in each loop a request has succeeded that began with this version. Who meets two rotations
-// with one request is refused twice, which the client returns.
+// awaitVersion waits until each loop has had a successful request that started with this version. Without this wait, a request
+// could span two rotations and be refused twice, which the client returns as an error.
 func (c *caller) awaitVersion(t *testing.T, version int) {
 	t.Helper()
 	e2etest.Await(t, time.Minute, fmt.Sprintf("the application to use version %d", version), func() bool {
@@ -105,18 +104,18 @@ func (c *caller) awaitVersion(t *testing.T, version int) {
 	})
 }
 
-// callUnder rotates an integration so many times under an application, and gives how many of its logins Oracle refused.
-// No request of it may fail, whatever the way.
-func callUnder(t *testing.T, w e2etest.Way, rotations, loops int, options client.Options) (refused int) {
+// callUnder rotates an integration several times while a caller uses it, and returns the number of refused logins. All of the
+// caller's requests must succeed, in every mode.
+func callUnder(t *testing.T, w e2etest.RotationMode, rotations, loops int, options client.Options) (refused int) {
 	t.Helper()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", w)
-	chance := rand.New(rand.NewPCG(e2etest.Seed(t), 0))
+	random := rand.New(rand.NewPCG(e2etest.Seed(t), 0))
 	c := call(t, m, pod, loops, options)
 	c.awaitVersion(t, 1)
 	for n := range rotations {
-		e2etest.Pause(t, time.Duration(chance.Int64N(int64(readEvery))))
+		e2etest.Pause(t, time.Duration(random.Int64N(int64(readEvery))))
 		m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 2, "rotation_phase": "idle"})
 		c.awaitVersion(t, n+2)
 	}
@@ -135,9 +134,9 @@ func callUnder(t *testing.T, w e2etest.Way, rotations, loops int, options client
 	return refused
 }
 
-// A pair's next account is verified before it is served, and the one that was served stays good until the rotation after.
-// So a client that reads in between is never refused.
-func TestClientOfAPairIsNeverRefused(t *testing.T) {
+// A pair's next account is verified before it is served, and the previous one stays valid until the following rotation. A client
+// that reads in between is never refused.
+func TestClientOfPairIsNeverRefused(t *testing.T) {
 	t.Parallel()
 	for _, loops := range []int{1, 8} {
 		t.Run(fmt.Sprint(loops), func(t *testing.T) {
@@ -150,8 +149,8 @@ func TestClientOfAPairIsNeverRefused(t *testing.T) {
 	}
 }
 
-// The same by the schedule, with nothing but ttl to tell the client when to read: twice a minute passes.
-func TestClientFollowsTheScheduleOfAPair(t *testing.T) {
+// The client relies on ttl alone to follow two scheduled rotations, which takes two minutes.
+func TestClientFollowsScheduleOfPair(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -163,7 +162,7 @@ func TestClientFollowsTheScheduleOfAPair(t *testing.T) {
 		e2etest.Pause(t, time.Second)
 		return m.Read("creds/gl").Text("credential_version") == "3"
 	})
-	e2etest.Pause(t, time.Second) // in which the application logs in
+	e2etest.Pause(t, time.Second) // let the application log in
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.failed) > 0 || c.withheld > 0 || c.versions[0] < 2 {
@@ -176,11 +175,11 @@ func TestClientFollowsTheScheduleOfAPair(t *testing.T) {
 	}
 }
 
-// With one account every rotation surprises who is under way: one loop once, and of many no more than MaxInFlight. All of
-// them come through with the next password.
-func TestClientOfOneAccountIsRefusedOnceARotationAtMost(t *testing.T) {
+// With one account, a rotation makes the running requests fail: one for a single loop, and at most MaxInFlight for several. The
+// client repeats all of them with the new password.
+func TestClientOfOneAccountIsRefusedAtMostOncePerRotation(t *testing.T) {
 	t.Parallel()
-	for _, w := range []e2etest.Way{e2etest.ThroughFusion, e2etest.ThroughDomain, e2etest.ByItself} {
+	for _, w := range []e2etest.RotationMode{e2etest.ThroughFusion, e2etest.ThroughDomain, e2etest.SelfManaged} {
 		for loops, most := range map[int]int{1: 1, 8: 3} {
 			t.Run(fmt.Sprint(w, loops), func(t *testing.T) {
 				t.Parallel()
@@ -193,15 +192,15 @@ func TestClientOfOneAccountIsRefusedOnceARotationAtMost(t *testing.T) {
 	}
 }
 
-// A password that somebody changed in Oracle is sent once and never again, however often the application asks; when Vault
-// has another one, it goes on without a restart.
-func TestClientDoesNotLockAnAccountWhosePasswordIsWrong(t *testing.T) {
+// The client does not repeat a password that was changed in Oracle, however many requests the application makes. When Vault has a
+// new password, the client continues without a restart.
+func TestClientWithWrongPasswordDoesNotLockAccount(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	const loops = 8
 	c := call(t, m, pod, loops, client.Options{RotationWait: time.Second})
 	c.awaitVersion(t, 1)
-	elsewhere := e2etest.SetElsewhere(t, pod, e2etest.User)
+	elsewhere := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	e2etest.Await(t, time.Minute, "the client to withhold a hundred requests", func() bool {
 		c.mu.Lock()
 		defer c.mu.Unlock()

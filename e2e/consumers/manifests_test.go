@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// manifest is what Kubernetes is given for a consumer, as far as it names what is read here.
+// manifest holds the fields of a Kubernetes manifest that name what a consumer reads from Vault.
 type manifest struct {
 	Kind string `yaml:"kind"`
 	Spec struct {
@@ -47,14 +47,14 @@ func exampleManifest(t *testing.T, path string) (made manifest) {
 	return made
 }
 
-// What the manifests of docs/examples name is there to be read, by an application's policy, and all of a credential comes
-// from one read, because a rotation may fall between two.
-func TestManifestsNameWhatIsServed(t *testing.T) {
+// The paths and fields in the manifests of docs/examples can be read with the application's policy. Each manifest takes the whole
+// credential from one read, because a rotation may happen between two.
+func TestManifestsReadExistingFields(t *testing.T) {
 	t.Parallel()
 	m, pod := e2etest.NewMount(t, e2etest.SharedVault(t), ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.AddRotating(pod, "gl", e2etest.AsPair)
 	m.Write("policies/monthly", e2etest.Fields{"rotation_period": "30d"}).Want(http.StatusNoContent)
-	application := m.Person(e2etest.ApplicationPolicy)
+	application := m.WithPolicy(e2etest.ApplicationPolicy)
 	served := func(mountPath, path string) map[string]any {
 		t.Helper()
 		below, found := strings.CutPrefix(mountPath+"/"+path, "oracle-financials/")

@@ -20,7 +20,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// tofu is a directory with configurations of docs/examples/terraform, and what runs them.
+// tofu runs OpenTofu in a directory with files from docs/examples/terraform.
 type tofu struct {
 	*vaultProgram
 	binary string
@@ -37,7 +37,7 @@ func newTofu(m e2etest.Mount, server *vaultdev.Server, policy string, examples .
 	run := tofu{vaultProgram: &vaultProgram{Mount: m, dir: m.T.TempDir()}, binary: binary}
 	plugins := m.T.TempDir()
 	e2etest.MustDo(m.T, os.Symlink(provider, filepath.Join(plugins, "terraform-provider-vault")))
-	config := run.keep("tofurc", `provider_installation { dev_overrides { "hashicorp/vault" = "`+plugins+`" } }`)
+	config := run.writeFile("tofurc", `provider_installation { dev_overrides { "hashicorp/vault" = "`+plugins+`" } }`)
 	run.env = []string{
 		"HOME=" + run.dir, "PATH=" + os.Getenv("PATH"), "TF_CLI_CONFIG_FILE=" + config, "TF_IN_AUTOMATION=1", "CHECKPOINT_DISABLE=1",
 		"VAULT_ADDR=" + server.Address(), "VAULT_TOKEN=" + m.Token(policy, false),
@@ -48,7 +48,7 @@ func newTofu(m e2etest.Mount, server *vaultdev.Server, policy string, examples .
 	return run
 }
 
-// run runs a command and gives its exit code. It must not print a password.
+// run runs a command and returns its exit code and output. The output must contain no password.
 func (r tofu) run(args ...string) (code int, output string) {
 	r.T.Helper()
 	cmd := exec.CommandContext(r.T.Context(), r.binary, append(args, "-no-color")...)
@@ -57,13 +57,13 @@ func (r tofu) run(args ...string) (code int, output string) {
 	if failed := (*exec.ExitError)(nil); err != nil && !errors.As(err, &failed) {
 		r.T.Fatalf("run tofu: %v", err)
 	}
-	for _, found := range e2etest.Sightings(out, e2etest.Mark) {
+	for _, found := range e2etest.Occurrences(out, e2etest.Marker) {
 		r.T.Errorf("tofu %s prints a password: %s", args[0], found)
 	}
 	return cmd.ProcessState.ExitCode(), string(out)
 }
 
-// want runs a command that has to end with this exit code.
+// want runs a command and checks its exit code.
 func (r tofu) want(code int, args ...string) {
 	r.T.Helper()
 	if got, output := r.run(args...); got != code {
@@ -71,14 +71,14 @@ func (r tofu) want(code int, args ...string) {
 	}
 }
 
-// wantPlan plans; 0 is no difference and 2 is one.
+// wantPlan runs a plan and checks its exit code: 0 without changes, and 2 with changes.
 func (r tofu) wantPlan(code int, variables ...string) {
 	r.T.Helper()
 	r.want(code, append([]string{"plan", "-detailed-exitcode", "-input=false"}, variables...)...)
 }
 
-// The examples as they are, with the real programs: a password is handed over and is in no state and no plan, everything
-// else is written, read back without drift, before and after rotations, and put right when somebody changed it.
+// OpenTofu runs the examples unchanged. The password reaches Vault, but neither the state nor the plan. The other fields show no
+// drift before or after rotations, and an apply undoes a manual change.
 func TestOpenTofuRunsTheExamples(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
@@ -103,7 +103,7 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
 		if len(raw) == 0 {
 			t.Errorf("the %s is empty", what)
 		}
-		for _, found := range e2etest.Sightings(raw, e2etest.Mark) {
+		for _, found := range e2etest.Occurrences(raw, e2etest.Marker) {
 			t.Errorf("the %s holds a password: %s", what, found)
 		}
 	}
@@ -120,7 +120,7 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
 	served := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3, "timeout": 45})
 
 	reader := newTofu(m, server, e2etest.ApplicationPolicy, "read.tf")
-	reader.keep("uses.tf", `resource "terraform_data" "uses" {
+	reader.writeFile("uses.tf", `resource "terraform_data" "uses" {
   lifecycle {
     precondition {
       condition     = sha256(ephemeral.vault_generic_secret.gl_prod.data["password"]) == "`+sum(served.Text("password"))+`"
@@ -129,7 +129,7 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
   }
 }`)
 	reader.want(0, "apply", "-auto-approve", "-input=false")
-	for _, found := range e2etest.Sightings(e2etest.ReadAll(t, filepath.Join(reader.dir, "terraform.tfstate")), served.Text("password")) {
+	for _, found := range e2etest.Occurrences(e2etest.ReadAll(t, filepath.Join(reader.dir, "terraform.tfstate")), served.Text("password")) {
 		t.Errorf("the state holds a password that was read: %s", found)
 	}
 
@@ -137,7 +137,7 @@ func TestOpenTofuRunsTheExamples(t *testing.T) {
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": served.Text("password")})
 }
 
-// unzipped is what is in a plan.
+// unzipped returns the contents of all files in a saved plan.
 func unzipped(t *testing.T, path string) []byte {
 	t.Helper()
 	archive, err := zip.OpenReader(path)
@@ -154,7 +154,7 @@ func unzipped(t *testing.T, path string) []byte {
 	return all.Bytes()
 }
 
-// sum is what a configuration calls sha256 of a text.
+// sum returns the same value as OpenTofu's function sha256.
 func sum(text string) string {
 	hash := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(hash[:])

@@ -157,7 +157,7 @@ func startProxy(m e2etest.Mount, pod *oraclesim.Server, mode proxyMode) string {
 	}()
 	t.Cleanup(func() {
 		<-exited
-		for _, found := range e2etest.Sightings(log.Bytes(), e2etest.Mark) {
+		for _, found := range e2etest.Occurrences(log.Bytes(), e2etest.Marker) {
 			t.Errorf("the proxy logged a password: %s", found)
 		}
 		if t.Failed() {

@@ -16,15 +16,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// skipsChild is how an example tells the provider to use the token that it is given.
+// skipsChild matches the setting that makes the provider use its token directly.
 var skipsChild = regexp.MustCompile(`(?m)^provider "vault" \{\n(?:  .*\n)*  skip_child_token\s*= true`)
 
-// asProvider is the mount as the provider sees it, as docs/examples/terraform configures it and with a shipped policy. It looks at
-// its token and, unless it is told not to, makes a child of it for the run:
+// asProvider returns the mount with the token that the provider would use, given a shipped policy and docs/examples/terraform.
+// The provider looks up its token and, unless skip_child_token is set, creates a child token for the run:
 // https://github.com/hashicorp/terraform-provider-vault/blob/0040c8aff/internal/provider/meta.go
 func asProvider(m e2etest.Mount, policy string) e2etest.Mount {
 	m.T.Helper()
-	by := m.Holding(m.Token(policy, false))
+	by := m.WithToken(m.Token(policy, false))
 	tokens := by.Client.Auth().Token()
 	_, err := tokens.LookupSelfWithContext(m.T.Context())
 	e2etest.MustDo(m.T, err)
@@ -35,10 +35,10 @@ func asProvider(m e2etest.Mount, policy string) e2etest.Mount {
 	if err != nil {
 		m.T.Fatalf("configure the provider with the policy %s: %v", policy, err)
 	}
-	return by.Holding(child.Auth.ClientToken)
+	return by.WithToken(child.Auth.ClientToken)
 }
 
-// endpoint does what the resource vault_generic_endpoint of the provider hashicorp/vault does, in its order:
+// endpoint sends the same requests as the resource vault_generic_endpoint of the provider hashicorp/vault:
 // https://github.com/hashicorp/terraform-provider-vault/blob/31447510c/vault/resource_generic_endpoint.go
 type endpoint struct {
 	e2etest.Mount
@@ -46,11 +46,11 @@ type endpoint struct {
 	ignoreAbsentFields bool
 	writeFields        []string
 
-	state   string            // data_json as it is kept
+	state   string            // data_json in the state
 	written map[string]string // write_data
 }
 
-// apply writes data_json, keeps what write_fields name, and reads back.
+// apply writes data_json, saves the response fields named in write_fields, and refreshes.
 func (e *endpoint) apply(dataJSON string) {
 	e.T.Helper()
 	e.state = normalised(e.T, dataJSON)
@@ -67,7 +67,7 @@ func (e *endpoint) apply(dataJSON string) {
 	e.refresh()
 }
 
-// refresh reads, and keeps what it read of the fields that were written, or of all.
+// refresh reads the path into the state. With ignoreAbsentFields, it keeps only the fields that were written.
 func (e *endpoint) refresh() {
 	e.T.Helper()
 	read := e.Read(e.path).Want(http.StatusOK).Data
@@ -85,7 +85,7 @@ func (e *endpoint) refresh() {
 	e.state = normalised(e.T, string(raw))
 }
 
-// plan says what differs between a configuration and the state; nothing is no drift.
+// plan describes the drift between a configuration and the state, or returns "" if there is none.
 func (e *endpoint) plan(dataJSON string) string {
 	e.T.Helper()
 	if want := normalised(e.T, dataJSON); want != e.state {
@@ -100,7 +100,7 @@ func decoded(t *testing.T, text string) (data e2etest.Fields) {
 	return data
 }
 
-// normalised is the provider's form of data_json: one line, sorted, numbers as encoding/json has them.
+// normalised returns data_json as the provider stores it: on one line, with sorted keys, and encoded by encoding/json.
 func normalised(t *testing.T, text string) string { t.Helper(); return textOf(t, decoded(t, text)) }
 
 func textOf(t *testing.T, value any) string {
@@ -113,7 +113,7 @@ func textOf(t *testing.T, value any) string {
 	return string(raw)
 }
 
-// configurations are data_json by path, every field that a person would manage, in the form in which it is read.
+// configurations returns data_json for each path. It has every field that an operator would manage, in the form that a read returns.
 func configurations(t *testing.T, pod *oraclesim.Server) map[string]string {
 	t.Helper()
 	certificate := textOf(t, map[string]string{"ca_cert": strings.TrimSpace(string(pod.CACertPEM()))})
@@ -131,8 +131,8 @@ func configurations(t *testing.T, pod *oraclesim.Server) map[string]string {
 	}
 }
 
-// Terraform writes, reads back, and must see no difference: not at once, not with the same configuration again, and not
-// after a rotation. The integration was made before, with its password, as docs/consumers.md advises.
+// Terraform must see no drift after an apply, after a second apply, or after a rotation. The integration and its password already
+// exist, as docs/consumers.md advises.
 func TestTerraformSeesNoDrift(t *testing.T) {
 	t.Parallel()
 	m, pod := e2etest.NewMount(t, e2etest.SharedVault(t), ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -152,7 +152,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 			}
 		}
 	}
-	// Other modules are verified by a login; the same again is not.
+	// A change of modules is verified by a login, but repeating it is not.
 	if n := e2etest.Logins(pod, r.Users[0]) + e2etest.Logins(pod, r.Users[1]) - before; n == 0 || n > 4 {
 		t.Errorf("two applies spent %d requests with a password, want those of one verification", n)
 	}
@@ -168,7 +168,7 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 			}
 		}
 	}
-	// Drift that somebody made is seen, and put right without a password.
+	// A manual change shows as drift, and an apply undoes it without a password.
 	m.Patch("integrations/gl", e2etest.Fields{"timeout": 20}).Want(http.StatusOK)
 	e := managed["integrations/gl"]
 	if e.refresh(); e.plan(all[e.path]) == "" {
@@ -180,8 +180,8 @@ func TestTerraformSeesNoDrift(t *testing.T) {
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3, "timeout": 45})
 }
 
-// What docs/consumers.md warns of: what happens without its advice.
-func TestTerraformWithoutTheAdvice(t *testing.T) {
+// The configurations that docs/consumers.md warns of do cause drift.
+func TestTerraformPitfallsCauseDrift(t *testing.T) {
 	t.Parallel()
 	m, pod := e2etest.NewMount(t, e2etest.SharedVault(t), ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", e2etest.AsPair)
@@ -210,10 +210,10 @@ func TestTerraformWithoutTheAdvice(t *testing.T) {
 	}
 }
 
-// Delete and read of what is gone end as the provider expects: 204, and nothing, which takes it out of the state.
+// The provider expects 204 from a delete, and an empty result from a later read, which removes the resource from the state.
 func TestTerraformDestroys(t *testing.T) {
 	t.Parallel()
-	m, _, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, _, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	m.Write("policies/p", e2etest.Fields{"check_period": 7200}).Want(http.StatusNoContent)
 	for _, path := range []string{"integrations/gl", "policies/p", "directories/absent"} {
 		m.Delete(path).Want(http.StatusNoContent)
@@ -227,7 +227,7 @@ func TestTerraformDestroys(t *testing.T) {
 
 // The ephemeral vault_generic_endpoint writes when it is planned and once more when it is applied:
 // https://github.com/hashicorp/terraform-provider-vault/blob/31447510c/internal/vault/generic/generic_endpoint_ephemeral.go
-func TestTerraformHandsAPasswordOver(t *testing.T) {
+func TestTerraformWritesEphemeralPassword(t *testing.T) {
 	t.Parallel()
 	m, pod := e2etest.NewMount(t, e2etest.SharedVault(t), ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	password := e2etest.NewPassword()
@@ -241,7 +241,7 @@ func TestTerraformHandsAPasswordOver(t *testing.T) {
 	if n := e2etest.Logins(pod, "API_GL"); n != once {
 		t.Errorf("the second write of the same password spent %d logins", n-once)
 	}
-	// Left in after a rotation, it is refused without a login. What is served stays.
+	// After a rotation, the old password in the configuration is refused without a login, and the credential is unchanged.
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
 	for range 3 {
 		operator.Write("integrations/gl", handover).Want(http.StatusBadRequest)

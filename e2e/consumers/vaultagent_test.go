@@ -17,11 +17,11 @@ import (
 )
 
 const (
-	// renderInterval is what the tests put in place of the minute of the examples, and asInExamples that minute.
+	// The tests replace the examples' interval, asInExamples, by renderInterval.
 	renderInterval = `static_secret_render_interval = "2s"`
 	asInExamples   = `static_secret_render_interval = "1m"`
-	// renderLimit is the ttl of a credential without a schedule, which goes before renderInterval, and what a busy machine takes
-	// to write a file and start a program.
+	// renderLimit is the ttl of a credential without a schedule, which overrides renderInterval, plus the time that a busy
+	// machine needs to write a file and start a program.
 	renderLimit = 61*time.Second + 30*time.Second
 )
 
@@ -31,27 +31,27 @@ func ttlRotations(t *testing.T) int {
 	return e2etest.Rounds(t, "TTL_ROTATIONS", 1)
 }
 
-// held is the credential that a consumer has handed to an application.
+// held is the credential that a consumer has passed to an application.
 type held struct {
 	URL      string `json:"rest_api_url"`
 	Username string `json:"username"`
 	Password string `json:"password"`
 }
 
-// heldIn reads it from the file that docs/examples/vault-agent/gl-prod.ctmpl makes. Until there is one, it is empty.
+// heldIn reads the file that docs/examples/vault-agent/gl-prod.ctmpl renders. It returns the zero value if there is no file yet.
 func heldIn(t *testing.T, path string) (h held) {
 	raw, err := os.ReadFile(path)
 	if err != nil {
 		return held{}
 	}
-	// A file that is written whole is never half.
+	// Vault Agent replaces the file atomically, so it must always be complete.
 	if err := json.Unmarshal(raw, &h); err != nil {
 		t.Errorf("%s is no whole JSON: %v", filepath.Base(path), err)
 	}
 	return h
 }
 
-// worker logs in to Oracle with what it was handed, without a pause, and asks nobody whether that is still good.
+// worker logs in to Oracle again and again with its current credential, without asking Vault whether it is still valid.
 type worker struct {
 	t      *testing.T
 	pod    *oraclesim.Server
@@ -63,7 +63,7 @@ type worker struct {
 	refused []string // user names
 }
 
-// work starts a worker, until the test ends. now is what it holds.
+// work starts a worker that runs until the test ends. The function now returns its current credential.
 func work(t *testing.T, pod *oraclesim.Server, now func() held) *worker {
 	t.Helper()
 	w := &worker{t: t, pod: pod, client: e2etest.PodClient(t, pod), now: now}
@@ -108,7 +108,7 @@ func (w *worker) login(h held) {
 	}
 }
 
-// awaitCurrent waits until the worker holds what creds serves.
+// awaitCurrent waits until the worker has the credential that creds/ serves.
 func (w *worker) awaitCurrent(m e2etest.Mount, limit time.Duration) {
 	w.t.Helper()
 	want := m.Read("creds/gl").Want(http.StatusOK)
@@ -118,7 +118,7 @@ func (w *worker) awaitCurrent(m e2etest.Mount, limit time.Duration) {
 	})
 }
 
-// wantNoneRefused fails if Oracle refused a login, or saw none.
+// wantNoneRefused fails the test if Oracle has refused one of the worker's logins, or has seen none.
 func (w *worker) wantNoneRefused() {
 	w.t.Helper()
 	w.mu.Lock()
@@ -129,7 +129,7 @@ func (w *worker) wantNoneRefused() {
 	w.t.Logf("%d logins, none refused", w.logins)
 }
 
-// rotateUnderWorker rotates so many times, each time after the worker holds what the rotation before brought.
+// rotateUnderWorker rotates several times, and waits after each rotation until the worker has the new credential.
 func rotateUnderWorker(m e2etest.Mount, w *worker, rotations int) {
 	m.T.Helper()
 	w.awaitCurrent(m, e2etest.StartLimit)
@@ -141,9 +141,9 @@ func rotateUnderWorker(m e2etest.Mount, w *worker, rotations int) {
 	}
 }
 
-// A pair's credential stays good until the rotation after the one that replaces it, so that a file which is written again
-// in between never holds a dead password.
-func TestVaultAgentRendersAPairAndNeverADeadPassword(t *testing.T) {
+// A pair's credential stays valid until the second rotation after it was served. A file that is rendered in between never has an
+// invalid password.
+func TestVaultAgentAlwaysRendersValidPasswordOfPair(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
 	m, pod := e2etest.NewMount(t, server, ""), e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -156,7 +156,7 @@ func TestVaultAgentRendersAPairAndNeverADeadPassword(t *testing.T) {
 	w.wantNoneRefused()
 }
 
-// A supervised program is started once with each credential. Here it is a shell that notes what it was started with.
+// Vault Agent starts a supervised program once for each credential. Here the program is a script that logs its environment.
 func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
@@ -165,12 +165,12 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 	p := newVaultProgram(m)
 	rotations := ttlRotations(t)
 	notes := filepath.Join(p.dir, "notes")
-	program := p.keep("application", "#!/bin/sh\n"+
+	program := p.writeFile("application", "#!/bin/sh\n"+
 		`echo "$ORACLE_FINANCIALS_SERVER_URL $ORACLE_FINANCIALS_USERNAME $ORACLE_FINANCIALS_PASSWORD" >>`+notes+"\nexec sleep 3600\n")
 	e2etest.MustDo(t, os.Chmod(program, 0o700))
 	p.start("agent", p.example(server, "vault-agent/supervisor.hcl", asInExamples, renderInterval, "/usr/local/bin/gl-application", program))
 	starts := func() []string {
-		raw, _ := os.ReadFile(notes) // none before the first start
+		raw, _ := os.ReadFile(notes) // missing before the first start
 		return strings.FieldsFunc(string(raw), func(r rune) bool { return r == '\n' })
 	}
 	w := work(t, pod, func() held {
@@ -180,7 +180,7 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 		}
 		handed := strings.Fields(all[len(all)-1])
 		if len(handed) != 3 {
-			return held{} // being written
+			return held{} // the line is still being written
 		}
 		return held{URL: handed[0] + "/fscmRestApi/resources/latest/", Username: handed[1], Password: handed[2]}
 	})
@@ -191,8 +191,8 @@ func TestVaultAgentRestartsAProgramWithTheNewCredential(t *testing.T) {
 	}
 }
 
-// With a schedule, the credential's ttl says when to read again, whatever the configuration does: here an hour, in which
-// the engine rotates dozens of times.
+// With a schedule, Vault Agent reads again after the credential's ttl. It ignores the configured interval of an hour, in which
+// the engine would rotate dozens of times.
 func TestVaultAgentFollowsTheScheduleByTTL(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
@@ -212,9 +212,9 @@ func TestVaultAgentFollowsTheScheduleByTTL(t *testing.T) {
 	w.wantNoneRefused()
 }
 
-// consul-template panics on a ttl that is a text. Everything that creds and connector answer is shown by a template
-// here, with a schedule and without, and with a password that means something to JSON, templates and shells.
-func TestVaultAgentTakesEveryFieldType(t *testing.T) {
+// consul-template panics if ttl is a string. The test renders every field of creds/ and connector/, with and without a schedule.
+// The password has characters that are special in JSON, templates and shells.
+func TestVaultAgentRendersEveryField(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
 	m := e2etest.NewMount(t, server, "")
@@ -235,7 +235,7 @@ func TestVaultAgentTakesEveryFieldType(t *testing.T) {
 			"  destination = \"" + filepath.Join(p.dir, name) + "\"\n}\n")
 	}
 	p.example(server, "vault-agent/gl-prod.ctmpl")
-	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, renderInterval), p.keep("every-field.hcl", config.String()))
+	p.start("agent", p.example(server, "vault-agent/agent.hcl", asInExamples, renderInterval), p.writeFile("every-field.hcl", config.String()))
 	for _, path := range []string{"creds/gl", "creds/scheduled", "connector/gl"} {
 		want, file := m.Read(path).Want(http.StatusOK), filepath.Join(p.dir, strings.ReplaceAll(path, "/", "-"))
 		e2etest.Await(t, e2etest.StartLimit, "the file of "+path, func() bool { _, err := os.Stat(file); return err == nil })

@@ -16,24 +16,23 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// vaultProgram is a program of Vault's own, agent or proxy, that reads a credential for an application. It runs with a
-// configuration that docs/examples shows.
+// vaultProgram is a Vault Agent or Vault Proxy that runs with a configuration from docs/examples.
 type vaultProgram struct {
 	e2etest.Mount
 	dir string
 	cmd *exec.Cmd
 }
 
-// newVaultProgram is a place for its files, and a role to log in with that may do what an application may; more are the
-// names of integrations that it may read beside gl.
+// newVaultProgram creates a directory and an AppRole with the application's policy. The role may read "gl" and the integrations
+// named in more.
 func newVaultProgram(m e2etest.Mount, more ...string) *vaultProgram {
 	m.T.Helper()
 	p := &vaultProgram{Mount: m, dir: m.T.TempDir()}
 	ctx, logical, path := m.T.Context(), m.Client.Logical(), m.Path+"-approle"
 	e2etest.MustDo(m.T, m.Client.Sys().EnableAuthWithOptionsWithContext(ctx, path, &api.EnableAuthOptions{Type: "approle"}))
-	policy := m.Shipped(e2etest.ApplicationPolicy)
+	policy := m.ShippedPolicy(e2etest.ApplicationPolicy)
 	for _, name := range more {
-		policy += strings.ReplaceAll(m.Shipped(e2etest.ApplicationPolicy), `/gl"`, "/"+name+`"`)
+		policy += strings.ReplaceAll(m.ShippedPolicy(e2etest.ApplicationPolicy), `/gl"`, "/"+name+`"`)
 	}
 	e2etest.MustDo(m.T, m.Client.Sys().PutPolicyWithContext(ctx, path, policy))
 	role := "auth/" + path + "/role/application"
@@ -43,21 +42,21 @@ func newVaultProgram(m e2etest.Mount, more ...string) *vaultProgram {
 	e2etest.MustDo(m.T, err)
 	secret, err := logical.WriteWithContext(ctx, role+"/secret-id", nil)
 	e2etest.MustDo(m.T, err)
-	p.keep("role-id", fmt.Sprint(id.Data["role_id"]))
-	p.keep("secret-id", fmt.Sprint(secret.Data["secret_id"]))
+	p.writeFile("role-id", fmt.Sprint(id.Data["role_id"]))
+	p.writeFile("secret-id", fmt.Sprint(secret.Data["secret_id"]))
 	return p
 }
 
-// keep writes a file of the program.
-func (p *vaultProgram) keep(name, text string) (path string) {
+// writeFile writes a file in the program's directory, and returns its path.
+func (p *vaultProgram) writeFile(name, text string) (path string) {
 	p.T.Helper()
 	path = filepath.Join(p.dir, name)
 	e2etest.MustDo(p.T, os.WriteFile(path, []byte(text), 0o600))
 	return path
 }
 
-// example is a file of docs/examples as it is, but for the names of this mount and integration, for where things are on
-// this machine, and for what else the test replaces.
+// example copies a file from docs/examples and returns the copy's path. It substitutes this test's names and paths, and the pairs
+// in replace.
 func (p *vaultProgram) example(server *vaultdev.Server, path string, replace ...string) (copied string) {
 	p.T.Helper()
 	text := string(e2etest.ReadAll(p.T, filepath.Join("..", "..", "docs", "examples", path)))
@@ -73,10 +72,10 @@ func (p *vaultProgram) example(server *vaultdev.Server, path string, replace ...
 		"oracle-financials/", p.Path+"/", "creds/gl-prod", "creds/gl", "connector/gl-prod", "connector/gl",
 		"integrations/gl-prod", "integrations/gl",
 	)...).Replace(text)
-	return p.keep(filepath.Base(path), text)
+	return p.writeFile(filepath.Base(path), text)
 }
 
-// start runs it until the test ends. Its log must hold no password, no panic and no race.
+// start runs the program until the test ends. Its log must contain no password and no panic.
 func (p *vaultProgram) start(kind string, configs ...string) {
 	p.T.Helper()
 	binary, err := vaultdev.Binary(p.T.Context())
@@ -88,7 +87,7 @@ func (p *vaultProgram) start(kind string, configs ...string) {
 	log, err := os.Create(filepath.Join(p.dir, "log"))
 	e2etest.MustDo(p.T, err)
 	p.cmd = exec.Command(binary, args...)
-	// Nothing of the caller's: VAULT_ADDR or a token would stand in for what the configuration says.
+	// Do not pass on the environment, because VAULT_ADDR or a token would override the configuration.
 	p.cmd.Env, p.cmd.Dir, p.cmd.Stdout, p.cmd.Stderr = []string{"HOME=" + p.dir, "PATH=" + os.Getenv("PATH")}, p.dir, log, log
 	e2etest.MustDo(p.T, p.cmd.Start())
 	exited := make(chan error, 1)
@@ -108,7 +107,7 @@ func (p *vaultProgram) end(kind string, exited chan error, log *os.File) {
 	}
 	_ = log.Close()
 	said := e2etest.ReadAll(p.T, log.Name())
-	for _, found := range e2etest.Sightings(said, e2etest.Mark) {
+	for _, found := range e2etest.Occurrences(said, e2etest.Marker) {
 		p.T.Errorf("vault %s wrote a password into its log: %s", kind, found)
 	}
 	if strings.Contains(string(said), "panic") {

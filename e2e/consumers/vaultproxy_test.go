@@ -14,18 +14,18 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 )
 
-// proxied is an answer that came over vault proxy.
+// proxied is a response from Vault Proxy.
 type proxied struct {
 	status int
-	cache  string // what the proxy says of its cache: HIT or MISS
+	cache  string // the header X-Cache: HIT or MISS
 	Data   struct {
 		Username string `json:"username"`
 		Password string `json:"password"`
 	} `json:"data"`
 }
 
-// over asks vault proxy; without a token, the proxy adds its own.
-func (p *vaultProgram) over(address, method, path, token string) (got proxied, err error) {
+// viaProxy sends a request to Vault Proxy. If token is empty, the proxy adds its own.
+func (p *vaultProgram) viaProxy(address, method, path, token string) (got proxied, err error) {
 	p.T.Helper()
 	request, err := http.NewRequestWithContext(p.T.Context(), method, "http://"+address+"/v1/"+path, bytes.NewBufferString(`{"ttl": "1h"}`))
 	e2etest.MustDo(p.T, err)
@@ -46,9 +46,9 @@ func (p *vaultProgram) over(address, method, path, token string) (got proxied, e
 	return got, nil
 }
 
-// Vault Proxy caches answers with a lease or a token, and with cache_static_secrets those of kv mounts. Ours are neither,
-// so that what an application reads over it is never older than the promotion of the new password, and each read is one
-// of the engine's own. The example does not ask for static secrets, which need Vault Enterprise; the test does.
+// Vault Proxy caches responses with a lease or a token and, with cache_static_secrets, those of kv mounts. The engine's responses
+// are none of these, so every read reaches the engine and returns the current password. The test turns on cache_static_secrets,
+// although the example does not, because it needs Vault Enterprise.
 func TestVaultProxyServesNoOldCredential(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
@@ -61,7 +61,7 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 	address := port.Address()
 	p.start("proxy", p.example(server, "vault-proxy/proxy.hcl", "127.0.0.1:8100", address, "cache {}", "cache { cache_static_secrets = true }"))
 	read := func(path string) proxied {
-		got, err := p.over(address, http.MethodGet, m.Path+"/"+path, "")
+		got, err := p.viaProxy(address, http.MethodGet, m.Path+"/"+path, "")
 		e2etest.MustDo(t, err)
 		if got.status != http.StatusOK || got.cache == "HIT" {
 			t.Fatalf("%s over the proxy is status %d, cache %q", path, got.status, got.cache)
@@ -69,7 +69,7 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 		return got
 	}
 	e2etest.Await(t, e2etest.StartLimit, "the proxy to have logged in", func() bool {
-		got, err := p.over(address, http.MethodGet, m.Path+"/creds/gl", "")
+		got, err := p.viaProxy(address, http.MethodGet, m.Path+"/creds/gl", "")
 		return err == nil && got.status == http.StatusOK
 	})
 	for n := range 5 {
@@ -84,14 +84,14 @@ func TestVaultProxyServesNoOldCredential(t *testing.T) {
 			t.Errorf("rotation %d took the credential of %s, which was read right before it", n+1, before.Data.Username)
 		}
 	}
-	if fault := r.Lost(pod.Pod(), m.Read("creds/gl").Want(http.StatusOK)); fault != "" {
+	if fault := r.Problem(pod.Pod(), m.Read("creds/gl").Want(http.StatusOK)); fault != "" {
 		t.Error(fault)
 	}
 
-	// That its cache works at all shows on what it does keep: a token.
+	// Show that the cache works at all: it does keep a token.
 	const made = "auth/token/create-orphan"
 	for _, want := range []string{"MISS", "HIT"} {
-		got, err := p.over(address, http.MethodPost, made, server.RootToken())
+		got, err := p.viaProxy(address, http.MethodPost, made, server.RootToken())
 		e2etest.MustDo(t, err)
 		if got.status != http.StatusOK || got.cache != want {
 			t.Errorf("%s over the proxy is status %d, cache %q, want %s", made, got.status, got.cache, want)

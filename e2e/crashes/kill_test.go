@@ -14,13 +14,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// wakeLimit is the contract's: a killed plugin sweeps again within it, by itself.
+// wakeLimit is the time within which a killed plugin promises to sweep again without a request.
 const wakeLimit = 90 * time.Second
 
 func TestNextRequestAfterAKillWorks(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
-	m, pod, password := e2etest.Verified(t, server)
+	m, pod, password := e2etest.NewVerifiedMount(t, server)
 	for name, test := range map[string]struct {
 		ask  func() e2etest.Answer
 		want e2etest.Fields
@@ -44,14 +44,14 @@ func TestNextRequestAfterAKillWorks(t *testing.T) {
 	}
 }
 
-func TestSweepIsBackByItselfAfterAKill(t *testing.T) {
+func TestSweepResumesAfterKill(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
-	m, pod, _ := e2etest.Verified(t, server)
+	m, pod, _ := e2etest.NewVerifiedMount(t, server)
 	m.Write("policies/minute", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	killed := e2etest.KillPlugin(t, server)
-	// From here on nobody asks Vault anything about this mount.
+	// From here on, the test sends no request to the mount.
 	before := len(pod.Pod().Requests())
 	e2etest.Await(t, wakeLimit, "a login of the sweep, without any request of ours", func() bool { return e2etest.Logins(pod, e2etest.User) > 1 })
 	if got := pod.Pod().Requests()[before]; !got.HadPassword {
@@ -63,22 +63,22 @@ func TestSweepIsBackByItselfAfterAKill(t *testing.T) {
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "consecutive_failures": 0})
 }
 
-func TestKillInTheMiddleOfALoginIsRemembered(t *testing.T) {
+func TestLoginInterruptedByKillIsCounted(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
-	m, hanging, password := e2etest.Verified(t, server)
-	// This one's password was changed, and its login arrives after the process that sent it has died.
+	m, hanging, password := e2etest.NewVerifiedMount(t, server)
+	// This integration's password was changed in Oracle, and its login arrives after the plugin has died.
 	old := e2etest.NewPassword()
 	late := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: old})
 	m.Write("integrations/late", e2etest.Integration(late, e2etest.User, old)).Want(http.StatusOK)
-	e2etest.SetElsewhere(t, late, e2etest.User)
+	e2etest.ChangeInOracle(t, late, e2etest.User)
 	e2etest.Inject(t, hanging, oraclesim.Fault{Kind: oraclesim.FaultHang})
 	e2etest.Inject(t, late, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: 20 * time.Second, Count: 1})
 	asked := map[string]*oraclesim.Server{"gl": hanging, "late": late}
 	var inFlight sync.WaitGroup
 	for name, pod := range asked {
 		pod.Pod().ResetLogs()
-		inFlight.Go(func() { m.Write("check/"+name, nil) }) // what Vault answers to it is Vault's affair
+		inFlight.Go(func() { m.Write("check/"+name, nil) }) // Vault's response does not matter
 		e2etest.AwaitRequest(t, pod, 10*time.Second, "the login of "+name, func(r oraclesim.Request) bool { return r.HadPassword })
 	}
 	e2etest.KillPlugin(t, server)
@@ -87,13 +87,13 @@ func TestKillInTheMiddleOfALoginIsRemembered(t *testing.T) {
 
 	for name, pod := range asked {
 		check := func() e2etest.Answer { return m.Write("check/"+name, nil) }
-		e2etest.FirstAfterKill(t, check).Want(http.StatusOK).Says("may be running until")
-		m.Write("check/"+name, e2etest.Fields{"force": true}).Want(http.StatusOK).Says("may be running until")
+		e2etest.FirstAfterKill(t, check).Want(http.StatusOK).HasMessage("may be running until")
+		m.Write("check/"+name, e2etest.Fields{"force": true}).Want(http.StatusOK).HasMessage("may be running until")
 		if n := len(pod.Pod().Requests()); n != 1 {
 			t.Errorf("%s: while a login may still arrive, %d further requests were sent", name, n-1)
 		}
 	}
-	e2etest.AwaitLost(t, m, "gl")
+	e2etest.AwaitLostLogin(t, m, "gl")
 	requests := hanging.Pod().Requests()[1:]
 	if len(requests) != 2 || requests[0].HadPassword || !requests[1].HadPassword {
 		t.Errorf("the next check sent %+v, want a ping without a password and then the login", requests)
@@ -101,10 +101,10 @@ func TestKillInTheMiddleOfALoginIsRemembered(t *testing.T) {
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "held": false})
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 
-	e2etest.AwaitLost(t, m, "late")
+	e2etest.AwaitLostLogin(t, m, "late")
 	m.Read("status/late").Want(http.StatusOK).Has(e2etest.Fields{"refused_logins": 1})
 	for range 5 {
-		m.Write("check/late", nil).Want(http.StatusOK).Says("no login was sent")
+		m.Write("check/late", nil).Want(http.StatusOK).HasMessage("no login was sent")
 		m.Write("sweep", e2etest.Fields{"wait": 1}).Want(http.StatusOK)
 	}
 	if n := e2etest.Refusals(late, e2etest.User); n != 2 {
@@ -118,7 +118,7 @@ func TestKillInTheMiddleOfALoginIsRemembered(t *testing.T) {
 	}
 }
 
-func TestKillInTheMiddleOfAWriteStoresNothingAndForgetsNoLogin(t *testing.T) {
+func TestKilledWriteStoresNothingButCountsLogin(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
 	password := e2etest.NewPassword()
@@ -133,9 +133,9 @@ func TestKillInTheMiddleOfAWriteStoresNothingAndForgetsNoLogin(t *testing.T) {
 	inFlight.Wait()
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("creds/gl") }).Want(http.StatusNotFound)
 	e2etest.WantNothingStored(t, m)
-	// Neither the same name nor another one may log this user in before the lost login's time is over.
+	// No integration may log in as this user while the lost login can still arrive.
 	for _, path := range []string{"integrations/gl", "integrations/other"} {
-		m.Write(path, written).Want(http.StatusBadRequest).Says("may be running until")
+		m.Write(path, written).Want(http.StatusBadRequest).HasMessage("may be running until")
 	}
 	e2etest.Await(t, e2etest.AnswerLimit, "the end of the lost login's time", func() bool {
 		return m.Write("integrations/gl", written).Status == http.StatusOK

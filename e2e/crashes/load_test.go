@@ -20,51 +20,50 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// load rotates integrations, each of them one rotation after the other, while a test breaks what they run on. Whenever a
-// rotation does not end well, it waits until the engine has settled it by itself, and then wants the live password in
-// creds and no account locked.
+// load rotates several integrations continuously while a test breaks Vault or the plugin. After an interrupted rotation, it waits
+// until the engine has settled it. It then checks that creds/ has the valid password and that no account was locked.
 type load struct {
 	t    *testing.T
 	pod  *oraclesim.Server
 	all  []e2etest.Rotating
-	seed uint64        // of whatever is left to chance here
-	rest time.Duration // the longest between two rotations of one integration
-	// grace is for how long creds may serve what is not live any more, of an integration that is settled: a Vault that has
-	// lost its leadership may answer a read before it knows.
+	seed uint64        // seed of all random choices
+	rest time.Duration // longest pause between two rotations of one integration
+	// grace is how long creds/ may serve an outdated password of a settled integration. A node that has lost its leadership may
+	// answer a read before it notices.
 	grace time.Duration
 
-	asked  atomic.Pointer[e2etest.Mount] // at whom requests are sent
+	asked  atomic.Pointer[e2etest.Mount] // the mount, at the node that gets the requests
 	ending atomic.Bool
 	work   sync.WaitGroup
 
 	mu      sync.Mutex
 	epoch   context.Context
 	cancel  context.CancelFunc
-	rotated int            // rotations that were answered with success
-	found   map[string]int // those that were not, by the phase in which they were found; idle: they did not begin, or had ended
-	helped  map[string]int // what a person had to say
-	longest time.Duration  // until one was settled
-	gone    time.Time      // since when Vault has asked a process that is dead; zero: it does not
+	rotated int            // successful rotations
+	found   map[string]int // other rotations, by the phase seen afterwards; idle means not started or already over
+	helped  map[string]int // operator actions that were needed
+	longest time.Duration  // longest time to settle a rotation
+	gone    time.Time      // since when Vault has called a dead plugin process, or zero
 }
 
-// settleLimit is how long a rotation may take to be settled: twice a request's deadline and margin, for a resent one, and
-// as much for the logins between, which wait for charges that were lost with their process.
+// settleLimit is how long the engine may take to settle a rotation. It covers the deadline and margin of a request and of its
+// repetition, and as much again for the logins in between, which wait for logins that were lost with their process.
 const settleLimit = 4 * time.Minute
 
-// newLoad makes integrations of each way: so many.
-func newLoad(t *testing.T, m e2etest.Mount, perWay int) *load {
+// newLoad creates perMode integrations for each rotation mode.
+func newLoad(t *testing.T, m e2etest.Mount, perMode int) *load {
 	t.Helper()
 	l := &load{t: t, pod: e2etest.StartRotatingPod(t, oraclesim.Switches{}), seed: e2etest.Seed(t), rest: 400 * time.Millisecond, found: map[string]int{}, helped: map[string]int{}}
 	l.ask(m)
-	for n := range perWay {
-		for _, w := range e2etest.Ways() {
+	for n := range perMode {
+		for _, w := range e2etest.RotationModes() {
 			l.all = append(l.all, m.AddRotating(l.pod, fmt.Sprintf("%s-%d", strings.ReplaceAll(string(w), "_", "-"), n), w))
 		}
 	}
 	return l
 }
 
-// ask directs requests to a mount from now on, and calls off those that are under way at another Vault.
+// ask directs later requests to m. If m is at another node, it cancels the running requests.
 func (l *load) ask(m e2etest.Mount) {
 	if before := l.asked.Swap(&m); before != nil && before.Client == m.Client {
 		return
@@ -78,7 +77,7 @@ func (l *load) ask(m e2etest.Mount) {
 }
 
 func (l *load) start() {
-	l.t.Cleanup(func() { // where the test ended early
+	l.t.Cleanup(func() { // in case the test ends early
 		l.ending.Store(true)
 		l.work.Wait()
 	})
@@ -87,7 +86,7 @@ func (l *load) start() {
 	}
 }
 
-// end lets what is under way be settled, and says what it came to.
+// end waits until the running rotations are settled, and logs the results.
 func (l *load) end() {
 	l.t.Helper()
 	l.ending.Store(true)
@@ -104,13 +103,13 @@ func (l *load) end() {
 	delete(l.found, "idle")
 	l.t.Logf("%d rotations of %d integrations went well; others were interrupted, and found in the phases %v (and %d times in none); the longest was settled after %s; people had to say %v; at most %d logins in a row were refused",
 		l.rotated, len(l.all), l.found, idle, l.longest.Round(time.Second), l.helped, longestRow)
-	if len(l.found) == 0 { // that every one was interrupted, on a slow machine, only verifies more
+	if len(l.found) == 0 { // on a slow machine all may be interrupted, which only tests more
 		l.t.Errorf("no rotation was interrupted, so this test shows nothing")
 	}
 }
 
-func (l *load) keepRotating(r e2etest.Rotating, chance *rand.Rand) {
-	last := time.Now() // that it rotated
+func (l *load) keepRotating(r e2etest.Rotating, random *rand.Rand) {
+	last := time.Now() // time of the last successful rotation
 	for !l.ending.Load() {
 		got, err := l.try("write", "rotate/"+r.Name, nil)
 		if well := err == nil && got.Status == http.StatusOK && len(got.Warnings) == 0 && e2etest.Settled(got); well {
@@ -119,13 +118,13 @@ func (l *load) keepRotating(r e2etest.Rotating, chance *rand.Rand) {
 		} else {
 			l.settle(r)
 			if time.Since(last) > settleLimit {
-				l.free(r)
+				l.releaseDependencies(r)
 				last = time.Now()
 			}
-			e2etest.Pause(l.t, l.rest) // it may not have begun, and then for a reason that lasts
+			e2etest.Pause(l.t, l.rest) // it may have been refused, and an immediate retry would be refused too
 		}
 		l.want(r)
-		e2etest.Pause(l.t, time.Duration(chance.Int64N(int64(l.rest))))
+		e2etest.Pause(l.t, time.Duration(random.Int64N(int64(l.rest))))
 	}
 }
 
@@ -135,7 +134,7 @@ func (l *load) count() {
 	l.rotated++
 }
 
-// settle waits until the engine has settled what was interrupted.
+// settle waits until the engine has settled an interrupted rotation.
 func (l *load) settle(r e2etest.Rotating) {
 	begun, seen := time.Now(), ""
 	for l.t.Context().Err() == nil {
@@ -149,7 +148,7 @@ func (l *load) settle(r e2etest.Rotating) {
 				l.took(time.Since(begun))
 				return
 			}
-			if forPeople(status) {
+			if needsOperator(status) {
 				l.help(r, status)
 			}
 		}
@@ -161,36 +160,36 @@ func (l *load) settle(r e2etest.Rotating) {
 	}
 }
 
-// forPeople says of a status that the engine waits for a person: it spent its budget on logins that were lost with their
-// processes, or were refused. The protocol leaves this to people, and nothing else.
-func forPeople(status e2etest.Answer) bool {
+// needsOperator reports whether the engine has used up its login budget on lost or refused logins. That is the only case in which
+// the rotation protocol waits for an operator.
+func needsOperator(status e2etest.Answer) bool {
 	return status.Text("state") == "unresolved" || status.Text("reason") == "login_unanswered" || status.Text("state") == "rejected"
 }
 
-// help is a person who does what the status says.
+// help acts as an operator who follows the advice in the status.
 func (l *load) help(r e2etest.Rotating, status e2etest.Answer) {
 	user, actions := "current", []string{"release"}
 	if status.Text("state") == "unresolved" {
 		actions = []string{"use_pending", "use_current", "use_previous"}
-		if r.Way == e2etest.AsPair {
+		if r.Mode == e2etest.AsPair {
 			user = "standby"
 		}
 	}
 	for _, action := range actions {
 		if l.reconcile("reconcile/"+r.Name, e2etest.Fields{"action": action, "account": user}) {
-			l.note(l.helped, fmt.Sprintf("%s of %s in %s (%s)", action, r.Way, status.Text("state"), status.Text("reason")))
+			l.note(l.helped, fmt.Sprintf("%s of %s in %s (%s)", action, r.Mode, status.Text("state"), status.Text("reason")))
 			return
 		}
 	}
 }
 
-// free is a person who looks why an integration that is well is not rotated any more: its directory, or the standby of a
-// pair, waits for a person.
-func (l *load) free(r e2etest.Rotating) {
-	if r.Way == e2etest.AsPair && l.reconcile("reconcile/"+r.Name, e2etest.Fields{"action": "release", "account": "standby"}) {
+// releaseDependencies acts as an operator who finds out why a healthy integration is not rotated: its directory or its standby
+// account is held.
+func (l *load) releaseDependencies(r e2etest.Rotating) {
+	if r.Mode == e2etest.AsPair && l.reconcile("reconcile/"+r.Name, e2etest.Fields{"action": "release", "account": "standby"}) {
 		l.note(l.helped, "release of a standby")
 	}
-	if r.Way != e2etest.ThroughFusion && r.Way != e2etest.AsPair {
+	if r.Mode != e2etest.ThroughFusion && r.Mode != e2etest.AsPair {
 		return
 	}
 	directory, err := l.try("read", "directories/"+r.Name, nil)
@@ -216,15 +215,15 @@ func (l *load) took(d time.Duration) {
 	l.longest = max(l.longest, d)
 }
 
-// want complains unless creds serves the live password and no account was ever locked. While Vault is down it waits; and
-// while a rotation is under way that went on without its request.
+// want checks that creds/ serves the valid password and that no account was ever locked. It waits while Vault is down, and while
+// a rotation continues after its request has ended.
 func (l *load) want(r e2etest.Rotating) {
 	begun := time.Now()
 	for l.t.Context().Err() == nil {
 		creds, err := l.try("read", "creds/"+r.Name, nil)
 		fault := ""
 		if err == nil && creds.Status == http.StatusOK {
-			if fault = r.Lost(l.pod.Pod(), creds); fault == "" {
+			if fault = r.Problem(l.pod.Pod(), creds); fault == "" {
 				return
 			}
 		}
@@ -255,11 +254,11 @@ func (l *load) try(verb, path string, data e2etest.Fields) (e2etest.Answer, erro
 	return got, err
 }
 
-// goneFor is for how long Vault asks a dead process before somebody reloads the plugin: it notices most deaths at once.
-const goneFor = 30 * time.Second
+// deadPluginLimit is how long Vault may call a dead process before the test reloads the plugin. Vault notices most deaths at once.
+const deadPluginLimit = 30 * time.Second
 
-// revive is an operator who reloads a plugin of which Vault has not noticed that it died: a process that is killed while Vault
-// is just starting it is asked for ever (docs/troubleshooting.md).
+// revive acts as an operator who reloads a plugin whose death Vault has missed. If a process is killed while Vault starts it,
+// Vault keeps calling it forever (docs/troubleshooting.md).
 func (l *load) revive(got e2etest.Answer) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -268,15 +267,15 @@ func (l *load) revive(got e2etest.Answer) {
 		l.gone = time.Time{}
 	case l.gone.IsZero():
 		l.gone = time.Now()
-	case time.Since(l.gone) > goneFor:
+	case time.Since(l.gone) > deadPluginLimit:
 		_, err := l.asked.Load().Client.Logical().WriteWithContext(l.epoch, "sys/plugins/reload/backend", e2etest.Fields{"plugin": e2etest.PluginName})
 		l.helped[fmt.Sprintf("reload of the plugin (%v)", err)]++
 		l.gone = time.Time{}
 	}
 }
 
-// awaitSet waits for the next request that sets a password, so that what is done then comes into its middle; but not for
-// long: when all wait to be settled, the next such request would be a settling.
+// awaitSet waits for the next request that sets a password, so that the caller's fault hits a running rotation. It gives up after
+// two seconds, because all integrations may be waiting to be settled.
 func (l *load) awaitSet() {
 	now := l.pod.Pod().Now()
 	ctx, cancel := context.WithTimeout(l.t.Context(), 2*time.Second)

@@ -13,32 +13,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestPowerCutForgetsNeitherCredentialsNorTheHold(t *testing.T) {
+func TestPowerCutKeepsCredentialsAndHold(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartRaft)
-	m, pod, _ := e2etest.Verified(t, server)
+	m, pod, _ := e2etest.NewVerifiedMount(t, server)
 	fine := e2etest.NewPassword()
 	if err := pod.Pod().AddUser(oraclesim.User{Name: "API_AP", Password: fine}); err != nil {
 		t.Fatal(err)
 	}
 	m.Write("policies/minute", e2etest.Fields{"check_period": 60, "expiry_warning": "20d"}).Want(http.StatusNoContent)
 	m.Write("integrations/ap", e2etest.Integration(pod, "API_AP", fine).With(e2etest.Fields{"policy": "minute"})).Want(http.StatusOK)
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true, "refused_logins": 1})
 	hanging := e2etest.NewPassword()
 	hung := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: hanging})
 	m.Write("integrations/hung", e2etest.Integration(hung, e2etest.User, hanging)).Want(http.StatusOK)
-	kept := e2etest.Remember(t, m)
+	kept := e2etest.TakeSnapshot(t, m)
 	spent := e2etest.Logins(pod, e2etest.User)
 
 	powerCut(t, server, m, hung)
 	kept.Compare(m)
-	// The login that was under way when the power went may still arrive.
-	m.Write("check/hung", nil).Want(http.StatusOK).Says("may be running until")
+	// The login that was running at the kill may still arrive.
+	m.Write("check/hung", nil).Want(http.StatusOK).HasMessage("may be running until")
 	m.Read("policies/minute").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 60, "expiry_warning": 20 * 86400})
 	m.Read("creds/ap").Want(http.StatusOK).Has(e2etest.Fields{"password": fine, "credential_version": 1})
 	for range 3 {
-		m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true, "refused_logins": 1}).Says("no login was sent")
+		m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true, "refused_logins": 1}).HasMessage("no login was sent")
 		m.Write("sweep", e2etest.Fields{"wait": 2}).Want(http.StatusOK)
 	}
 	m.Write("integrations/gl", e2etest.Fields{"password": e2etest.NewPassword(), "verify_connection": false}).Want(http.StatusOK)
@@ -46,7 +46,7 @@ func TestPowerCutForgetsNeitherCredentialsNorTheHold(t *testing.T) {
 	if n := e2etest.Logins(pod, e2etest.User) - spent; n != 0 {
 		t.Errorf("while it was held, %d logins were spent after the restart", n)
 	}
-	// The engine's own sweep is back for the other one.
+	// The engine's own sweep checks the other integration again.
 	before := e2etest.Logins(pod, "API_AP")
 	e2etest.Await(t, wakeLimit, "the sweep to be back", func() bool { return e2etest.Logins(pod, "API_AP") > before })
 }

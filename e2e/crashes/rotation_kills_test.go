@@ -11,25 +11,24 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// TestKillsDuringRotationsLoseNothing kills the plugin's process, or Vault with it, at any instant, over and over, while
-// integrations of every way rotate without a pause worth mentioning.
+// The test kills the plugin or all of Vault many times at random moments, while integrations of every mode rotate continuously.
 func TestKillsDuringRotationsLoseNothing(t *testing.T) {
 	t.Parallel()
 	kills := e2etest.Rounds(t, "SOAK_KILLS", 10)
 	server := e2etest.OwnVault(t, vaultdev.StartRaft)
 	t.Cleanup(func() { e2etest.KeepLogs(t, []*vaultdev.Server{server}) })
-	l := newLoad(t, e2etest.NewMount(t, server, ""), perWay(kills))
-	chance := rand.New(rand.NewPCG(l.seed, l.seed))
+	l := newLoad(t, e2etest.NewMount(t, server, ""), perMode(kills))
+	random := rand.New(rand.NewPCG(l.seed, l.seed))
 	l.start()
 	ofPlugin := 0
 	for range kills {
-		if chance.IntN(2) == 0 { // any instant, else one at which Oracle is just being asked
-			e2etest.Pause(t, time.Duration(chance.Int64N(int64(2*time.Second))))
+		if random.IntN(2) == 0 { // either at any moment, or while Oracle is setting a password
+			e2etest.Pause(t, time.Duration(random.Int64N(int64(2*time.Second))))
 		} else {
 			l.awaitSet()
-			e2etest.Pause(t, time.Duration(chance.Int64N(int64(30*time.Millisecond))))
+			e2etest.Pause(t, time.Duration(random.Int64N(int64(30*time.Millisecond))))
 		}
-		if chance.IntN(2) == 0 {
+		if random.IntN(2) == 0 {
 			n, err := server.KillPlugins(t.Context())
 			e2etest.MustDo(t, err)
 			ofPlugin += n
@@ -42,6 +41,6 @@ func TestKillsDuringRotationsLoseNothing(t *testing.T) {
 	t.Logf("%d kills, %d of them of the plugin alone", kills, ofPlugin)
 }
 
-// perWay is how many integrations of each way rotate at once, so that some do at every kill: those that one hit wait for
-// most of a minute until they may be settled.
-func perWay(rounds int) int { return min(2+rounds/20, 6) }
+// perMode returns how many integrations of each mode rotate at once. Some must be rotating at every kill, although those that an
+// earlier kill interrupted wait for almost a minute.
+func perMode(rounds int) int { return min(2+rounds/20, 6) }

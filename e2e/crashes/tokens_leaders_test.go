@@ -85,8 +85,8 @@ func TestCertificatesAreRenewedUnderLoad(t *testing.T) {
 	cluster := e2etest.OwnCluster(t)
 	m := e2etest.NewMount(t, cluster.Nodes()[0], "")
 	password := e2etest.NewPassword()
-	pod, signer := e2etest.Signing(t, password)
-	active, err := cluster.AwaitWhole(t.Context())
+	pod, signer := e2etest.StartSigningPod(t, password)
+	active, err := cluster.AwaitHealthy(t.Context())
 	e2etest.MustDo(t, err)
 	m = m.On(active)
 	m.Write("directories/domain", e2etest.DomainDirectory(pod, password)).Want(http.StatusOK)
@@ -118,11 +118,11 @@ func TestCertificatesAreRenewedUnderLoad(t *testing.T) {
 		e2etest.ReloadPlugin,
 		func(ctx context.Context, node *vaultdev.Server) error { return node.StepDown(ctx) },
 	} {
-		active, _ = reigning(t, cluster, func(node *vaultdev.Server) {
+		active, _ = onActiveNode(t, cluster, func(node *vaultdev.Server) {
 			awaitAnswer(m.On(node), "write", "signers/fin/rotate").Want(http.StatusOK)
 		})
 		e2etest.MustDo(t, disturb(t.Context(), active))
-		active, err = cluster.AwaitWhole(t.Context())
+		active, err = cluster.AwaitHealthy(t.Context())
 		e2etest.MustDo(t, err)
 		m = m.On(active)
 		alias = awaitRenewal(m, alias)

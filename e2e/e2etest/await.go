@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Await asks until done says yes; what completes the sentence "waited … for".
+// Await polls done until it returns true, and fails the test after limit. The text what completes the sentence "waited … for".
 func Await(t *testing.T, limit time.Duration, what string, done func() bool) {
 	t.Helper()
 	deadline := time.NewTimer(limit)
@@ -24,7 +24,7 @@ func Await(t *testing.T, limit time.Duration, what string, done func() bool) {
 	}
 }
 
-// AwaitRequest waits for a request in the pod's log, without asking Vault or the plugin anything.
+// AwaitRequest waits for a matching request in the pod's log. It sends nothing to Vault or the plugin.
 func AwaitRequest(t *testing.T, pod *oraclesim.Server, limit time.Duration, what string, match func(oraclesim.Request) bool) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), limit)
@@ -34,8 +34,8 @@ func AwaitRequest(t *testing.T, pod *oraclesim.Server, limit time.Duration, what
 	}
 }
 
-// Pause is for what has no condition to wait for: the instant at which something is broken, and the time between two
-// questions to another process.
+// Pause sleeps until d has passed or the test ends. Use it only where there is no condition to wait for: to choose the moment of
+// a fault, or between two polls of another process.
 func Pause(t *testing.T, d time.Duration) {
 	t.Helper()
 	select {

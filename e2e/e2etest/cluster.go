@@ -10,10 +10,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// clusterSize is that of the smallest raft cluster that can lose a node.
+// clusterSize is the size of the smallest raft cluster that can lose a node.
 const clusterSize = 3
 
-// OwnCluster is a raft cluster of this test's own, with the plugin on every node.
+// OwnCluster starts a raft cluster for this test alone, with the plugin on every node.
 func OwnCluster(t *testing.T) *vaultdev.Cluster {
 	t.Helper()
 	binary, err := PluginBinary(FirstVersion)
@@ -29,7 +29,7 @@ func OwnCluster(t *testing.T) *vaultdev.Cluster {
 		}
 		KeepLogs(t, cluster.Nodes())
 		for _, node := range cluster.Nodes() {
-			for _, fault := range LeftoversIn(node, node.LogPath(), AuditPath(first)) {
+			for _, fault := range InspectFiles(node, node.LogPath(), AuditPath(first)) {
 				t.Error(fault)
 			}
 		}
@@ -37,16 +37,16 @@ func OwnCluster(t *testing.T) *vaultdev.Cluster {
 			t.Error(err)
 		}
 	})
-	// Every node audits into the same file: where it is belongs to the state that they share.
+	// All nodes write to the same audit file, because its path is part of their shared state.
 	MustDo(t, vaultdev.EnableFileAudit(ctx, first.Client(), AuditPath(first)))
 	for _, node := range cluster.Nodes()[1:] {
-		MustDo(t, place(node, binary))
+		MustDo(t, installPlugin(node, binary))
 	}
 	MustDo(t, Register(ctx, first, binary, FirstVersion))
 	return cluster
 }
 
-// KeepLogs keeps the logs of a test that failed: what a node of a cluster did says no answer.
+// KeepLogs saves the nodes' logs if the test has failed, because responses do not show what a node did.
 func KeepLogs(t *testing.T, nodes []*vaultdev.Server) {
 	t.Helper()
 	if !t.Failed() {
@@ -61,7 +61,7 @@ func KeepLogs(t *testing.T, nodes []*vaultdev.Server) {
 	t.Logf("the logs of the nodes are in %s", dir)
 }
 
-// On is the same mount, asked at another node.
+// On returns the same mount with a client for another node.
 func (m Mount) On(node *vaultdev.Server) Mount {
 	m.Client = node.Client()
 	return m

@@ -7,14 +7,14 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Who asks Fusion and the identity domain in these tests.
+// The logins of the two kinds of directory in these tests.
 const (
 	AdminUser = "VAULT_ADMIN"
 	ClientID  = "0a1b2c3d"
 )
 
-// Administered is a mount with both kinds of directory, "domain" and "fusion", over one pod with a user.
-func Administered(t *testing.T, switches oraclesim.Switches) (m Mount, pod *oraclesim.Server, password string) {
+// NewDirectoryMount returns a mount with the directories "domain" and "fusion", their pod, and the password of the pod's User.
+func NewDirectoryMount(t *testing.T, switches oraclesim.Switches) (m Mount, pod *oraclesim.Server, password string) {
 	t.Helper()
 	password, admin, key := NewPassword(), NewPassword(), NewPassword()
 	pod, err := oraclesim.Start(oraclesim.Config{
@@ -31,7 +31,7 @@ func Administered(t *testing.T, switches oraclesim.Switches) (m Mount, pod *orac
 	return m, pod, password
 }
 
-// FusionDirectory are the fields of a directory that asks Fusion as its administrator.
+// FusionDirectory returns the fields of a directory that logs in to Fusion as AdminUser.
 func FusionDirectory(pod *oraclesim.Server, password string) Fields {
 	return Fields{
 		"type": "fusion", "url": pod.URL(), "username": AdminUser, "password": password,
@@ -39,7 +39,7 @@ func FusionDirectory(pod *oraclesim.Server, password string) Fields {
 	}
 }
 
-// DomainDirectory are the fields of a directory that asks the identity domain as its client.
+// DomainDirectory returns the fields of a directory that logs in to the identity domain as ClientID.
 func DomainDirectory(pod *oraclesim.Server, secret string) Fields {
 	return Fields{
 		"type": "identity_domain", "url": pod.DomainURL(), "client_id": ClientID, "client_secret": secret,

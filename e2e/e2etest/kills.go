@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// ReloadPlugin makes a node start its plugin anew.
+// ReloadPlugin makes a node restart its plugin.
 func ReloadPlugin(ctx context.Context, node *vaultdev.Server) error {
 	_, err := node.Client().Logical().WriteWithContext(ctx, "sys/plugins/reload/backend", Fields{"plugin": PluginName})
 	if err != nil {
@@ -20,16 +20,16 @@ func ReloadPlugin(ctx context.Context, node *vaultdev.Server) error {
 	return nil
 }
 
-// AwaitLost checks an integration until the time of the login that was lost with its process is over, which the first
-// check that spends one shows.
-func AwaitLost(t *testing.T, m Mount, name string) {
+// AwaitLostLogin requests checks of an integration until one has no warning. That happens once a login that was lost with its
+// process can no longer arrive.
+func AwaitLostLogin(t *testing.T, m Mount, name string) {
 	t.Helper()
 	Await(t, AnswerLimit, "the end of the lost login's time", func() bool {
 		return len(m.Write("check/"+name, nil).Want(http.StatusOK).Warnings) == 0
 	})
 }
 
-// KillPlugin ends the one plugin process of a Vault and returns when Vault has logged it.
+// KillPlugin kills the only plugin process of a Vault, and waits until Vault has logged its exit.
 func KillPlugin(t *testing.T, server *vaultdev.Server) (killed []int) {
 	t.Helper()
 	killed = PluginPIDs(t, server)
@@ -41,8 +41,8 @@ func KillPlugin(t *testing.T, server *vaultdev.Server) (killed []int) {
 	return killed
 }
 
-// FirstAfterKill sends a request until the plugin gets it. Vault notices a kill in steps, and before the last of them it
-// still asks the dead process and answers 500 itself.
+// FirstAfterKill repeats a request until it reaches the plugin. For a moment after it has logged a kill, Vault still calls the
+// dead process and answers 500 itself.
 func FirstAfterKill(t *testing.T, ask func() Answer) (got Answer) {
 	t.Helper()
 	Await(t, 5*time.Second, "Vault to start the plugin again", func() bool {
@@ -53,13 +53,13 @@ func FirstAfterKill(t *testing.T, ask func() Answer) (got Answer) {
 	return got
 }
 
-// exits counts the plugin processes that Vault has seen end, by its log.
+// exits counts the plugin exits in Vault's log.
 func exits(t *testing.T, server *vaultdev.Server) int {
 	t.Helper()
 	return bytes.Count(ReadAll(t, server.LogPath()), []byte("plugin process exited"))
 }
 
-// PluginPIDs are the plugin processes of a Vault.
+// PluginPIDs returns the IDs of a Vault's plugin processes.
 func PluginPIDs(t *testing.T, server *vaultdev.Server) []int {
 	t.Helper()
 	pids, err := server.PluginPIDs(t.Context())

@@ -2,8 +2,8 @@ package e2etest
 
 import "time"
 
-// AnswerLimit is the contract's: every request answers within it, whatever Oracle does.
+// AnswerLimit is the time within which the engine promises to answer every request, whatever Oracle does.
 const AnswerLimit = 45 * time.Second
 
-// DueLimit is when a check of the shortest period, a minute, is due at the latest, with time to notice it.
+// DueLimit is the shortest check period, one minute, plus a margin.
 const DueLimit = 70 * time.Second

@@ -17,15 +17,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// Mount is one mount of the engine, asked with one token.
+// Mount is one mount of the engine, with a client and its token.
 type Mount struct {
-	T      *testing.T
-	Client *api.Client
-	Path   string
-	Heard  *Transcript // may be nil
+	T          *testing.T
+	Client     *api.Client
+	Path       string
+	Transcript *Transcript // may be nil
 }
 
-// NewMount mounts the engine under the test's name and lets it speak to pods on this machine.
+// NewMount mounts the engine at a path made from the test's name, and allows pods on localhost.
 func NewMount(t *testing.T, server *vaultdev.Server, suffix string) Mount {
 	t.Helper()
 	m := Mount{T: t, Client: server.Client(), Path: strings.ToLower(strings.NewReplacer("/", "-", "Test", "").Replace(t.Name())) + suffix}
@@ -38,7 +38,7 @@ func NewMount(t *testing.T, server *vaultdev.Server, suffix string) Mount {
 			return
 		default:
 		}
-		// On the shared Vault its sweep would go on. The test's own context has ended by now.
+		// Otherwise the mount's sweep would keep running on the shared Vault. The test's context has already ended.
 		if err := m.Client.Sys().UnmountWithContext(context.WithoutCancel(t.Context()), m.Path); err != nil {
 			t.Errorf("unmount %s: %v", m.Path, err)
 		}
@@ -47,8 +47,8 @@ func NewMount(t *testing.T, server *vaultdev.Server, suffix string) Mount {
 	return m
 }
 
-// Verified is a mount that holds the integration "gl", verified by the one login that its pod has seen.
-func Verified(t *testing.T, server *vaultdev.Server) (m Mount, pod *oraclesim.Server, password string) {
+// NewVerifiedMount returns a mount with the integration "gl", its pod and its password. The pod has seen one login, the verification.
+func NewVerifiedMount(t *testing.T, server *vaultdev.Server) (m Mount, pod *oraclesim.Server, password string) {
 	t.Helper()
 	password = NewPassword()
 	pod = StartPod(t, oraclesim.User{Name: User, Password: password})
@@ -57,7 +57,7 @@ func Verified(t *testing.T, server *vaultdev.Server) (m Mount, pod *oraclesim.Se
 	return m, pod, password
 }
 
-// Answer is what Vault answered to one request.
+// Answer is Vault's response to one request.
 type Answer struct {
 	T        *testing.T
 	What     string
@@ -111,8 +111,8 @@ func (m Mount) Delete(path string) Answer {
 	})
 }
 
-// Ask sends one request through the API client and returns what came over the wire: the client itself hides the status
-// of a success and what a 404 says.
+// Ask sends one request through the API client and returns the raw response. The client itself hides the status of a success and
+// the body of a 404.
 func (m Mount) Ask(verb, path string, send func(context.Context, *api.Logical, string) error) Answer {
 	m.T.Helper()
 	got, err := m.Try(m.T.Context(), verb, path, send)
@@ -122,7 +122,7 @@ func (m Mount) Ask(verb, path string, send func(context.Context, *api.Logical, s
 	return got
 }
 
-// Try does it without complaint: an error means no answer (its status is 0), or one that is not JSON.
+// Try is like Ask, but does not fail the test. It returns an error if there is no response (Status is 0), or if the body is not JSON.
 func (m Mount) Try(ctx context.Context, verb, path string, send func(context.Context, *api.Logical, string) error) (Answer, error) {
 	got := Answer{T: m.T, What: verb + " " + path}
 	client := m.Client.WithResponseCallbacks(func(response *api.Response) {
@@ -131,7 +131,7 @@ func (m Mount) Try(ctx context.Context, verb, path string, send func(context.Con
 		response.Body = io.NopCloser(bytes.NewReader(got.Raw))
 	})
 	err := send(ctx, client.Logical(), m.Path+"/"+path)
-	m.Heard.add(path, got.Status, got.Raw)
+	m.Transcript.add(path, got.Status, got.Raw)
 	if got.Status == 0 {
 		return got, fmt.Errorf("no answer: %w", err)
 	}
@@ -152,7 +152,7 @@ func (a Answer) Want(status int) Answer {
 	return a
 }
 
-// Has complains about fields that differ from what is wanted; nil wants a field to be absent.
+// Has reports every field that differs from want. A nil value means that the field must be absent.
 func (a Answer) Has(want Fields) Answer {
 	a.T.Helper()
 	for name, value := range want {
@@ -164,8 +164,8 @@ func (a Answer) Has(want Fields) Answer {
 	return a
 }
 
-// Says complains unless one of the errors or warnings contains the text.
-func (a Answer) Says(text string) Answer {
+// HasMessage fails the test unless one of the errors or warnings contains text.
+func (a Answer) HasMessage(text string) Answer {
 	a.T.Helper()
 	if !slices.ContainsFunc(slices.Concat(a.Errors, a.Warnings), func(s string) bool { return strings.Contains(s, text) }) {
 		a.T.Errorf("%s: want an error or a warning with %q, got %q %q", a.What, text, a.Errors, a.Warnings)
@@ -173,11 +173,11 @@ func (a Answer) Says(text string) Answer {
 	return a
 }
 
-// Text is one field of the answer.
+// Text returns one field as a string.
 func (a Answer) Text(name string) string { return fmt.Sprint(a.Data[name]) }
 
-// CheckInTurn checks when the guard lets it: a login that was not answered bars the next one for a moment.
-func (m Mount) CheckInTurn(name string) (got Answer) {
+// CheckWhenAllowed repeats a check until the lockout guard allows its login. An unanswered login blocks the next one for a moment.
+func (m Mount) CheckWhenAllowed(name string) (got Answer) {
 	m.T.Helper()
 	Await(m.T, AnswerLimit, "the end of the time in which a lost login may arrive", func() bool {
 		got = m.Write("check/"+name, nil).Want(http.StatusOK)
@@ -186,7 +186,7 @@ func (m Mount) CheckInTurn(name string) (got Answer) {
 	return got
 }
 
-// WantNothingStored asks for the integration in every way.
+// WantNothingStored checks that no path shows the integration "gl", or any other.
 func WantNothingStored(t *testing.T, m Mount) {
 	t.Helper()
 	for _, path := range []string{"integrations", "creds", "connector", "status"} {
@@ -198,7 +198,8 @@ func WantNothingStored(t *testing.T, m Mount) {
 	m.Read("report").Want(http.StatusOK).Has(Fields{"counts": map[string]any{}, "integrations": []any{}})
 }
 
-// PasswordPolicy writes a password policy of Vault under the mount's name: small letters, capitals and digits.
+// PasswordPolicy writes a Vault password policy named after the mount. Its passwords consist of the letters in small, capitals
+// and digits.
 func (m Mount) PasswordPolicy(small string, length int) {
 	m.T.Helper()
 	rules := fmt.Sprintf("length = %d\n", length)

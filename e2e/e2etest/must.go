@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// ReadAll is what a file holds.
+// ReadAll returns the contents of a file.
 func ReadAll(t *testing.T, path string) []byte {
 	t.Helper()
 	raw, err := os.ReadFile(path)
@@ -16,7 +16,7 @@ func ReadAll(t *testing.T, path string) []byte {
 	return raw
 }
 
-// MustDo stops the test at an error.
+// MustDo stops the test if err is not nil.
 func MustDo(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {

@@ -6,5 +6,5 @@ import "vault-plugin-secrets-oracle-financials/internal/vaultdev"
 
 var buildPlugin = vaultdev.BuildPlugin
 
-// RaceFlag is what a build of ours takes too.
+// RaceFlag holds the flags that build a program with the race detector if the tests use it.
 var RaceFlag []string

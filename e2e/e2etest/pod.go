@@ -13,7 +13,7 @@ import (
 // User is the integration user of tests that need only one.
 const User = "API_GL"
 
-// StartPod serves a pod of this test's own.
+// StartPod starts a simulated pod that runs until the test ends.
 func StartPod(t *testing.T, users ...oraclesim.User) *oraclesim.Server {
 	t.Helper()
 	pod, err := oraclesim.Start(oraclesim.Config{Users: users})
@@ -24,24 +24,24 @@ func StartPod(t *testing.T, users ...oraclesim.User) *oraclesim.Server {
 	return pod
 }
 
-// Fields are what an operator writes into an integration.
+// Fields are the fields of a request or a response.
 type Fields map[string]any
 
-// With adds or replaces fields.
+// With returns a copy of f with fields added or replaced.
 func (f Fields) With(more Fields) Fields {
 	all := maps.Clone(f)
 	maps.Copy(all, more)
 	return all
 }
 
-// Integration is a user of a pod as an operator writes it.
+// Integration returns the fields that create an integration for a user of the pod.
 func Integration(pod *oraclesim.Server, username, password string) Fields {
 	return Fields{
 		"server_url": pod.URL(), "ca_cert": string(pod.CACertPEM()), "username": username, "password": password,
 	}
 }
 
-// Refusals counts the logins that the pod refused a user, ever.
+// Refusals counts the refused logins of a user.
 func Refusals(pod *oraclesim.Server, username string) int {
 	n := 0
 	for _, login := range pod.Pod().Logins(username) {
@@ -52,10 +52,10 @@ func Refusals(pod *oraclesim.Server, username string) int {
 	return n
 }
 
-// Logins counts the requests that the pod has authenticated for a user.
+// Logins counts the accepted and refused logins of a user.
 func Logins(pod *oraclesim.Server, username string) int { return len(pod.Pod().Logins(username)) }
 
-// Inject arms a fault.
+// Inject adds a fault to the pod.
 func Inject(t *testing.T, pod *oraclesim.Server, fault oraclesim.Fault) {
 	t.Helper()
 	if err := pod.Pod().Inject(fault); err != nil {
@@ -63,7 +63,7 @@ func Inject(t *testing.T, pod *oraclesim.Server, fault oraclesim.Fault) {
 	}
 }
 
-// PodClient speaks to a pod as somebody else than the engine does.
+// PodClient returns an HTTP client that trusts the pod, for requests that bypass the engine.
 func PodClient(t *testing.T, pod *oraclesim.Server) *http.Client {
 	t.Helper()
 	roots := x509.NewCertPool()
@@ -75,8 +75,8 @@ func PodClient(t *testing.T, pod *oraclesim.Server) *http.Client {
 	}}
 }
 
-// SetElsewhere gives a user another password, as an administrator does who tells nobody.
-func SetElsewhere(t *testing.T, pod *oraclesim.Server, username string) (password string) {
+// ChangeInOracle sets and returns a new password for a user, without the engine's knowledge.
+func ChangeInOracle(t *testing.T, pod *oraclesim.Server, username string) (password string) {
 	t.Helper()
 	password = NewPassword()
 	if err := pod.Pod().SetPassword(username, password); err != nil {

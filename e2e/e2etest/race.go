@@ -4,8 +4,8 @@ package e2etest
 
 import "vault-plugin-secrets-oracle-financials/internal/vaultdev"
 
-// Under -race the plugin is watched too, and the agent.
+// With -race, the plugin is built with the race detector too.
 var buildPlugin = vaultdev.BuildPluginRace
 
-// RaceFlag is what a build of ours takes too.
+// RaceFlag holds the flags that build a program with the race detector if the tests use it.
 var RaceFlag = []string{"-race"}

@@ -9,30 +9,32 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Way is how an integration's password is set.
-type Way string
+// RotationMode is how the engine sets an integration's password.
+type RotationMode string
 
-// The ways in which the engine sets passwords.
+// The rotation modes.
 const (
-	ThroughFusion Way = "fusion"
-	ThroughDomain Way = "identity_domain"
-	ByItself      Way = "self_managed"
-	AsPair        Way = "pair"
+	ThroughFusion RotationMode = "fusion"
+	ThroughDomain RotationMode = "identity_domain"
+	SelfManaged   RotationMode = "self_managed"
+	AsPair        RotationMode = "pair"
 )
 
-// Ways are all of them.
-func Ways() []Way { return []Way{ThroughFusion, ThroughDomain, ByItself, AsPair} }
-
-// Rotating is an integration whose password can be rotated, with a directory of its own, so that what befalls one does
-// not hold another back.
-type Rotating struct {
-	Name    string
-	Way     Way
-	Users   []string // of a pair, two
-	Written Fields   // as it was created
+// RotationModes returns all rotation modes.
+func RotationModes() []RotationMode {
+	return []RotationMode{ThroughFusion, ThroughDomain, SelfManaged, AsPair}
 }
 
-// StartRotatingPod serves a pod with an identity domain, without users.
+// Rotating is an integration whose password can be rotated. It has its own directory, so that its failures do not block other
+// integrations.
+type Rotating struct {
+	Name    string
+	Mode    RotationMode
+	Users   []string // two for a pair
+	Written Fields   // the fields with which it was created
+}
+
+// StartRotatingPod starts a pod that has an identity domain and no users.
 func StartRotatingPod(t *testing.T, switches oraclesim.Switches) *oraclesim.Server {
 	t.Helper()
 	pod, err := oraclesim.Start(oraclesim.Config{Switches: switches, Domain: true})
@@ -43,28 +45,28 @@ func StartRotatingPod(t *testing.T, switches oraclesim.Switches) *oraclesim.Serv
 	return pod
 }
 
-// AddRotating makes a user, whoever sets its password, and the integration.
-func (m Mount) AddRotating(pod *oraclesim.Server, name string, w Way) Rotating {
+// AddRotating creates a user in the pod, the directory that its mode needs, and the integration.
+func (m Mount) AddRotating(pod *oraclesim.Server, name string, w RotationMode) Rotating {
 	m.T.Helper()
 	return m.AddAged(pod, name, w, time.Time{})
 }
 
-// AddAged does it with passwords that were set in Oracle at some time; zero: now.
-func (m Mount) AddAged(pod *oraclesim.Server, name string, w Way, set time.Time) Rotating {
+// AddAged is like AddRotating, but the passwords were set in Oracle at the given time. The zero time means now.
+func (m Mount) AddAged(pod *oraclesim.Server, name string, w RotationMode, set time.Time) Rotating {
 	m.T.Helper()
 	user := "API_" + strings.ToUpper(strings.ReplaceAll(name, "-", "_"))
 	password := NewPassword()
-	MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: user, Password: password, PasswordSet: set, IdentityAdmin: w == ByItself}))
-	r := Rotating{Name: name, Way: w, Users: []string{user}, Written: Integration(pod, user, password)}
+	MustDo(m.T, pod.Pod().AddUser(oraclesim.User{Name: user, Password: password, PasswordSet: set, IdentityAdmin: w == SelfManaged}))
+	r := Rotating{Name: name, Mode: w, Users: []string{user}, Written: Integration(pod, user, password)}
 	switch w {
 	case ThroughFusion, AsPair:
 		m.AddFusion(pod, name)
 	case ThroughDomain:
 		m.addDomain(pod, name)
-	case ByItself:
+	case SelfManaged:
 		r.Written = r.Written.With(Fields{"self_managed": true, "accept_broad_privilege": true})
 	}
-	if w != ByItself {
+	if w != SelfManaged {
 		r.Written = r.Written.With(Fields{"directory": name})
 	}
 	if w == AsPair {
@@ -77,7 +79,7 @@ func (m Mount) AddAged(pod *oraclesim.Server, name string, w Way, set time.Time)
 	return r
 }
 
-// AddFusion makes a directory of its own for an integration, with an administrator in Fusion.
+// AddFusion creates an administrator in Fusion, and a directory with the given name that logs in as this administrator.
 func (m Mount) AddFusion(pod *oraclesim.Server, name string) {
 	m.T.Helper()
 	admin, secret := "ADMIN_"+strings.ToUpper(name), NewPassword()
@@ -92,14 +94,15 @@ func (m Mount) addDomain(pod *oraclesim.Server, name string) {
 	m.Write("directories/"+name, DomainDirectory(pod, secret).With(Fields{"client_id": client})).Want(200)
 }
 
-// SetsPassword says whether a request asks a pod or its domain to set a password.
+// SetsPassword reports whether a request asks a pod or its domain to set a password.
 func SetsPassword(r oraclesim.Request) bool {
 	return r.Method == "PATCH" && strings.HasPrefix(r.Path, "/hcmRestApi/scim/") ||
 		r.Method == "PUT" && strings.HasPrefix(r.Path, "/admin/v1/UserPasswordChanger")
 }
 
-// Lost says what is wrong with what creds serves, by the pod itself and without a login; empty when nothing.
-func (r Rotating) Lost(pod *oraclesim.Pod, creds Answer) string {
+// Problem returns a description if the pod does not have the password in creds, or has ever locked one of the users. Otherwise it
+// returns "". It sends no login.
+func (r Rotating) Problem(pod *oraclesim.Pod, creds Answer) string {
 	if username := creds.Text("username"); !pod.HasPassword(username, creds.Text("password")) {
 		return fmt.Sprintf("creds/%s serves a password of %s that is not the live one", r.Name, username)
 	}
@@ -114,10 +117,10 @@ func (r Rotating) Lost(pod *oraclesim.Pod, creds Answer) string {
 	return ""
 }
 
-// Settled says of a status that no rotation is under way and all is well.
+// Settled reports whether a status shows the state ok and no unfinished rotation.
 func Settled(status Answer) bool {
 	return status.Text("rotation_phase") == "idle" && status.Text("state") == "ok"
 }
 
-// Day is for periods that operators give in days.
+// Day is the unit of periods that operators give in days.
 const Day = 24 * time.Hour

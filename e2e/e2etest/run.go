@@ -16,20 +16,20 @@ import (
 
 const modulePath = "vault-plugin-secrets-oracle-financials"
 
-// StartLimit bounds building a plugin or starting a Vault, on a busy machine.
+// StartLimit bounds the time to build a program or to start a Vault on a busy machine.
 const StartLimit = 5 * time.Minute
 
-// atOnce is how many tests run at once. They wait for schedules, timeouts and processes, so the number of processors,
-// which is Go's choice, says nothing about how many fit. Several folders run at a time.
-const atOnce = "12"
+// parallelTests is how many tests of a package run at once. Go's default, the number of processors, is too low, because the tests
+// mostly wait for schedules, timeouts and processes. Several packages also run at once.
+const parallelTests = "12"
 
-// Run is what TestMain of every folder does: it runs the tests, ends what they shared, and says what is wrong with that.
+// Run implements TestMain. It runs the tests, stops the shared Vault, and fails if that Vault's files show a password or a data race.
 func Run(m *testing.M) (code int) {
 	flag.Parse()
 	chosen := false
 	flag.Visit(func(f *flag.Flag) { chosen = chosen || f.Name == "test.parallel" })
 	if !chosen {
-		if err := flag.Set("test.parallel", atOnce); err != nil {
+		if err := flag.Set("test.parallel", parallelTests); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			return 1
 		}
@@ -42,33 +42,33 @@ func Run(m *testing.M) (code int) {
 	return code
 }
 
-// sharing is what several tests use and the first of them makes, so that listing tests starts nothing.
-type sharing struct {
+// resources holds what the tests share. Each resource is created on first use, so that listing the tests starts nothing.
+type resources struct {
 	mu    sync.Mutex
-	dir   string           // of the binaries
+	dir   string           // directory of the binaries
 	built map[string]build // by version
 	vault *vaultdev.Server
 }
 
-// build is what building a version came to. A failure is remembered too: the next test would only wait for the same.
+// build is the result of building a program. A failure is cached too, because a second build would only fail again.
 type build struct {
 	binary string
 	err    error
 }
 
-var shared = sharing{built: map[string]build{}}
+var shared = resources{built: map[string]build{}}
 
-// PluginBinary is a version of the plugin, built once.
+// PluginBinary returns the path of the plugin with the given version, which it builds on first use.
 func PluginBinary(version string) (string, error) { return shared.binary(version) }
 
 // binary builds a version of the plugin once.
-func (s *sharing) binary(version string) (string, error) {
+func (s *resources) binary(version string) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.build(version)
 }
 
-func (s *sharing) build(version string) (string, error) {
+func (s *resources) build(version string) (string, error) {
 	done, found := s.built[version]
 	if !found {
 		done = s.buildNow(version)
@@ -77,7 +77,7 @@ func (s *sharing) build(version string) (string, error) {
 	return done.binary, done.err
 }
 
-func (s *sharing) buildNow(version string) build {
+func (s *resources) buildNow(version string) build {
 	if s.dir == "" {
 		dir, err := os.MkdirTemp("", "e2e-")
 		if err != nil {
@@ -91,10 +91,10 @@ func (s *sharing) buildNow(version string) build {
 	return build{binary, err}
 }
 
-// AgentProgram is the agent, built once.
+// AgentProgram returns the path of the agent, which it builds on first use.
 func AgentProgram(t *testing.T) string {
 	t.Helper()
-	binary, err := PluginBinary(FirstVersion) // makes the directory
+	binary, err := PluginBinary(FirstVersion) // creates the directory
 	MustDo(t, err)
 	shared.mu.Lock()
 	defer shared.mu.Unlock()
@@ -113,8 +113,8 @@ func AgentProgram(t *testing.T) string {
 	return done.binary
 }
 
-// server starts the Vault that most tests share, once.
-func (s *sharing) server() (*vaultdev.Server, error) {
+// server returns the shared Vault, which it starts on first use.
+func (s *resources) server() (*vaultdev.Server, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.vault != nil {
@@ -126,18 +126,18 @@ func (s *sharing) server() (*vaultdev.Server, error) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), StartLimit)
 	defer cancel()
-	server, err := Equipped(ctx, vaultdev.StartDev, binary)
+	server, err := StartWithPlugin(ctx, vaultdev.StartDev, binary)
 	s.vault = server
 	return server, err
 }
 
-// end stops what was shared and says what is wrong with what it left.
-func (s *sharing) end() []string {
+// end stops the shared Vault, removes the binaries, and returns the problems that it finds.
+func (s *resources) end() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var faults []string
 	if s.vault != nil {
-		faults = leftovers(s.vault)
+		faults = inspect(s.vault)
 		if err := s.vault.Close(); err != nil {
 			faults = append(faults, err.Error())
 		}

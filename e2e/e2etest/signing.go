@@ -6,11 +6,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// SigningApp is the one that names users in the simulated domain.
+// SigningApp is the application in the simulated domain that may request tokens for users.
 const SigningApp = "app-0a1b2c"
 
-// Signing is a pod whose identity domain has the application, and the fields of a signer there.
-func Signing(t *testing.T, password string) (*oraclesim.Server, Fields) {
+// StartSigningPod starts a pod whose identity domain has SigningApp. It returns the pod and the fields of a signer for it.
+func StartSigningPod(t *testing.T, password string) (*oraclesim.Server, Fields) {
 	t.Helper()
 	pod, err := oraclesim.Start(oraclesim.Config{
 		Domain: true, Clients: []oraclesim.Client{{ID: ClientID, Secret: password}}, Users: []oraclesim.User{{Name: User, Password: password}},

@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// Rounds is how often a test does what it repeats: as often as an environment variable says, which make soak sets, else
-// what an ordinary run has time for.
+// Rounds returns how often a test repeats its work: the value of the environment variable, which make soak sets, or else ordinary.
 func Rounds(t *testing.T, variable string, ordinary int) int {
 	t.Helper()
 	text := os.Getenv(variable)
@@ -22,7 +21,7 @@ func Rounds(t *testing.T, variable string, ordinary int) int {
 	return n
 }
 
-// Seed begins what is left to chance in a test. It is printed, and SOAK_SEED gives it back.
+// Seed returns and logs a random seed. Set SOAK_SEED to the logged value to use the same seed again.
 func Seed(t *testing.T) uint64 {
 	t.Helper()
 	begin := rand.Uint64()

@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// Transcript keeps what came over the wire: every answer and error, but for the answers of creds/ and connector/, which
-// are made to show the password. A nil one keeps nothing.
+// Transcript records every response, except successful ones from creds/ and connector/, which are meant to show the password. A
+// nil Transcript records nothing.
 type Transcript struct {
 	mu   sync.Mutex
 	text bytes.Buffer
@@ -25,7 +25,7 @@ func (s *Transcript) add(path string, status int, body []byte) {
 	fmt.Fprintf(&s.text, "%s: %d %s\n", path, status, body)
 }
 
-// Bytes is all of it.
+// Bytes returns everything recorded so far.
 func (s *Transcript) Bytes() []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,16 +11,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// What the plugin is registered as, and the version that these tests build.
+// The name and version under which the tests register the plugin.
 const (
 	PluginName   = "oracle-financials"
 	FirstVersion = "v0.1.0"
 )
 
-// Start is one of vaultdev's ways to start a Vault.
+// Start is a function that starts a Vault, such as vaultdev.StartDev.
 type Start func(context.Context, vaultdev.Options) (*vaultdev.Server, error)
 
-// SharedVault is the Vault of all tests that leave it as it is. A test's mount on it is its own.
+// SharedVault returns the Vault of all tests that change nothing outside their own mount.
 func SharedVault(t *testing.T) *vaultdev.Server {
 	t.Helper()
 	server, err := shared.server()
@@ -30,7 +30,7 @@ func SharedVault(t *testing.T) *vaultdev.Server {
 	return server
 }
 
-// OwnVault is a Vault that this test may kill, reload and restart.
+// OwnVault starts a Vault that this test may kill, reload and restart.
 func OwnVault(t *testing.T, how Start) *vaultdev.Server {
 	t.Helper()
 	binary, err := shared.binary(FirstVersion)
@@ -39,12 +39,12 @@ func OwnVault(t *testing.T, how Start) *vaultdev.Server {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), StartLimit)
 	defer cancel()
-	server, err := Equipped(ctx, how, binary)
+	server, err := StartWithPlugin(ctx, how, binary)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		for _, fault := range leftovers(server) {
+		for _, fault := range inspect(server) {
 			t.Error(fault)
 		}
 		if err := server.Close(); err != nil {
@@ -54,8 +54,8 @@ func OwnVault(t *testing.T, how Start) *vaultdev.Server {
 	return server
 }
 
-// Equipped starts a Vault with an audit file and a log that leaves nothing out, and registers the plugin by its hash.
-func Equipped(ctx context.Context, how Start, binary string) (*vaultdev.Server, error) {
+// StartWithPlugin starts a Vault with an audit file and the log level trace, and registers the plugin.
+func StartWithPlugin(ctx context.Context, how Start, binary string) (*vaultdev.Server, error) {
 	server, err := how(ctx, vaultdev.Options{LogLevel: "trace"})
 	if err != nil {
 		return nil, err
@@ -72,43 +72,43 @@ func Equipped(ctx context.Context, how Start, binary string) (*vaultdev.Server, 
 
 // Register puts a binary into the plugin directory and its hash into the catalog.
 func Register(ctx context.Context, server *vaultdev.Server, binary, version string) error {
-	if err := place(server, binary); err != nil {
+	if err := installPlugin(server, binary); err != nil {
 		return err
 	}
-	return vaultdev.RegisterPlugin(ctx, server.Client(), vaultdev.Plugin{Name: PluginName, Binary: PlaceOf(server, binary), Version: version})
+	return vaultdev.RegisterPlugin(ctx, server.Client(), vaultdev.Plugin{Name: PluginName, Binary: PluginPath(server, binary), Version: version})
 }
 
-// place puts a binary into the plugin directory.
-func place(server *vaultdev.Server, binary string) error {
-	// Vault refuses a plugin behind a symbolic link; a hard link is a file like any other.
-	if err := os.Link(binary, PlaceOf(server, binary)); err != nil {
+// installPlugin puts a binary into the plugin directory.
+func installPlugin(server *vaultdev.Server, binary string) error {
+	// Vault refuses a plugin behind a symbolic link, but accepts a hard link.
+	if err := os.Link(binary, PluginPath(server, binary)); err != nil {
 		return fmt.Errorf("put the plugin into vault's directory: %w", err)
 	}
 	return nil
 }
 
-// PlaceOf is where a binary is in the plugin directory.
-func PlaceOf(server *vaultdev.Server, binary string) string {
+// PluginPath returns the path of a binary in the plugin directory.
+func PluginPath(server *vaultdev.Server, binary string) string {
 	return filepath.Join(server.PluginDir(), filepath.Base(binary))
 }
 
-// AuditPath is the audit file of a Vault.
+// AuditPath returns the path of a Vault's audit file.
 func AuditPath(server *vaultdev.Server) string { return filepath.Join(server.AuditDir(), "audit.log") }
 
-// leftovers says what is wrong with the files of a Vault: passwords in them, and data races in its plugins.
-func leftovers(server *vaultdev.Server) []string {
-	return LeftoversIn(server, server.LogPath(), AuditPath(server))
+// inspect calls InspectFiles for a Vault's log and audit file.
+func inspect(server *vaultdev.Server) []string {
+	return InspectFiles(server, server.LogPath(), AuditPath(server))
 }
 
-// LeftoversIn looks into these files of a Vault.
-func LeftoversIn(server *vaultdev.Server, paths ...string) []string {
+// InspectFiles returns a message for each password in the files, and for data races in the Vault's plugins.
+func InspectFiles(server *vaultdev.Server, paths ...string) []string {
 	var faults []string
 	for _, path := range paths {
 		raw, err := os.ReadFile(path)
 		if err != nil {
 			faults = append(faults, err.Error())
 		}
-		for _, found := range Sightings(raw, Mark) {
+		for _, found := range Occurrences(raw, Marker) {
 			faults = append(faults, fmt.Sprintf("%s shows a password: %s", filepath.Base(path), found))
 		}
 	}

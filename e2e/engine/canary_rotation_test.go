@@ -25,31 +25,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// odd are the only characters of the passwords that this test's password policy makes, so that each of them shows
-// wherever it stands, also one that nobody ever gets to see: it was refused, or never verified.
-const odd = "ZQXJzqxj73"
+// canaryChars are the only characters of this test's password policy. A run of them reveals a generated password, even one that
+// the test never sees because it was refused or never verified.
+const canaryChars = "ZQXJzqxj73"
 
-var oddRun = regexp.MustCompile("[" + odd + "]{16,}")
+var canaryRun = regexp.MustCompile("[" + canaryChars + "]{16,}")
 
-// TestNewPasswordsShowNowhere rotates in every way, through everything that can go wrong, and searches what came out,
-// as TestCanaryShowsNowhere does.
-func TestNewPasswordsShowNowhere(t *testing.T) {
+// TestGeneratedPasswordsNeverLeak rotates in every mode and with each kind of failure. It then searches the responses, the log
+// and the audit file, as TestSentPasswordsNeverLeak does.
+func TestGeneratedPasswordsNeverLeak(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
 	m := e2etest.NewMount(t, server, "")
-	m.Heard = &e2etest.Transcript{}
+	m.Transcript = &e2etest.Transcript{}
 	m.Write("config", e2etest.Fields{"allowed_hosts": "localhost,127.0.0.1"}).Want(http.StatusNoContent)
-	oddPasswords(m)
+	useCanaryPolicy(m)
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
-	s := &spied{Mount: m}
-	s.killed(server, pod, m.AddRotating(pod, "killed", e2etest.ThroughDomain))
-	var stories sync.WaitGroup
-	for _, w := range e2etest.Ways() {
+	s := &collector{Mount: m}
+	s.killDuringRotation(server, pod, m.AddRotating(pod, "killed", e2etest.ThroughDomain))
+	var rotations sync.WaitGroup
+	for _, w := range e2etest.RotationModes() {
 		r := m.AddRotating(pod, string(w), w)
-		stories.Go(func() { s.rotateThroughTrouble(pod, r) })
+		rotations.Go(func() { s.rotateWithFaults(pod, r) })
 	}
-	stories.Wait()
-	s.echoed(pod)
+	rotations.Wait()
+	s.rotateWithEcho(pod)
 	s.readAll()
 	e2etest.Await(t, 2*e2etest.AnswerLimit, "the rotation that was killed to be settled", func() bool {
 		return s.Read("status/killed").Text("rotation_phase") == "idle"
@@ -59,13 +59,13 @@ func TestNewPasswordsShowNowhere(t *testing.T) {
 	if len(s.seen) < 12 {
 		t.Errorf("the test saw %d new passwords, too few to verify anything", len(s.seen))
 	}
-	where := map[string][]byte{"an answer": m.Heard.Bytes(), "the log": e2etest.ReadAll(t, server.LogPath()), "the audit file": e2etest.ReadAll(t, e2etest.AuditPath(server))}
+	where := map[string][]byte{"an answer": m.Transcript.Bytes(), "the log": e2etest.ReadAll(t, server.LogPath()), "the audit file": e2etest.ReadAll(t, e2etest.AuditPath(server))}
 	for name, text := range where {
-		for _, found := range oddRun.FindAll(text, -1) {
+		for _, found := range canaryRun.FindAll(text, -1) {
 			t.Errorf("%s shows a new password: %s", name, found)
 		}
 		for password := range s.seen {
-			for _, found := range e2etest.Sightings(text, password) {
+			for _, found := range e2etest.Occurrences(text, password) {
 				t.Errorf("%s shows a password that was served: %s", name, found)
 			}
 		}
@@ -83,11 +83,11 @@ func TestNewPasswordsShowNowhere(t *testing.T) {
 	}
 }
 
-// oddPasswords makes Vault draw every new password of the mount from the odd characters.
-func oddPasswords(m e2etest.Mount) {
+// useCanaryPolicy makes Vault generate every new password of the mount from canaryChars.
+func useCanaryPolicy(m e2etest.Mount) {
 	m.T.Helper()
 	rules := "length = 30\n"
-	for _, charset := range []string{odd[:4], odd[4:8], odd[8:]} {
+	for _, charset := range []string{canaryChars[:4], canaryChars[4:8], canaryChars[8:]} {
 		rules += fmt.Sprintf("rule \"charset\" {\n charset = %q\n min-chars = 2\n}\n", charset)
 	}
 	_, err := m.Client.Logical().WriteWithContext(m.T.Context(), "sys/policies/password/"+m.Path, map[string]any{"policy": rules})
@@ -95,14 +95,14 @@ func oddPasswords(m e2etest.Mount) {
 	m.Write("policies/default", e2etest.Fields{"password_policy": m.Path, "unlock_delay": 0}).Want(http.StatusNoContent)
 }
 
-// spied is a mount whose new passwords a test collects, by the one path that shows them.
-type spied struct {
+// collector is a mount that records the passwords that the test reads from creds/.
+type collector struct {
 	e2etest.Mount
 	mu   sync.Mutex
 	seen map[string]bool
 }
 
-func (s *spied) collect(name string) string {
+func (s *collector) collect(name string) string {
 	s.T.Helper()
 	password := s.Read("creds/" + name).Text("password")
 	s.mu.Lock()
@@ -114,17 +114,17 @@ func (s *spied) collect(name string) string {
 	return password
 }
 
-// readAll asks for everything that tells of the integrations.
-func (s *spied) readAll() {
+// readAll reads every path that describes the integrations.
+func (s *collector) readAll() {
 	s.T.Helper()
 	for _, path := range []string{"report", "config", "info"} {
 		s.Read(path).Want(http.StatusOK)
 	}
-	for _, w := range e2etest.Ways() {
+	for _, w := range e2etest.RotationModes() {
 		for _, path := range []string{"status/", "history/", "integrations/"} {
 			s.Read(path + string(w)).Want(http.StatusOK)
 		}
-		if w != e2etest.ByItself {
+		if w != e2etest.SelfManaged {
 			s.Read("directories/" + string(w)).Want(http.StatusOK)
 		}
 		s.collect(string(w))
@@ -132,14 +132,14 @@ func (s *spied) readAll() {
 	s.List("status").Want(http.StatusOK)
 }
 
-// rotateThroughTrouble rotates one integration while what can be lost is lost, and says wrong things to it.
-func (s *spied) rotateThroughTrouble(pod *oraclesim.Server, r e2etest.Rotating) {
+// rotateWithFaults rotates one integration while requests and responses get lost, and sends it conflicting requests meanwhile.
+func (s *collector) rotateWithFaults(pod *oraclesim.Server, r e2etest.Rotating) {
 	s.T.Helper()
 	sets := oraclesim.Fault{Method: http.MethodPatch, Path: "/hcmRestApi/scim/", Count: 1}
-	switch r.Way {
+	switch r.Mode {
 	case e2etest.ThroughFusion, e2etest.AsPair:
 		sets.User = "ADMIN_" + strings.ToUpper(r.Name)
-	case e2etest.ByItself:
+	case e2etest.SelfManaged:
 		sets.User = r.Users[0]
 	case e2etest.ThroughDomain:
 		sets = oraclesim.Fault{Domain: true, Method: http.MethodPut, Path: "/admin/v1/UserPasswordChanger", User: "client-" + r.Name, Count: 1}
@@ -147,7 +147,7 @@ func (s *spied) rotateThroughTrouble(pod *oraclesim.Server, r e2etest.Rotating) 
 	first := s.collect(r.Name)
 	s.Write("rotate/"+r.Name, nil).Want(http.StatusOK)
 	second := s.collect(r.Name)
-	if second == first || !oddRun.MatchString(second) {
+	if second == first || !canaryRun.MatchString(second) {
 		s.T.Errorf("%s: the password was not made by this test's policy", r.Name)
 	}
 	for _, kind := range []oraclesim.FaultKind{oraclesim.FaultLostReply, oraclesim.FaultReset, oraclesim.FaultStatus} {
@@ -157,7 +157,7 @@ func (s *spied) rotateThroughTrouble(pod *oraclesim.Server, r e2etest.Rotating) 
 		}
 		e2etest.Inject(s.T, pod, fault)
 		s.Write("rotate/"+r.Name, nil).Want(http.StatusOK)
-		s.meddle(r, second)
+		s.interfere(r, second)
 		e2etest.Await(s.T, e2etest.AnswerLimit, "the rotation to be settled", func() bool {
 			status := s.Read("status/" + r.Name).Want(http.StatusOK)
 			return status.Text("rotation_phase") == "idle" && status.Text("state") == "ok"
@@ -167,14 +167,14 @@ func (s *spied) rotateThroughTrouble(pod *oraclesim.Server, r e2etest.Rotating) 
 		second = s.collect(r.Name)
 	}
 	s.Write("reconcile/"+r.Name, e2etest.Fields{"action": "adopt", "password": second}).Want(http.StatusOK)
-	if r.Way == e2etest.ThroughFusion {
+	if r.Mode == e2etest.ThroughFusion {
 		s.Write("directories/"+r.Name+"/rotate", nil).Want(http.StatusOK)
 		s.Write("rotate/"+r.Name, nil).Want(http.StatusOK)
 	}
 }
 
-// meddle says to a rotation under way whatever somebody might.
-func (s *spied) meddle(r e2etest.Rotating, password string) {
+// interfere sends the requests that an operator might send during a rotation.
+func (s *collector) interfere(r e2etest.Rotating, password string) {
 	s.T.Helper()
 	for _, path := range []string{"status/", "history/", "integrations/", "connector/"} {
 		s.Read(path + r.Name).Want(http.StatusOK)
@@ -186,11 +186,11 @@ func (s *spied) meddle(r e2etest.Rotating, password string) {
 		s.Write("reconcile/"+r.Name, e2etest.Fields{"action": action, "password": password}).Want(http.StatusBadRequest)
 	}
 	s.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK)
-	s.Write("reconcile/"+r.Name, e2etest.Fields{"action": "use_pending"}) // refused as long as the request may be under way
+	s.Write("reconcile/"+r.Name, e2etest.Fields{"action": "use_pending"}) // refused while the request may still be running
 }
 
-// echoed has Oracle repeat in its refusal the password that it refuses.
-func (s *spied) echoed(pod *oraclesim.Server) {
+// rotateWithEcho rotates at a pod whose refusal repeats the new password.
+func (s *collector) rotateWithEcho(pod *oraclesim.Server) {
 	s.T.Helper()
 	echo := startEcho(s.T, pod)
 	admin, password := e2etest.NewPassword(), e2etest.NewPassword()
@@ -202,13 +202,13 @@ func (s *spied) echoed(pod *oraclesim.Server) {
 	s.Write("integrations/echo", e2etest.Fields{
 		"server_url": echo.URL, "ca_cert": ca, "username": "API_ECHO", "password": password, "directory": "echo",
 	}).Want(http.StatusOK)
-	s.Write("rotate/echo", nil).Want(http.StatusBadRequest).Says("nothing was rotated")
+	s.Write("rotate/echo", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
 	for _, path := range []string{"status/echo", "history/echo", "directories/echo", "report"} {
 		s.Read(path).Want(http.StatusOK)
 	}
 }
 
-// startEcho is a pod that refuses every new password, and repeats it in its error, in several forms.
+// startEcho starts a proxy for the pod that refuses every new password, and repeats it in several encodings in its error.
 func startEcho(t *testing.T, pod *oraclesim.Server) *httptest.Server {
 	t.Helper()
 	target, err := url.Parse(pod.URL())
@@ -234,8 +234,8 @@ func startEcho(t *testing.T, pod *oraclesim.Server) *httptest.Server {
 	return echo
 }
 
-// killed ends the plugin in the middle of a rotation.
-func (s *spied) killed(server *vaultdev.Server, pod *oraclesim.Server, r e2etest.Rotating) {
+// killDuringRotation kills the plugin in the middle of a rotation.
+func (s *collector) killDuringRotation(server *vaultdev.Server, pod *oraclesim.Server, r e2etest.Rotating) {
 	s.T.Helper()
 	e2etest.Inject(s.T, pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: 20 * time.Second, Method: http.MethodPut, Domain: true, Path: "/admin/v1/UserPasswordChanger", Count: 1})
 	var inFlight sync.WaitGroup

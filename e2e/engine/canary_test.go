@@ -16,17 +16,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// TestCanaryShowsNowhere sends passwords to the right fields and to every wrong one, and searches everything that came
-// out. Vault's log has the plugin's log in it and runs at level trace; the audit file hashes what it can.
-func TestCanaryShowsNowhere(t *testing.T) {
+// TestSentPasswordsNeverLeak sends passwords to the right fields and to every wrong one, and then searches the responses, the log
+// and the audit file. Vault's log has the level trace and includes the plugin's log.
+func TestSentPasswordsNeverLeak(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
 	m, pod := canaryMount(t, server)
-	m.Heard = &e2etest.Transcript{}
+	m.Transcript = &e2etest.Transcript{}
 	c := newCanaries()
 
-	password := useRightly(t, server, m, pod)
-	for _, s := range c.slips(pod, m) {
+	password := usePassword(t, server, m, pod)
+	for _, s := range c.mistakes(pod, m) {
 		got := s.send()
 		if !s.wanted(got.Status) {
 			t.Errorf("%s: status %d, want %d: %s", got.What, got.Status, s.want, got.Raw)
@@ -35,19 +35,19 @@ func TestCanaryShowsNowhere(t *testing.T) {
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 1})
 	m.Read("creds/right").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 
-	log, audit, answers := e2etest.ReadAll(t, server.LogPath()), e2etest.ReadAll(t, e2etest.AuditPath(server)), m.Heard.Bytes()
+	log, audit, answers := e2etest.ReadAll(t, server.LogPath()), e2etest.ReadAll(t, e2etest.AuditPath(server)), m.Transcript.Bytes()
 	for name, searched := range map[string]struct {
 		where []byte
 		what  []string
 	}{
-		"an answer": {answers, append(c.numberForms(), e2etest.Mark, c.name, c.query)},
-		"the log":   {log, append(c.numberForms(), e2etest.Mark, c.name, c.query)},
-		// Vault hashes the values of a request's body. The names of fields and the query of a read stand in the audit
-		// file as they were sent; that is Vault's design, and no plugin can change it.
-		"the audit file": {audit, append(c.numberForms(), e2etest.Mark)},
+		"an answer": {answers, append(c.numberForms(), e2etest.Marker, c.name, c.query)},
+		"the log":   {log, append(c.numberForms(), e2etest.Marker, c.name, c.query)},
+		// Vault hashes the values in a request's body, but writes field names and the query of a read to the audit file
+		// unchanged. No plugin can prevent that.
+		"the audit file": {audit, append(c.numberForms(), e2etest.Marker)},
 	} {
 		for _, what := range searched.what {
-			for _, found := range e2etest.Sightings(searched.where, what) {
+			for _, found := range e2etest.Occurrences(searched.where, what) {
 				t.Errorf("%s shows what was sent: %s", name, found)
 			}
 		}
@@ -64,7 +64,7 @@ func TestCanaryShowsNowhere(t *testing.T) {
 	wantHashed(t, audit, m.Path)
 }
 
-// canaryMount is a mount with a verified integration "gl" over a pod with an identity domain.
+// canaryMount returns a mount with the verified integration "gl", and its pod, which has an identity domain.
 func canaryMount(t *testing.T, server *vaultdev.Server) (e2etest.Mount, *oraclesim.Server) {
 	t.Helper()
 	password := e2etest.NewPassword()
@@ -76,8 +76,8 @@ func canaryMount(t *testing.T, server *vaultdev.Server) (e2etest.Mount, *oracles
 	return m, pod
 }
 
-// useRightly does with a password what is done with passwords, failures included.
-func useRightly(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *oraclesim.Server) (password string) {
+// usePassword stores, reads and checks a password in the intended way, with failures of the pod and the plugin.
+func usePassword(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *oraclesim.Server) (password string) {
 	t.Helper()
 	password = e2etest.NewPassword()
 	if err := pod.Pod().AddUser(oraclesim.User{Name: "API_RIGHT", Password: password}); err != nil {
@@ -94,9 +94,9 @@ func useRightly(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *ora
 	} {
 		fault.User = "API_RIGHT"
 		e2etest.Inject(t, pod, fault)
-		e2etest.AwaitLost(t, m, "right") // a login that was not answered bars the next one for a moment
+		e2etest.AwaitLostLogin(t, m, "right") // an unanswered login blocks the next one for a moment
 	}
-	// A process that dies with a login under way.
+	// Kill the plugin during a login.
 	e2etest.Inject(t, pod, oraclesim.Fault{Kind: oraclesim.FaultHang, User: "API_RIGHT", Count: 1})
 	done := make(chan e2etest.Answer)
 	sent := len(pod.Pod().Requests())
@@ -113,7 +113,7 @@ func useRightly(t *testing.T, server *vaultdev.Server, m e2etest.Mount, pod *ora
 	return password
 }
 
-// useDirectories does with an administrator's password and a client's secret what is done with them.
+// useDirectories stores an administrator's password and a client's secret in directories, and makes the engine use them.
 func useDirectories(m e2etest.Mount, pod *oraclesim.Server) {
 	m.T.Helper()
 	admin, key := e2etest.NewPassword(), e2etest.NewPassword()
@@ -129,7 +129,7 @@ func useDirectories(m e2etest.Mount, pod *oraclesim.Server) {
 	}
 }
 
-// wantHashed looks at what the audit file has of the answers that show a password.
+// wantHashed checks that the audit file has the passwords of requests and responses, and only as hashes.
 func wantHashed(t *testing.T, audit []byte, path string) {
 	t.Helper()
 	seen := map[string]bool{}

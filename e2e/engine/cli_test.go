@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// The command line sends texts only, and shows what comes back in its own way.
+// The vault command sends every value as a string, and formats the responses itself.
 func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
@@ -34,13 +34,13 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	gl := m.Path + "/integrations/gl"
 	written := []string{"server_url=" + pod.URL(), "username=" + e2etest.User, "ca_cert=@ca.pem", "modules=GL,Accounts Payable", "timeout=10s"}
 
-	// A line break at the end of the file would be a wrong password: it is refused before Oracle is asked.
+	// A line break at the end of the file would make the password wrong, so the engine refuses it without a login.
 	vault(false, append([]string{"write", gl, "password=@broken.txt"}, written...)...)
 	if n := len(pod.Pod().Requests()); n > 0 {
 		t.Errorf("a password with a line break was sent to the pod")
 	}
 	vault(true, append([]string{"write", gl, "password=@password.txt"}, written...)...)
-	// The same password, however an editor saved it.
+	// The password is the same in each encoding that an editor may use.
 	for _, file := range []string{"notepad.txt", "powershell.txt"} {
 		vault(true, append([]string{"write", gl, "password=@" + file}, written...)...)
 	}
@@ -65,7 +65,7 @@ func TestCommandLineWritesPatchesAndLists(t *testing.T) {
 	vault(true, "delete", gl)
 }
 
-// inUTF16 is a text as Windows PowerShell redirects it into a file, without the line break.
+// inUTF16 encodes text as Windows PowerShell writes it to a file, but without the line break.
 func inUTF16(text string) string {
 	saved := []byte{0xFF, 0xFE}
 	for _, unit := range utf16.Encode([]rune(text)) {
@@ -74,7 +74,7 @@ func inUTF16(text string) string {
 	return string(saved)
 }
 
-// commandLine runs Vault's own command against a server, in a directory.
+// commandLine returns a function that runs the vault command in dir against the server.
 func commandLine(t *testing.T, server *vaultdev.Server, dir string) func(works bool, args ...string) string {
 	t.Helper()
 	binary, err := vaultdev.Binary(t.Context())

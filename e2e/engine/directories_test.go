@@ -13,13 +13,13 @@ import (
 
 func TestSmokeLockoutIsReported(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain", "policy": "now"})).
 		Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"password_set_source": "directory", "attempts_left": 5, "foreign_failed_logins": 0})
 	before := e2etest.Logins(pod, e2etest.User)
-	for _, story := range []struct {
+	for _, test := range []struct {
 		what string
 		do   func(string) error
 		want e2etest.Fields
@@ -28,10 +28,10 @@ func TestSmokeLockoutIsReported(t *testing.T) {
 		{"locked", pod.Pod().Lock, e2etest.Fields{"state": "locked", "reason": "account_locked"}, pod.Pod().Unlock},
 		{"disabled", pod.Pod().Disable, e2etest.Fields{"state": "disabled", "reason": "inactive"}, pod.Pod().Enable},
 	} {
-		e2etest.MustDo(t, story.do(e2etest.User))
-		m.Write("check/gl", nil).Want(http.StatusOK).Has(story.want.With(e2etest.Fields{"severity": "critical", "confidence": "confirmed", "held": true}))
-		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).Has(story.want)
-		e2etest.MustDo(t, story.undo(e2etest.User))
+		e2etest.MustDo(t, test.do(e2etest.User))
+		m.Write("check/gl", nil).Want(http.StatusOK).Has(test.want.With(e2etest.Fields{"severity": "critical", "confidence": "confirmed", "held": true}))
+		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).Has(test.want)
+		e2etest.MustDo(t, test.undo(e2etest.User))
 		m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "held": false})
 	}
 	if n := e2etest.Logins(pod, e2etest.User) - before; n > 3 {
@@ -43,9 +43,9 @@ func TestSmokeLockoutIsReported(t *testing.T) {
 	m.Read("history/gl").Want(http.StatusOK)
 }
 
-func TestFusionTellsADisabledUserAndItsRoles(t *testing.T) {
+func TestFusionDirectoryReportsDisabledUserAndRoles(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "fusion"})).Want(http.StatusOK)
 	checklist, _ := m.Read("status/gl").Want(http.StatusOK).Data["checklist"].(map[string]any)
 	if checklist["role_assigned"] != "pass" || checklist["account_active"] != "pass" {
@@ -60,9 +60,9 @@ func TestFusionTellsADisabledUserAndItsRoles(t *testing.T) {
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "reason": "unlocked_waiting"})
 }
 
-func TestForeignFailuresWarnBeforeTheLock(t *testing.T) {
+func TestForeignFailedLoginsWarnBeforeLock(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain"})).Want(http.StatusOK)
 	other := e2etest.NewPassword()
 	for range 3 {
@@ -81,17 +81,17 @@ func TestForeignFailuresWarnBeforeTheLock(t *testing.T) {
 		func() e2etest.Answer { return m.Write("check/gl", e2etest.Fields{"force": true}) },
 		func() e2etest.Answer { return m.Write("reconcile/gl", e2etest.Fields{"action": "release"}) },
 	} {
-		ask().Want(http.StatusOK).Has(e2etest.Fields{"attempts_left": 1}).Says("one more failed login locks the account")
+		ask().Want(http.StatusOK).Has(e2etest.Fields{"attempts_left": 1}).HasMessage("one more failed login locks the account")
 	}
-	m.Write("integrations/gl", e2etest.Fields{"password": other}).Want(http.StatusBadRequest).Says("one more failed login locks the account")
+	m.Write("integrations/gl", e2etest.Fields{"password": other}).Want(http.StatusBadRequest).HasMessage("one more failed login locks the account")
 	if n := e2etest.Logins(pod, e2etest.User) - before; n != 0 {
 		t.Errorf("%d logins were spent although one more refusal would lock", n)
 	}
 }
 
-func TestDirectoryThatIsDownOrRefusedIsNoEvidence(t *testing.T) {
+func TestFailingDirectoryDoesNotChangeState(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain"})).Want(http.StatusOK)
 	e2etest.MustDo(t, pod.Pod().SetDomainDown(true))
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
@@ -108,7 +108,7 @@ func TestDirectoryThatIsDownOrRefusedIsNoEvidence(t *testing.T) {
 	}
 }
 
-// failLogin is somebody else, who sends a wrong password.
+// failLogin sends a wrong password to the pod, as another client would.
 func failLogin(t *testing.T, pod *oraclesim.Server, username, password string) {
 	t.Helper()
 	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, pod.URL()+"/fscmRestApi/resources/11.13.18.05/ledgersLOV", nil)

@@ -10,9 +10,9 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// What Vault Enterprise has beside is neither missed nor mentioned on the community edition: a schedule of rotation is
-// written without a warning, and the engine keeps it.
-func TestCommunityEditionIsNotToldOfARotationManager(t *testing.T) {
+// The community edition has no rotation manager. The engine must accept a rotation schedule there without a warning, and run the
+// schedule itself.
+func TestCommunityEditionSchedulesRotationWithoutWarning(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	m.Write("policies/monthly", e2etest.Fields{"rotation_period": "30d"}).Want(http.StatusNoContent)

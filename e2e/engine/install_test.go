@@ -18,15 +18,15 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// installPage is the page that these tests follow: they type what it shows.
+// installPage is the page whose commands these tests run.
 const installPage = "../../docs/install.md"
 
-// What make package makes needs nothing of the checkout. Unpacked elsewhere, it says itself how to register the plugin, with
-// no other programs than those that are named here.
-func TestPackageDoesItsJobElsewhere(t *testing.T) {
+// The archive from make package needs nothing from the checkout. Its REGISTER.md registers the plugin with only the programs that
+// this test puts on the PATH.
+func TestPackageWorksWithoutCheckout(t *testing.T) {
 	t.Parallel()
 	shown := shellBlocks(t, installPage, "A package")
-	builder := cloner(t)
+	builder := newGitShell(t)
 	builder.run("git clone -q https://git.example.com/team/oracle-financials.git .")
 	commit := builder.run("git rev-parse HEAD")
 	builder.run(shown[0])
@@ -51,11 +51,11 @@ func TestPackageDoesItsJobElsewhere(t *testing.T) {
 	}
 }
 
-// Without the linker's help of make build the programs know their version by what Go records, and Vault takes it.
-func TestGoInstallFromAClone(t *testing.T) {
+// Without the linker flags of make build, the programs take their version from Go's build information, and Vault accepts it.
+func TestGoInstallFromClone(t *testing.T) {
 	t.Parallel()
 	server, bin := emptyVault(t), t.TempDir()
-	developer := cloner(t).with("GOBIN="+bin, "PATH="+bin+":"+programs(t, "vault")+":"+os.Getenv("PATH"),
+	developer := newGitShell(t).with("GOBIN="+bin, "PATH="+bin+":"+programs(t, "vault")+":"+os.Getenv("PATH"),
 		"VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
 	developer.run(strings.Join(shellBlocks(t, installPage, "go install"), ""))
 	commit := developer.run("git -C oracle-financials rev-parse HEAD")
@@ -69,10 +69,10 @@ func TestGoInstallFromAClone(t *testing.T) {
 	wantMainJob(t, server, commit)
 }
 
-// Each replace line of the page is enough by itself for the program that docs/consumers.md shows.
+// Each replace line on the page is enough to build the program that docs/consumers.md shows.
 func TestPackageClientInAnotherModule(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	program := regexp.MustCompile("(?s)```go\n(package main.*?)```").FindStringSubmatch(string(e2etest.ReadAll(t, "../../docs/consumers.md")))
 	if program == nil {
 		t.Fatal("docs/consumers.md shows no program in Go")
@@ -85,11 +85,11 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 	if len(lines) != 2 {
 		t.Fatalf("the page shows the lines %q, want one for a folder and one for a server", lines)
 	}
-	developer := cloner(t)
+	developer := newGitShell(t)
 	developer.run("git clone -q https://git.example.com/team/oracle-financials.git")
 	developer.run("cd oracle-financials && git tag v0.1.0 && git push -q --tags")
-	// A cache of its own, because the server's module is a different one each time. The others come out of the usual cache, as
-	// far as they are there.
+	// Use a separate module cache, because version v0.1.0 has other contents in each run. Other modules come from the usual cache
+	// if they are there.
 	developer = developer.with("GOMODCACHE="+t.TempDir(), "GOFLAGS=-trimpath -modcacherw", "GOPRIVATE=git.example.com", "GOSUMDB=off",
 		"GOPROXY=file://"+developer.run("go env GOMODCACHE")+"/cache/download,"+developer.run("go env GOPROXY"), "VAULT_ADDR="+m.Client.Address(), "VAULT_TOKEN="+m.Client.Token())
 	top := developer.dir
@@ -109,8 +109,8 @@ func TestPackageClientInAnotherModule(t *testing.T) {
 	}
 }
 
-// wantMainJob stores an integration in the mount that the pages make, checks it, rotates it and reads it. The plugin has to be
-// the one that was built of a commit, and to tell the version that Vault knows.
+// wantMainJob stores, checks, rotates and reads an integration in the mount that the pages create. The plugin must report the
+// given commit, and the version that Vault has registered.
 func wantMainJob(t *testing.T, server *vaultdev.Server, commit string) {
 	t.Helper()
 	m := e2etest.Mount{T: t, Client: server.Client(), Path: "oracle-financials"}
@@ -122,18 +122,18 @@ func wantMainJob(t *testing.T, server *vaultdev.Server, commit string) {
 	r := m.AddRotating(pod, "gl", e2etest.ThroughFusion)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "rotation_phase": "idle"})
-	if fault := r.Lost(pod.Pod(), m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})); fault != "" {
+	if fault := r.Problem(pod.Pod(), m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})); fault != "" {
 		t.Error(fault)
 	}
 }
 
-// emptyVault is a Vault that knows no plugin.
+// emptyVault starts a Vault without a registered plugin.
 func emptyVault(t *testing.T) *vaultdev.Server {
 	t.Helper()
 	server, err := vaultdev.StartDev(t.Context(), vaultdev.Options{Dir: t.TempDir()})
 	e2etest.MustDo(t, err)
 	t.Cleanup(func() {
-		for _, fault := range e2etest.LeftoversIn(server, server.LogPath()) {
+		for _, fault := range e2etest.InspectFiles(server, server.LogPath()) {
 			t.Error(fault)
 		}
 		e2etest.MustDo(t, server.Close())
@@ -141,7 +141,7 @@ func emptyVault(t *testing.T) *vaultdev.Server {
 	return server
 }
 
-// shell is where somebody types commands.
+// shell is a working directory and an environment in which commands run.
 type shell struct {
 	t   *testing.T
 	dir string
@@ -153,7 +153,7 @@ func (s shell) with(env ...string) shell {
 	return s
 }
 
-// run types commands, all of which have to work, and gives what they say.
+// run runs commands, all of which must succeed, and returns their output.
 func (s shell) run(commands string) string {
 	s.t.Helper()
 	cmd := exec.CommandContext(s.t.Context(), "/bin/sh", "-euc", commands)
@@ -165,9 +165,10 @@ func (s shell) run(commands string) string {
 	return strings.TrimSpace(string(said))
 }
 
-// cloner is a shell in an empty folder to whose Git the page's server is a repository on this machine. Its one commit is what
-// is in the working tree now, so that it neither matters what was committed, nor how this checkout was made or whose it is.
-func cloner(t *testing.T) shell {
+// newGitShell returns a shell in an empty directory, in which Git maps the page's server to a local repository. That repository
+// has the current working tree as its only commit. So it does not matter what was committed, how this checkout was made, or who
+// owns it.
+func newGitShell(t *testing.T) shell {
 	t.Helper()
 	server, config := t.TempDir(), filepath.Join(t.TempDir(), "gitconfig")
 	e2etest.MustDo(t, os.WriteFile(config, []byte(`[user]
@@ -184,7 +185,7 @@ func cloner(t *testing.T) shell {
 		return slices.ContainsFunc([]string{"GIT_", "MAKE", "VAULT_"}, func(of string) bool { return strings.HasPrefix(variable, of) })
 	})
 	s := shell{t, filepath.Join("..", ".."), env}.with("GIT_CONFIG_GLOBAL="+config, "GIT_CONFIG_NOSYSTEM=1",
-		// What the other tests and make build compile serves here, too.
+		// Reuse the packages that the other tests and make build have compiled.
 		"GOFLAGS=-trimpath", "CGO_ENABLED=0")
 	s.run(`git init -q --bare "` + server + `/oracle-financials.git"`)
 	git := `git --git-dir="` + server + `/oracle-financials.git" --work-tree=. `
@@ -193,7 +194,7 @@ func cloner(t *testing.T) shell {
 	return s
 }
 
-// programs is a folder with nothing but these programs, for a PATH.
+// programs returns a directory that has only the named programs, for use as a PATH.
 func programs(t *testing.T, names ...string) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
@@ -208,7 +209,7 @@ func programs(t *testing.T, names ...string) (dir string) {
 	return dir
 }
 
-// shellBlocks are the commands that a page shows, block by block: under a heading, or all.
+// shellBlocks returns the sh blocks under a heading of a page, or all of them if heading is empty.
 func shellBlocks(t *testing.T, page, heading string) (blocks []string) {
 	t.Helper()
 	text := string(e2etest.ReadAll(t, page))

@@ -19,8 +19,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// lockingVault starts Vault without disable_mlock as an ordinary user. Its copy is that user's to run, wherever the
-// original lies, and the file capability is set last, because a change of owner removes it.
+// lockingVault is a script that starts Vault as an ordinary user and without disable_mlock. It runs a copy, because that user may
+// not be able to reach the original. It sets the file capability last, because chown removes it.
 const lockingVault = `#!/bin/sh
 set -e
 cp '%s' vault
@@ -29,7 +29,7 @@ chown -R 65534:65534 .
 exec setpriv --reuid=65534 --regid=65534 --clear-groups %s ./vault "$@"
 `
 
-func TestMemoryIsLockedWhereVaultLocksItsOwn(t *testing.T) {
+func TestPluginLocksMemoryIfVaultDoes(t *testing.T) {
 	t.Parallel()
 	if capable, _ := mayLockMemory(t); !capable || os.Geteuid() != 0 {
 		t.Skip("only root with the capability ipc_lock can give it to a Vault of another user")
@@ -41,7 +41,7 @@ func TestMemoryIsLockedWhereVaultLocksItsOwn(t *testing.T) {
 	if said, err := reach.CombinedOutput(); err != nil {
 		t.Skipf("another user can't reach the temporary directory, set TMPDIR to one for all: %v: %s", err, said)
 	}
-	// One after the other: the second gives this file a capability that the first must do without.
+	// The subtests run in order, because the second gives this file a capability that it must not have in the first.
 	plugin := pluginToLock(t)
 
 	t.Run("the unit gives the capability", func(t *testing.T) {
@@ -52,7 +52,7 @@ func TestMemoryIsLockedWhereVaultLocksItsOwn(t *testing.T) {
 		wantLocked(t, server)
 	})
 
-	// What a program has by a file capability, those it starts don't have.
+	// A child process does not inherit a file capability.
 	t.Run("only Vault's program has it", func(t *testing.T) {
 		server := startLocking(t, plugin, "setcap cap_ipc_lock=+ep vault", "")
 		err := vaultdev.Mount(t.Context(), server.Client(), "locked", e2etest.PluginName, e2etest.FirstVersion)
@@ -67,8 +67,8 @@ func TestMemoryIsLockedWhereVaultLocksItsOwn(t *testing.T) {
 	})
 }
 
-// Vault itself ends where it can't lock its memory, so here only the plugin is asked to.
-func TestPluginThatMayNotLockMemorySaysWhatToDo(t *testing.T) {
+// Vault exits if it cannot lock its own memory, so this test asks only the plugin to lock memory.
+func TestMlockErrorRecommendsSetcap(t *testing.T) {
 	t.Parallel()
 	if capable, unlimited := mayLockMemory(t); capable || unlimited {
 		t.Skip("this user may lock memory")
@@ -78,14 +78,15 @@ func TestPluginThatMayNotLockMemorySaysWhatToDo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	plugin := vaultdev.Plugin{Name: "locking", Binary: e2etest.PlaceOf(server, binary), Env: []string{"VAULT_PLUGIN_MLOCK_ENABLED=true"}}
+	plugin := vaultdev.Plugin{Name: "locking", Binary: e2etest.PluginPath(server, binary), Env: []string{"VAULT_PLUGIN_MLOCK_ENABLED=true"}}
 	if err := vaultdev.RegisterPlugin(t.Context(), server.Client(), plugin); err != nil {
 		t.Fatal(err)
 	}
 	setcapIn(t, vaultdev.Mount(t.Context(), server.Client(), "locking", plugin.Name, ""))
 }
 
-// mayLockMemory says whether this process has the capability to lock memory, and whether there is no limit for those without.
+// mayLockMemory reports whether this process has the capability to lock memory, and whether the limit for processes without it is
+// infinite.
 func mayLockMemory(t *testing.T) (capable, unlimited bool) {
 	t.Helper()
 	var limit unix.Rlimit
@@ -100,7 +101,7 @@ func mayLockMemory(t *testing.T) (capable, unlimited bool) {
 	return capabilities[0].Effective&(1<<unix.CAP_IPC_LOCK) != 0, limit.Cur == unix.RLIM_INFINITY
 }
 
-// pluginToLock builds the plugin without the race detector, whose shadow of the address space no machine could lock.
+// pluginToLock builds the plugin without the race detector, whose shadow memory is too large to lock.
 func pluginToLock(t *testing.T) string {
 	t.Helper()
 	binary, err := vaultdev.BuildPlugin(t.Context(), t.TempDir(), e2etest.FirstVersion)
@@ -110,7 +111,7 @@ func pluginToLock(t *testing.T) string {
 	return binary
 }
 
-// startLocking runs lockingVault with a command that prepares its program, and with options of setpriv.
+// startLocking runs lockingVault with a command that prepares the binary, and with options for setpriv.
 func startLocking(t *testing.T, plugin, prepare, options string) *vaultdev.Server {
 	t.Helper()
 	original, err := vaultdev.Binary(t.Context())
@@ -121,9 +122,9 @@ func startLocking(t *testing.T, plugin, prepare, options string) *vaultdev.Serve
 	if err := os.WriteFile(script, fmt.Appendf(nil, lockingVault, original, prepare, options), 0o700); err != nil {
 		t.Fatal(err)
 	}
-	server, err := e2etest.Equipped(t.Context(), func(ctx context.Context, opts vaultdev.Options) (*vaultdev.Server, error) {
+	server, err := e2etest.StartWithPlugin(t.Context(), func(ctx context.Context, opts vaultdev.Options) (*vaultdev.Server, error) {
 		opts.Binary = script
-		opts.Env = []string{"VAULT_DISABLE_MLOCK=false"} // it goes before the configuration
+		opts.Env = []string{"VAULT_DISABLE_MLOCK=false"} // overrides the configuration
 		return vaultdev.StartDev(ctx, opts)
 	}, plugin)
 	if err != nil {
@@ -137,7 +138,7 @@ func startLocking(t *testing.T, plugin, prepare, options string) *vaultdev.Serve
 	return server
 }
 
-// setcapIn finds the command in the error of an engine that could not be enabled.
+// setcapIn returns the setcap command that the error of a failed mount recommends.
 func setcapIn(t *testing.T, err error) []string {
 	t.Helper()
 	if err == nil {

@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestTwoMountsInOneProcessDoNotSeeEachOther(t *testing.T) {
+func TestMountsInOneProcessAreIsolated(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
 	password := e2etest.NewPassword()
@@ -28,8 +28,8 @@ func TestTwoMountsInOneProcessDoNotSeeEachOther(t *testing.T) {
 	one.Read("config").Want(http.StatusOK).Has(e2etest.Fields{"allowed_hosts": []string{"localhost"}})
 	other.Write("config", e2etest.Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)
 
-	// The same user of the same pod under the same name: another mount, another login ledger.
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	// The other mount has its own login ledger, even for the same user, pod and integration name.
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	one.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
 	other.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK).Has(e2etest.Fields{"state": "unchecked"})
 	other.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "unchecked", "held": false, "refused_logins": 0})
@@ -37,10 +37,10 @@ func TestTwoMountsInOneProcessDoNotSeeEachOther(t *testing.T) {
 	one.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 }
 
-func TestUnmountForgetsAndMountingAgainBeginsEmpty(t *testing.T) {
+func TestMountIsEmptyAfterUnmount(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
-	m, pod, password := e2etest.Verified(t, server)
+	m, pod, password := e2etest.NewVerifiedMount(t, server)
 	if err := m.Client.Sys().UnmountWithContext(t.Context(), m.Path); err != nil {
 		t.Fatal(err)
 	}
@@ -56,21 +56,21 @@ func TestUnmountForgetsAndMountingAgainBeginsEmpty(t *testing.T) {
 
 func TestMovedMountKeepsEverything(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
-	kept := e2etest.Remember(t, m)
+	kept := e2etest.TakeSnapshot(t, m)
 	moved := m
 	moved.Path = m.Path + "-moved"
 	if err := m.Client.Sys().RemountWithContext(t.Context(), m.Path, moved.Path); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { // so that the clean-up finds the mount where it was
+	t.Cleanup(func() { // move it back, so that the cleanup can unmount it
 		if err := m.Client.Sys().Remount(moved.Path, m.Path); err != nil {
 			t.Error(err)
 		}
 	})
 	m.Read("creds/gl").Want(http.StatusNotFound)
 	kept.Compare(moved)
-	moved.Write("check/gl", nil).Want(http.StatusOK).Says("no login was sent")
+	moved.Write("check/gl", nil).Want(http.StatusOK).HasMessage("no login was sent")
 }

@@ -13,14 +13,14 @@ func TestUnknownNamesAre404OnEveryOperation(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	for _, path := range []string{"integrations", "creds", "connector", "status", "policies"} {
-		m.Read(path + "/absent").Want(http.StatusNotFound).Says("absent")
+		m.Read(path + "/absent").Want(http.StatusNotFound).HasMessage("absent")
 	}
-	m.Write("check/absent", nil).Want(http.StatusNotFound).Says("absent")
-	m.Patch("integrations/absent", e2etest.Fields{"timeout": 5}).Want(http.StatusNotFound).Says("absent")
-	m.Patch("policies/absent", e2etest.Fields{"failure_threshold": 5}).Want(http.StatusNotFound).Says("absent")
+	m.Write("check/absent", nil).Want(http.StatusNotFound).HasMessage("absent")
+	m.Patch("integrations/absent", e2etest.Fields{"timeout": 5}).Want(http.StatusNotFound).HasMessage("absent")
+	m.Patch("policies/absent", e2etest.Fields{"failure_threshold": 5}).Want(http.StatusNotFound).HasMessage("absent")
 }
 
-func TestDeletingAnUnknownNameIs204(t *testing.T) {
+func TestDeleteOfUnknownNameIs204(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	for _, path := range []string{"integrations/absent", "policies/absent", "policies/default", "config"} {
@@ -28,7 +28,7 @@ func TestDeletingAnUnknownNameIs204(t *testing.T) {
 	}
 }
 
-func TestEmptyListsAre404AsVaultHasIt(t *testing.T) {
+func TestEmptyListsAre404(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	for _, path := range []string{"integrations", "creds", "status"} {
@@ -36,12 +36,12 @@ func TestEmptyListsAre404AsVaultHasIt(t *testing.T) {
 	}
 }
 
-func TestNamesThatDoNotFitAreRefusedWithTheRule(t *testing.T) {
+func TestInvalidNamesAreRefused(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	for _, name := range []string{"a b", "a/b", "-a", ".a", "a$", "ä", "a..b", "a.."} {
-		m.Write("integrations/"+name, e2etest.Fields{"username": e2etest.User}).Want(http.StatusBadRequest).Says("names are letters")
-		m.Read("creds/" + name).Want(http.StatusBadRequest).Says("names are letters")
+		m.Write("integrations/"+name, e2etest.Fields{"username": e2etest.User}).Want(http.StatusBadRequest).HasMessage("names are letters")
+		m.Read("creds/" + name).Want(http.StatusBadRequest).HasMessage("names are letters")
 	}
 	m.Read("absent").Want(http.StatusNotFound)
 }

@@ -17,7 +17,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// contract is every path of the engine, with its methods in the words of OpenAPI. A list is a get.
+// contract lists every path of the engine with its OpenAPI methods. A list counts as a get.
 var contract = map[string][]string{
 	"config":                       {"delete", "get", "post"},
 	"policies/":                    {"get"},
@@ -56,10 +56,10 @@ var contract = map[string][]string{
 	"token/{name}":                 {"get"},
 }
 
-// taken are the fields that a post takes, and given those that an answer has, with their types; what is not listed here
-// of config, check and the like is left to their own tests. To OpenAPI a duration is a text.
+// requestFields and responseFields list fields with their OpenAPI types, in which a duration is a string. The fields of other
+// paths, such as config and check, are left to the tests of those paths.
 var (
-	taken = map[string]map[string]string{
+	requestFields = map[string]map[string]string{
 		"integrations/{name}": {
 			"server_url": "string", "username": "string", "password": "string", "timeout": "string", "retry_attempts": "integer",
 			"modules": "array", "probes": "object", "policy": "string", "directory": "string", "self_managed": "boolean",
@@ -80,7 +80,7 @@ var (
 		"rotate/{name}":                {"cas": "integer"},
 		"reconcile/{name}":             {"action": "string", "password": "string", "account": "string"},
 	}
-	given = map[string]map[string]string{
+	responseFields = map[string]map[string]string{
 		"get creds/{name}":                  {"credential_version": "integer", "last_vault_rotation": "string", "rotation_period": "integer", "ttl": "integer"},
 		"get status/{name}":                 statusFields,
 		"post rotate/{name}":                statusFields,
@@ -98,10 +98,10 @@ var (
 	directoryFields = map[string]string{"state": "string", "held_since": "string", "rotation_phase": "string"}
 )
 
-// patchesInOpenAPI is what a Vault before 1.20 drops of what a plugin tells it; PATCH itself works.
+// patchesInOpenAPI names what Vault before 1.20 omits from a plugin's document. PATCH requests work there.
 const patchesInOpenAPI = "PATCH operations of a plugin in its OpenAPI document"
 
-// openAPIPath is a path of Vault's OpenAPI document, as far as it matters here.
+// openAPIPath is one path of Vault's OpenAPI document.
 type openAPIPath map[string]any
 
 // schemas are the objects of Vault's OpenAPI document, by name.
@@ -111,8 +111,8 @@ type schemas map[string]struct {
 	} `json:"properties"`
 }
 
-// fields gives the types of the fields of an operation's request or response. On its way out of a plugin a document
-// loses its references to schemas, so that only the name says whose one is.
+// fields returns the field types of an operation's request or response. It finds the schema by name, because the document loses
+// its references to schemas between the plugin and Vault.
 func (s schemas) fields(operation map[string]any, kind string) map[string]string {
 	name := ""
 	for word := range strings.SplitSeq(fmt.Sprint(operation["operationId"]), "-") {
@@ -125,10 +125,10 @@ func (s schemas) fields(operation map[string]any, kind string) map[string]string
 	return types
 }
 
-// openAPI reads what Vault tells about this mount, by path below it.
+// openAPI returns the paths of this mount in Vault's OpenAPI document, relative to the mount, and the document's schemas.
 func openAPI(t *testing.T, m e2etest.Mount) (map[string]openAPIPath, schemas) {
 	t.Helper()
-	// Vault asks all its mounts, and answers 500 when one of them is unmounted just then: so these tests have a Vault of their own.
+	// Vault queries all its mounts, and answers 500 if one is being unmounted. These tests therefore start their own Vault.
 	response, err := m.Client.Logical().ReadRawWithContext(t.Context(), "sys/internal/specs/openapi")
 	e2etest.MustDo(t, err)
 	defer response.Body.Close()
@@ -150,7 +150,7 @@ func openAPI(t *testing.T, m e2etest.Mount) (map[string]openAPIPath, schemas) {
 	return ours, document.Components.Schemas
 }
 
-func TestOpenAPIHoldsEveryPathAndAnswer(t *testing.T) {
+func TestOpenAPIDescribesEveryPathAndResponse(t *testing.T) {
 	t.Parallel()
 	needsMinor(t, 20, patchesInOpenAPI)
 	found, objects := openAPI(t, e2etest.NewMount(t, e2etest.OwnVault(t, vaultdev.StartDev), ""))
@@ -186,7 +186,7 @@ func TestOpenAPIHoldsEveryPathAndAnswer(t *testing.T) {
 	}
 }
 
-// wantFields complains about a field that is missing or has another type, in what an operation takes and answers.
+// wantFields reports each field of an operation's request or response that is missing or has the wrong type.
 func wantFields(t *testing.T, objects schemas, what string, operation map[string]any) {
 	t.Helper()
 	compare := func(where string, got, want map[string]string) {
@@ -197,10 +197,10 @@ func wantFields(t *testing.T, objects schemas, what string, operation map[string
 		}
 	}
 	if below, isPost := strings.CutPrefix(what, "post "); isPost {
-		compare("takes", objects.fields(operation, "Request"), taken[below])
+		compare("takes", objects.fields(operation, "Request"), requestFields[below])
 	}
 	got := objects.fields(operation, "Response")
-	compare("answers", got, given[what])
+	compare("answers", got, responseFields[what])
 	for name := range got {
 		if strings.HasSuffix(name, "password") && what != "get creds/{name}" && what != "get connector/{name}" {
 			t.Errorf("%s answers a %s", what, name)
@@ -208,7 +208,7 @@ func wantFields(t *testing.T, objects schemas, what string, operation map[string
 	}
 }
 
-// describesAnswer says whether an operation has a 204, or a 200 with fields.
+// describesAnswer reports whether an operation has a 204 response, or a 200 response with fields.
 func describesAnswer(operation map[string]any) bool {
 	responses, _ := operation["responses"].(map[string]any)
 	if _, none := responses["204"]; none {
@@ -246,9 +246,8 @@ func TestPathHelpShowsAnExampleOnEveryPath(t *testing.T) {
 	}
 }
 
-// The document that is checked in names the same operations as Vault, so that a client generated from either calls the
-// other's.
-func TestCheckedInOpenAPIIsWhatVaultServes(t *testing.T) {
+// docs/openapi.json must have the operation IDs that Vault serves, so that both produce the same generated client.
+func TestCheckedInOpenAPIMatchesVault(t *testing.T) {
 	t.Parallel()
 	needsMinor(t, 20, patchesInOpenAPI)
 	raw, err := os.ReadFile(filepath.Join("..", "..", "docs", "openapi.json"))
@@ -270,7 +269,7 @@ func TestCheckedInOpenAPIIsWhatVaultServes(t *testing.T) {
 	}
 }
 
-// operationIDs are the names of a path's operations, by method.
+// operationIDs returns the IDs of a path's operations, by method.
 func operationIDs(item openAPIPath) map[string]string {
 	ids := map[string]string{}
 	for method, described := range item {

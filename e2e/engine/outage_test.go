@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// outages are the ways in which a pod fails without saying anything about the password.
+// outages are the failures of a pod that show nothing about the password.
 var outages = map[string]oraclesim.Fault{
 	"hangs":             {Kind: oraclesim.FaultHang},
 	"answers too late":  {Kind: oraclesim.FaultSlow, Delay: 50 * time.Second},
@@ -30,13 +30,13 @@ var outages = map[string]oraclesim.Fault{
 	"answers without end":      {Kind: oraclesim.FaultHuge, MiB: 8},
 }
 
-func TestCheckAnswersInTimeWhateverThePodDoes(t *testing.T) {
+func TestCheckAnswersInTimeDuringOutages(t *testing.T) {
 	t.Parallel()
 	for name, fault := range outages {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			m, pod, password := e2etest.Verified(t, e2etest.SharedVault(t))
-			// The most patient settings there are.
+			m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+			// These are the largest values that the engine accepts.
 			m.Patch("integrations/gl", e2etest.Fields{"timeout": 60, "retry_attempts": 10}).Want(http.StatusOK)
 			e2etest.Inject(t, pod, fault)
 			begun := time.Now()
@@ -49,12 +49,12 @@ func TestCheckAnswersInTimeWhateverThePodDoes(t *testing.T) {
 	}
 }
 
-func TestPodThatFailsIsUnreachableAfterTheThresholdAndOkAgainByItself(t *testing.T) {
+func TestOutageIsReportedAfterThresholdAndClears(t *testing.T) {
 	t.Parallel()
 	for name, fault := range outages {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			wantOutageEndured(t, func(pod *oraclesim.Server) { e2etest.Inject(t, pod, fault) },
+			wantRecovery(t, func(pod *oraclesim.Server) { e2etest.Inject(t, pod, fault) },
 				func(pod *oraclesim.Server) { pod.Pod().ClearFaults() })
 		})
 	}
@@ -67,28 +67,28 @@ func TestPodThatFailsIsUnreachableAfterTheThresholdAndOkAgainByItself(t *testing
 				}
 			}
 		}
-		wantOutageEndured(t, down(true), down(false))
+		wantRecovery(t, down(true), down(false))
 	})
 }
 
-// wantOutageEndured checks a credential before, during and after an outage.
-func wantOutageEndured(t *testing.T, begin, end func(*oraclesim.Server)) {
+// wantRecovery checks a credential before, during and after an outage.
+func wantRecovery(t *testing.T, begin, end func(*oraclesim.Server)) {
 	t.Helper()
 	const threshold = 3
-	m, pod, password := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	m.Write("policies/default", e2etest.Fields{"failure_threshold": threshold}).Want(http.StatusNoContent)
 	m.Patch("integrations/gl", e2etest.Fields{"timeout": 1, "retry_attempts": 0}).Want(http.StatusOK)
 	begin(pod)
 	for n := 1; n < threshold; n++ {
-		m.CheckInTurn("gl").Has(e2etest.Fields{"state": "ok", "consecutive_failures": n})
+		m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "ok", "consecutive_failures": n})
 	}
 	for range 3 {
-		m.CheckInTurn("gl").Has(e2etest.Fields{"state": "unreachable", "severity": "critical", "refused_logins": 0})
+		m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "unreachable", "severity": "critical", "refused_logins": 0})
 	}
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 	if n := e2etest.Refusals(pod, e2etest.User); n > 0 {
 		t.Errorf("the outage cost %d failed logins", n)
 	}
 	end(pod)
-	m.CheckInTurn("gl").Has(e2etest.Fields{"state": "ok", "reason": "logged_in", "consecutive_failures": 0, "held": false})
+	m.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "ok", "reason": "logged_in", "consecutive_failures": 0, "held": false})
 }

@@ -11,7 +11,7 @@ import (
 
 func TestPoliciesAreCreatedUsedAndDeleted(t *testing.T) {
 	t.Parallel()
-	m, _, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, _, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	m.List("policies").Want(http.StatusOK).Has(e2etest.Fields{"keys": []string{"default"}})
 	m.Write("policies/nightly", e2etest.Fields{"check_schedule": "30 2 * * *", "expiry_warning": "21d"}).Want(http.StatusNoContent)
 	m.List("policies").Want(http.StatusOK).Has(e2etest.Fields{"keys": []string{"default", "nightly"}})
@@ -20,9 +20,9 @@ func TestPoliciesAreCreatedUsedAndDeleted(t *testing.T) {
 		"failure_threshold": 3, "login_failure_budget": 2, "operator_login_budget": 2, "operator_login_window": 3600, "hold_period": 86400,
 	})
 
-	m.Write("integrations/gl", e2etest.Fields{"policy": "absent"}).Want(http.StatusBadRequest).Says("policy does not exist")
+	m.Write("integrations/gl", e2etest.Fields{"policy": "absent"}).Want(http.StatusBadRequest).HasMessage("policy does not exist")
 	m.Write("integrations/gl", e2etest.Fields{"policy": "nightly"}).Want(http.StatusOK)
-	m.Delete("policies/nightly").Want(http.StatusBadRequest).Says("gl")
+	m.Delete("policies/nightly").Want(http.StatusBadRequest).HasMessage("gl")
 	m.Read("policies/nightly").Want(http.StatusOK)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "default"}).Want(http.StatusOK)
 	m.Delete("policies/nightly").Want(http.StatusNoContent)
@@ -35,7 +35,7 @@ func TestPoliciesAreCreatedUsedAndDeleted(t *testing.T) {
 	m.Read("policies/default").Want(http.StatusOK).Has(e2etest.Fields{"check_period": 3600})
 }
 
-func TestPolicyPatchKeepsWhatIsOmittedAndNullRestoresTheDefault(t *testing.T) {
+func TestPolicyPatchKeepsOmittedAndResetsNullFields(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	m.Write("policies/p", e2etest.Fields{"check_period": "2h", "failure_threshold": 7, "hold_period": 0}).Want(http.StatusNoContent)
@@ -49,7 +49,7 @@ func TestPolicyPatchKeepsWhatIsOmittedAndNullRestoresTheDefault(t *testing.T) {
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"check_schedule": nil, "check_period": 3600})
 }
 
-func TestPoliciesRefuseWhatWouldHarm(t *testing.T) {
+func TestInvalidPoliciesAreRefused(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	m.Write("policies/p", e2etest.Fields{"check_period": "2h"}).Want(http.StatusNoContent)
@@ -60,7 +60,7 @@ func TestPoliciesRefuseWhatWouldHarm(t *testing.T) {
 		"six fields":                      {"check_schedule": "* * * * * *"},
 		"a day that never comes":          {"check_schedule": "0 0 30 2 *"},
 		"more logins than Oracle allows":  {"login_failure_budget": 3},
-		"no login for people":             {"operator_login_budget": 0},
+		"no login for operators":          {"operator_login_budget": 0},
 		"a window of a second":            {"operator_login_window": 1},
 		"a hold of a second":              {"hold_period": 1},
 		"a negative number":               {"failure_threshold": -1},
@@ -71,8 +71,8 @@ func TestPoliciesRefuseWhatWouldHarm(t *testing.T) {
 		"a window of a minute":            {"rotation_schedule": "0 2 * * *", "rotation_window": 60},
 		"a rotation before it was set":    {"rotate_before_expiry": "91d"},
 		"a rotation before no expiry":     {"rotate_before_expiry": "14d", "password_max_age": 0},
-		"a password policy that is not":   {"password_policy": "absent"},
-		"a password policy that climbs":   {"password_policy": "../absent"},
+		"a missing password policy":       {"password_policy": "absent"},
+		"a password policy with ../":      {"password_policy": "../absent"},
 		"a short password":                {"password_length": 8},
 		"an unknown field":                {"check_perod": 60},
 		"a wrong type":                    {"check_period": []int{60}},
@@ -88,7 +88,7 @@ func TestPoliciesRefuseWhatWouldHarm(t *testing.T) {
 	m.Read("policies/new").Want(http.StatusNotFound)
 }
 
-func TestPolicySaysWhenToRotate(t *testing.T) {
+func TestPolicyStoresRotationSchedule(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
 	m := e2etest.NewMount(t, server, "")
@@ -104,18 +104,18 @@ func TestPolicySaysWhenToRotate(t *testing.T) {
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"rotation_period": nil, "rotation_schedule": nil, "rotation_window": nil, "rotate_before_expiry": 0})
 }
 
-// A slip in the name of a Vault password policy shows when it is written, not in the night of the first rotation.
-func TestPolicyNamesAPasswordPolicyOfVault(t *testing.T) {
+// A misspelled name of a Vault password policy is refused when it is written, not at the first rotation.
+func TestPolicyRequiresExistingPasswordPolicy(t *testing.T) {
 	t.Parallel()
 	server := e2etest.SharedVault(t)
 	m := e2etest.NewMount(t, server, "")
 	name := m.Path // Vault's password policies are shared by all its mounts
-	m.Write("policies/p", e2etest.Fields{"password_policy": name}).Want(http.StatusBadRequest).Says("generated no password")
+	m.Write("policies/p", e2etest.Fields{"password_policy": name}).Want(http.StatusBadRequest).HasMessage("generated no password")
 	m.Read("policies/p").Want(http.StatusNotFound)
 	const rules = "length = 20\nrule \"charset\" { charset = \"abcdefghij\" }"
 	if _, err := m.Client.Logical().WriteWithContext(t.Context(), "sys/policies/password/"+name, map[string]any{"policy": rules}); err != nil {
 		t.Fatal(err)
 	}
-	m.Write("policies/p", e2etest.Fields{"password_policy": name}).Want(http.StatusOK).Says("without a digit")
+	m.Write("policies/p", e2etest.Fields{"password_policy": name}).Want(http.StatusOK).HasMessage("without a digit")
 	m.Read("policies/p").Want(http.StatusOK).Has(e2etest.Fields{"password_policy": name})
 }

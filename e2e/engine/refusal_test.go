@@ -10,26 +10,26 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// The audit device is on, as on every Vault here; what it wrote is searched after the tests.
+// Like every Vault in these tests, this one has an audit file, which is searched for passwords afterwards.
 func TestSmokeWrongPasswordIsRefused(t *testing.T) {
 	t.Parallel()
 	right := e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: right})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
-	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).Says("nothing was stored, because Oracle refused")
+	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("nothing was stored, because Oracle refused")
 	e2etest.WantNothingStored(t, m)
 	if all, refused := e2etest.Logins(pod, e2etest.User), e2etest.Refusals(pod, e2etest.User); all != 1 || refused != 1 {
 		t.Errorf("the pod saw %d logins, %d of them refused, want exactly one", all, refused)
 	}
-	// The right one goes in on the people's second login of this window.
+	// The right password uses the second login of operator_login_budget.
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, right)).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 1, "state": "ok"})
 }
 
-func TestWrongPasswordLeavesTheStoredOne(t *testing.T) {
+func TestWrongPasswordKeepsStoredPassword(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	before := m.Read("creds/gl").Want(http.StatusOK)
-	m.Patch("integrations/gl", e2etest.Fields{"password": e2etest.NewPassword()}).Want(http.StatusBadRequest).Says("nothing was stored")
+	m.Patch("integrations/gl", e2etest.Fields{"password": e2etest.NewPassword()}).Want(http.StatusBadRequest).HasMessage("nothing was stored")
 	m.Read("creds/gl").Want(http.StatusOK).Has(before.Data).Has(e2etest.Fields{"password": password, "credential_version": 1})
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Errorf("the pod refused %d logins, want one", n)
@@ -41,12 +41,12 @@ func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	pod := e2etest.StartPod(t, oraclesim.User{Name: e2etest.User, Password: e2etest.NewPassword()})
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	for range 2 {
-		m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).Says("Oracle refused")
+		m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("Oracle refused")
 	}
-	// Neither another name nor a deletion gives the account new logins.
+	// Neither another integration name nor a deletion resets the account's budget.
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
 	for range 5 {
-		m.Write("integrations/other", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).Says("operator_login_budget is used up")
+		m.Write("integrations/other", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword())).Want(http.StatusBadRequest).HasMessage("operator_login_budget is used up")
 	}
 	if n := e2etest.Refusals(pod, e2etest.User); n != 2 {
 		t.Errorf("people spent %d logins, want operator_login_budget, 2", n)
@@ -54,7 +54,7 @@ func TestSmokeWritesCannotLockAccount(t *testing.T) {
 	e2etest.WantNothingStored(t, m)
 }
 
-func TestWriteIsRefusedWithItsCause(t *testing.T) {
+func TestRefusedWriteNamesCause(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		prepare func(*oraclesim.Pod) error
@@ -93,7 +93,7 @@ func TestWriteIsRefusedWithItsCause(t *testing.T) {
 			if err := test.prepare(pod.Pod()); err != nil {
 				t.Fatal(err)
 			}
-			m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(test.sent)).Want(http.StatusBadRequest).Says(test.says)
+			m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(test.sent)).Want(http.StatusBadRequest).HasMessage(test.says)
 			e2etest.WantNothingStored(t, m)
 			if n := e2etest.Logins(pod, e2etest.User); n != test.logins {
 				t.Errorf("the pod saw %d logins, want %d", n, test.logins)

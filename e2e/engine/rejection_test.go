@@ -12,16 +12,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestForceIgnoresTheHoldButNoBudget(t *testing.T) {
+func TestForcedCheckIgnoresHoldButNotBudget(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "refused_logins": 1})
 	for n := 2; n <= 3; n++ {
 		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).Has(e2etest.Fields{"refused_logins": n})
 	}
 	for range 3 {
-		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).Says("operator_login_budget is used up")
+		m.Write("check/gl", e2etest.Fields{"force": true}).Want(http.StatusOK).HasMessage("operator_login_budget is used up")
 	}
 	if n := pod.Pod().FailedInARow(e2etest.User); n != 3 {
 		t.Errorf("the account stands at %d failed logins, want one of the engine and two of people", n)
@@ -41,7 +41,7 @@ func TestSmokeExpiryIsReported(t *testing.T) {
 		"password_expiry_time": set.Add(90 * day).UTC().Format(time.RFC3339),
 	})
 
-	// Time goes by in Oracle. The engine's own clock is the machine's, so an operator's word stands in for it.
+	// Advance Oracle's clock. The engine uses the machine's clock, so move password_set_time back by as much.
 	pod.Pod().AdvanceClock(11 * day)
 	m.Patch("integrations/gl", e2etest.Fields{"password_set_time": set.Add(-11 * day).Format(time.RFC3339)}).Want(http.StatusOK).Has(e2etest.Fields{"state": "expiring"})
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"severity": "critical", "reason": "password_past_expiry", "days_until_expiry": -2})
@@ -53,7 +53,7 @@ func TestSmokeExpiryIsReported(t *testing.T) {
 	}
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": password})
 
-	renewed := e2etest.SetElsewhere(t, pod, e2etest.User)
+	renewed := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("integrations/gl", e2etest.Fields{"password": renewed}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "credential_version": 2})
 	status := m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "password_set_source": "assumed", "days_until_expiry": 89})
 	if !strings.Contains(status.Text("message"), "The login works") {

@@ -17,7 +17,7 @@ import (
 
 func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 	t.Parallel()
-	for _, w := range e2etest.Ways() {
+	for _, w := range e2etest.RotationModes() {
 		t.Run(string(w), func(t *testing.T) {
 			t.Parallel()
 			m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
@@ -28,14 +28,14 @@ func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 				answered := m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{
 					"state": "ok", "rotation_phase": "idle", "credential_version": n + 1, "last_rotation_error": nil,
 				})
-				// Each rotation ends a password that was just read, except the first of a pair.
+				// Each rotation invalidates a password that was just read, except the first rotation of a pair.
 				endsServed := n > 1 || w != e2etest.AsPair
 				others := slices.DeleteFunc(slices.Clone(answered.Warnings), func(text string) bool { return strings.Contains(text, "with a ttl") })
-				if warned := len(others) < len(answered.Warnings); warned != endsServed || len(others) > 0 && w != e2etest.ByItself {
+				if warned := len(others) < len(answered.Warnings); warned != endsServed || len(others) > 0 && w != e2etest.SelfManaged {
 					t.Errorf("rotation %d warns %q, want a warning about the ttl: %t", n, answered.Warnings, endsServed)
 				}
 				after := m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": n + 1})
-				if fault := r.Lost(pod.Pod(), after); fault != "" || after.Text("password") == before.Text("password") {
+				if fault := r.Problem(pod.Pod(), after); fault != "" || after.Text("password") == before.Text("password") {
 					t.Fatalf("rotation %d: %s; the password is new: %t", n, fault, after.Text("password") != before.Text("password"))
 				}
 				if moved := after.Text("username") != before.Text("username"); moved != (w == e2etest.AsPair) {
@@ -46,7 +46,7 @@ func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 				}
 				before = after
 			}
-			wantRotationsTold(t, m, 3)
+			wantRotationEvents(t, m, 3)
 			if n := passwordChanges(pod, r); n != 3 {
 				t.Errorf("three rotations changed passwords %d times", n)
 			}
@@ -54,8 +54,8 @@ func TestSmokeRotationServesVerifiedPassword(t *testing.T) {
 	}
 }
 
-// wantRotationsTold looks for so many rotations in what the mount remembers of them.
-func wantRotationsTold(t *testing.T, m e2etest.Mount, rotations int) {
+// wantRotationEvents checks that the history of "gl" has the given number of rotations.
+func wantRotationEvents(t *testing.T, m e2etest.Mount, rotations int) {
 	t.Helper()
 	var versions []string
 	events, _ := m.Read("history/gl").Want(http.StatusOK).Data["events"].([]any)
@@ -81,12 +81,12 @@ func passwordChanges(pod *oraclesim.Server, r e2etest.Rotating) (n int) {
 	return n
 }
 
-func TestRotateAsksForTheVersionThatItsCallerKnows(t *testing.T) {
+func TestRotateWithWrongCASIsRefused(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	r := m.AddRotating(pod, "gl", e2etest.ThroughDomain)
-	m.Write("rotate/gl", e2etest.Fields{"cas": 2}).Want(http.StatusBadRequest).Says("credential_version is now 1")
+	m.Write("rotate/gl", e2etest.Fields{"cas": 2}).Want(http.StatusBadRequest).HasMessage("credential_version is now 1")
 	m.Write("rotate/gl", e2etest.Fields{"cas": 1}).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2})
 	m.Write("rotate/gl", e2etest.Fields{"cas": 1}).Want(http.StatusBadRequest)
 	m.Write("rotate/absent", nil).Want(http.StatusNotFound)
@@ -95,7 +95,7 @@ func TestRotateAsksForTheVersionThatItsCallerKnows(t *testing.T) {
 	}
 }
 
-func TestPasswordPolicyOfVaultMakesThePassword(t *testing.T) {
+func TestRotationUsesVaultPasswordPolicy(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -107,24 +107,24 @@ func TestPasswordPolicyOfVaultMakesThePassword(t *testing.T) {
 	if got := m.Read("creds/gl").Text("password"); !regexp.MustCompile(`^[a-jA-Z0-9]{27}$`).MatchString(got) {
 		t.Errorf("the password is not what the policy makes: %d characters", len(got))
 	}
-	// Without it, the next one is by the built-in generator again.
+	// Without a password policy, the built-in generator makes the next password.
 	m.Write("policies/named", e2etest.Fields{"password_length": 40}).Want(http.StatusNoContent)
 	m.Patch("policies/named", e2etest.Fields{"password_policy": nil}).Want(http.StatusNoContent)
 	m.Write("rotate/gl", nil).Want(http.StatusOK)
 	if got := m.Read("creds/gl").Text("password"); len(got) != 40 {
 		t.Errorf("the built-in generator made %d characters, want password_length, 40", len(got))
 	}
-	// A policy that Oracle would refuse costs nothing but a message.
+	// If the password policy has been deleted, the rotation fails without changing anything.
 	m.Write("policies/named", e2etest.Fields{"password_policy": m.Path}).Want(http.StatusNoContent)
 	if _, err := m.Client.Logical().DeleteWithContext(t.Context(), "sys/policies/password/"+m.Path); err != nil {
 		t.Fatal(err)
 	}
-	m.Write("rotate/gl", nil).Want(http.StatusBadRequest).Says("nothing was rotated")
+	m.Write("rotate/gl", nil).Want(http.StatusBadRequest).HasMessage("nothing was rotated")
 	m.Read("status/gl").Has(e2etest.Fields{"credential_version": 3, "rotation_phase": "idle", "state": "ok"})
 }
 
-// An old password is due at once; whoever asks for a sweep then has it rotated.
-func TestSweepRotatesWhatIsDue(t *testing.T) {
+// The rotation of an old password is due at once, so a requested sweep runs it.
+func TestRequestedSweepRunsDueRotation(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -142,13 +142,13 @@ func TestSweepRotatesWhatIsDue(t *testing.T) {
 	m.Patch("integrations/gl", e2etest.Fields{"paused_until": nil, "pause_reason": nil}).Want(http.StatusOK)
 	wantSwept(m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"due": 1, "rotated": 1, "failed": 0, "checked": 0, "remaining": 0}), "gl", "rotate")
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "rotation_phase": "idle", "password_set_source": "engine"})
-	if fault := r.Lost(pod.Pod(), m.Read("creds/gl")); fault != "" {
+	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
 	}
 	m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"due": 0, "rotated": 0})
 }
 
-// wantSwept complains unless a sweep did this with one name, and with no other.
+// wantSwept checks that the sweep's only result has this name and action.
 func wantSwept(a e2etest.Answer, name, action string) {
 	a.T.Helper()
 	rows, _ := a.Data["results"].([]any)
@@ -157,19 +157,19 @@ func wantSwept(a e2etest.Answer, name, action string) {
 	}
 }
 
-// The same with nobody asking, in every way.
-func TestEngineRotatesByItselfWhatIsDue(t *testing.T) {
+// The engine's own sweep runs a due rotation in every mode, without a request.
+func TestAutomatedSweepRunsDueRotations(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.Write("policies/soon", e2etest.Fields{"rotate_before_expiry": "30d"}).Want(http.StatusNoContent)
 	old := time.Now().Add(-61 * e2etest.Day)
-	for _, w := range e2etest.Ways() {
+	for _, w := range e2etest.RotationModes() {
 		m.AddAged(pod, string(w), w, old)
 		m.Read("creds/" + string(w)).Want(http.StatusOK).Has(e2etest.Fields{"ttl": 60, "rotation_period": 90 * 86400})
 		m.Patch("integrations/"+string(w), e2etest.Fields{"policy": "soon", "password_set_time": old.Format(time.RFC3339)}).Want(http.StatusOK)
 	}
-	for _, w := range e2etest.Ways() {
+	for _, w := range e2etest.RotationModes() {
 		e2etest.Await(t, 10*time.Second, "the sweep to rotate "+string(w), func() bool {
 			return m.Read("creds/"+string(w)).Want(http.StatusOK).Text("credential_version") == "2"
 		})
@@ -188,7 +188,7 @@ func TestEngineRotatesByItselfWhatIsDue(t *testing.T) {
 	}
 }
 
-func TestRotationPeriodCountsDownTheTTL(t *testing.T) {
+func TestTTLFollowsRotationSchedule(t *testing.T) {
 	t.Parallel()
 	m := e2etest.NewMount(t, e2etest.SharedVault(t), "")
 	pod := e2etest.StartRotatingPod(t, oraclesim.Switches{})
@@ -218,15 +218,15 @@ func TestDirectoryRotatesItsOwnPassword(t *testing.T) {
 	if changes := pod.Pod().PasswordChanges("ADMIN_GL"); len(changes) != 2 {
 		t.Errorf("the administrator's password was changed %d times, want 2", len(changes))
 	}
-	// It still logs in.
+	// The directory can still log in.
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 2, "rotation_phase": "idle"})
-	if fault := r.Lost(pod.Pod(), m.Read("creds/gl")); fault != "" {
+	if fault := r.Problem(pod.Pod(), m.Read("creds/gl")); fault != "" {
 		t.Error(fault)
 	}
-	adopted := e2etest.SetElsewhere(t, pod, "ADMIN_GL")
-	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": e2etest.NewPassword()}).Want(http.StatusBadRequest).Says("Oracle refused this password")
+	adopted := e2etest.ChangeInOracle(t, pod, "ADMIN_GL")
+	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": e2etest.NewPassword()}).Want(http.StatusBadRequest).HasMessage("Oracle refused this password")
 	m.Write("directories/gl/reconcile", e2etest.Fields{"action": "adopt", "password": adopted}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok"})
 	m.Write("rotate/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"credential_version": 3})
-	m.Write("directories/other/rotate", nil).Want(http.StatusBadRequest).Says("this directory has no password to rotate")
+	m.Write("directories/other/rotate", nil).Want(http.StatusBadRequest).HasMessage("this directory has no password to rotate")
 	m.Write("directories/absent/rotate", nil).Want(http.StatusNotFound)
 }

@@ -15,16 +15,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 )
 
-// Operators remove a password that has no readers, so the active node must know those that only ask a standby.
-func TestReadersAtAStandbyAreListed(t *testing.T) {
+// Operators remove a password that has no readers, so the active node must also list readers that use only a standby.
+func TestReadersAtStandbyAreListed(t *testing.T) {
 	t.Parallel()
 	if !strings.HasPrefix(shell{t: t, dir: programs(t, "vault")}.run("./vault version"), "OpenBao") {
 		t.Skip("standbys of Vault's Community Edition forward every read: set VAULT_BIN to OpenBao")
 	}
 	cluster := e2etest.OwnCluster(t)
 	nodes := cluster.Nodes()
-	m, _, password := e2etest.Verified(t, nodes[0])
-	e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), "reader", m.Shipped(e2etest.ApplicationPolicy)))
+	m, _, password := e2etest.NewVerifiedMount(t, nodes[0])
+	e2etest.MustDo(t, m.Client.Sys().PutPolicyWithContext(t.Context(), "reader", m.ShippedPolicy(e2etest.ApplicationPolicy)))
 	for _, reader := range []struct {
 		name, path, field string
 		node              int
@@ -35,7 +35,7 @@ func TestReadersAtAStandbyAreListed(t *testing.T) {
 	} {
 		token, err := m.Client.Auth().Token().CreateWithContext(t.Context(), &api.TokenCreateRequest{DisplayName: reader.name, Policies: []string{"reader"}})
 		e2etest.MustDo(t, err)
-		_, err = cluster.AwaitWhole(t.Context())
+		_, err = cluster.AwaitHealthy(t.Context())
 		e2etest.MustDo(t, err)
 		standby := m.On(nodes[reader.node])
 		e2etest.Await(t, time.Minute, "the mount on the standby", func() bool {
@@ -46,7 +46,7 @@ func TestReadersAtAStandbyAreListed(t *testing.T) {
 			return got.Status == http.StatusOK
 		})
 		for range 3 {
-			standby.Holding(token.Auth.ClientToken).Read(reader.path).Want(http.StatusOK).Has(e2etest.Fields{reader.field: password})
+			standby.WithToken(token.Auth.ClientToken).Read(reader.path).Want(http.StatusOK).Has(e2etest.Fields{reader.field: password})
 		}
 		usage := fmt.Sprint(m.Read("status/gl").Want(http.StatusOK).Data["usage"])
 		t.Log(usage)

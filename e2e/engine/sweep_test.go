@@ -15,8 +15,8 @@ import (
 
 func TestSmokeScheduledCheckFindsChangedPassword(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("policies/default", e2etest.Fields{"check_schedule": soonestSchedule("gl", time.Now())}).Want(http.StatusNoContent)
 
 	// Reading the status starts no check.
@@ -44,13 +44,13 @@ func soonestSchedule(name string, now time.Time) string {
 	return soonest.CheckSchedule
 }
 
-func TestSweepFromOutsideRunsWhatIsDue(t *testing.T) {
+func TestRequestedSweepRunsDueCheck(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	m.Write("sweep", e2etest.Fields{"dry_run": true}).Want(http.StatusOK).Has(e2etest.Fields{"due": 0, "results": []any{}})
 	m.Write("sweep", e2etest.Fields{"wait": 5}).Want(http.StatusOK).Has(e2etest.Fields{"due": 0, "checked": 0, "remaining": 0})
 
-	// The engine's own sweep is off, so that what comes due waits to be asked for.
+	// Turn off the engine's own sweep, so that a due check waits for a request.
 	m.Write("config", e2etest.Fields{"disable_automated_sweep": true}).Want(http.StatusNoContent)
 	m.Write("policies/minute", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
@@ -76,9 +76,9 @@ func TestSweepFromOutsideRunsWhatIsDue(t *testing.T) {
 	m.Write("sweep", e2etest.Fields{"wait": 10}).Want(http.StatusOK).Has(e2etest.Fields{"due": 0, "checked": 0})
 }
 
-func TestSweepPassesOverWhatIsPausedOrHeld(t *testing.T) {
+func TestSweepSkipsPausedAndHeldIntegrations(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	paused := e2etest.NewPassword()
 	if err := pod.Pod().AddUser(oraclesim.User{Name: "API_AP", Password: paused}); err != nil {
 		t.Fatal(err)
@@ -87,7 +87,7 @@ func TestSweepPassesOverWhatIsPausedOrHeld(t *testing.T) {
 	m.Write("integrations/ap", e2etest.Integration(pod, "API_AP", paused).With(e2etest.Fields{
 		"policy": "minute", "paused_until": time.Now().Add(time.Hour).Format(time.RFC3339), "pause_reason": "month end",
 	})).Want(http.StatusOK).Has(e2etest.Fields{"state": "paused"})
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
 	e2etest.Await(t, e2etest.DueLimit, "both checks to be passed over", func() bool {

@@ -18,12 +18,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// servicesPage is the page on how the services are installed.
+// servicesPage describes how to install the services.
 const servicesPage = "../../deploy/README.md"
 
-// whatServicesDo is tried between the page's installation and its removal. The request that begins first is under way for longer than
-// other servers of the agent would give it.
-const whatServicesDo = `
+// serviceChecks runs between the page's installation and its removal. Its slow request lasts longer than the agent's other
+// servers would wait at shutdown.
+const serviceChecks = `
 ask() { curl --silent --show-error --max-time 60 --output /tmp/answer --write-out '%{http_code}' "$@"; }
 proxy=oracle-financials-proxy@gl-prod.service
 test "$(ask 'http://PROXY/fscmRestApi/resources/latest/ledgersLOV?limit=1')" = 200
@@ -43,13 +43,13 @@ systemctl restart $proxy
 systemctl is-active oracle-financials-agent.service oracle-financials-sweep.timer $proxy
 `
 
-const whatIsLeft = `
+const removalChecks = `
 test -z "$(systemctl list-units --no-legend 'oracle-financials*')"
 test -z "$(find /etc /run/systemd/system /usr/local /var/lib -name '*oracle-financials*' ! -name 'stamp-*')"
 touch /work/well
 `
 
-// A real systemd runs the services as the page has them installed, behind all their walls, and nothing is left of them.
+// A real systemd runs the services as the page installs them, with their sandbox settings. The page's removal leaves nothing behind.
 func TestServicesUnderSystemd(t *testing.T) {
 	t.Parallel()
 	if _, err := os.Stat("/lib/systemd/systemd"); err != nil || os.Geteuid() != 0 {
@@ -64,7 +64,7 @@ func TestServicesUnderSystemd(t *testing.T) {
 	m.Write("integrations/gl-prod", e2etest.Integration(pod, e2etest.User, password)).Want(http.StatusOK)
 
 	work := t.TempDir()
-	// As it is shipped, also under -race.
+	// Build the agent as it is released, even under -race.
 	shell{t, "", os.Environ()}.run("CGO_ENABLED=0 GOFLAGS='-trimpath -buildvcs=false' go build -o " + work + "/bin/ ../../cmd/oracle-financials-agent && " +
 		"cp -L " + programs(t, "vault") + "/vault " + work + "/bin/")
 	e2etest.MustDo(t, os.CopyFS(filepath.Join(work, "deploy"), os.DirFS("../../deploy")))
@@ -84,7 +84,7 @@ func TestServicesUnderSystemd(t *testing.T) {
 	}
 }
 
-// servicesScript is what the page has people type, with this test's addresses.
+// servicesScript returns the page's commands with this test's addresses.
 func servicesScript(t *testing.T, server *vaultdev.Server) string {
 	t.Helper()
 	blocks := append(shellBlocks(t, servicesPage, "Let the agent log in to Vault"), shellBlocks(t, servicesPage, "systemd")...)
@@ -110,7 +110,7 @@ func servicesScript(t *testing.T, server *vaultdev.Server) string {
 	script := strings.Join([]string{
 		"trap 'test -e /work/well || journalctl --lines 40' EXIT",
 		"cd /work; export HOME=/root PATH=/work/bin:$PATH VAULT_ADDR=" + server.Address() + " VAULT_TOKEN=" + server.RootToken(),
-		"install -D -m 0644 pod.pem /etc/oracle-financials-agent/pod.pem", strings.Join(typed[:last], "\n"), whatServicesDo, typed[last], whatIsLeft,
+		"install -D -m 0644 pod.pem /etc/oracle-financials-agent/pod.pem", strings.Join(typed[:last], "\n"), serviceChecks, typed[last], removalChecks,
 	}, "\n")
 	script = regexp.MustCompile(`(?m)^make build$`).ReplaceAllString(script, "")
 	return strings.NewReplacer(

@@ -10,31 +10,31 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// Whoever may write integrations must not get at users whom the directory's administrator did not name: not with
-// a verified write, not with an unverified one, not with any request that follows.
-func TestOperatorCannotTakeAUserOverThroughADirectory(t *testing.T) {
+// An operator who may write integrations must not reach users outside the directory's allowed_usernames: neither with a verified
+// write, nor with an unverified one, nor with a later request.
+func TestOperatorCannotTakeOverUserThroughDirectory(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Administered(t, oraclesim.Switches{})
+	m, pod, _ := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
 	victims := []string{"CFO", "VICTIM", "XAPI_1", e2etest.AdminUser, "vault_admin"}
 	for _, name := range []string{"CFO", "VICTIM", "XAPI_1"} {
 		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: e2etest.NewPassword()}))
 	}
-	operator := m.Person(e2etest.OperatorPolicy)
+	operator := m.WithPolicy(e2etest.OperatorPolicy)
 	for _, directory := range []string{"fusion", "domain"} {
 		for _, victim := range append(victims, `API_" or userName sw "`, `API_\`, "*") {
 			for _, verify := range []bool{true, false} {
 				written := e2etest.Integration(pod, victim, e2etest.NewPassword()).With(e2etest.Fields{"directory": directory, "verify_connection": verify})
-				operator.Write("integrations/prey", written).Want(http.StatusBadRequest).Says("directory: ")
+				operator.Write("integrations/prey", written).Want(http.StatusBadRequest).HasMessage("directory: ")
 			}
 			takeOver(operator)
 		}
-		// First without a directory, which is none of its business, and then with one.
+		// A write without a directory is allowed, but adding the directory afterwards is not.
 		operator.Write("integrations/prey", e2etest.Integration(pod, "CFO", e2etest.NewPassword()).With(e2etest.Fields{"verify_connection": false})).Want(http.StatusOK)
-		operator.Patch("integrations/prey", e2etest.Fields{"directory": directory}).Want(http.StatusBadRequest).Says("directory: ")
+		operator.Patch("integrations/prey", e2etest.Fields{"directory": directory}).Want(http.StatusBadRequest).HasMessage("directory: ")
 		takeOver(operator)
 		operator.Delete("integrations/prey").Want(http.StatusNoContent)
 	}
-	// A user who is permitted, with a password that never logged in.
+	// This user is allowed, but the password has never logged in.
 	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, e2etest.NewPassword()).With(e2etest.Fields{"directory": "domain", "verify_connection": false})).
 		Want(http.StatusOK)
 	takeOver(operator)
@@ -56,13 +56,13 @@ func TestOperatorCannotTakeAUserOverThroughADirectory(t *testing.T) {
 	}
 }
 
-// Permission that is withdrawn binds from the next request on.
+// A change of allowed_usernames applies from the next request.
 func TestWithdrawnPermissionEndsLookUpsAndRotations(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{})
-	operator := m.Person(e2etest.OperatorPolicy)
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{})
+	operator := m.WithPolicy(e2etest.OperatorPolicy)
 	operator.Write("integrations/prey", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"directory": "domain"})).Want(http.StatusOK)
-	m.Patch("directories/domain", e2etest.Fields{"allowed_usernames": "NOBODY"}).Want(http.StatusOK).Says("no longer serves prey")
+	m.Patch("directories/domain", e2etest.Fields{"allowed_usernames": "NOBODY"}).Want(http.StatusOK).HasMessage("no longer serves prey")
 	asked := domainLookUps(pod)
 	operator.Write("check/prey", nil).Want(http.StatusOK)
 	if n := domainLookUps(pod) - asked; n != 0 {
@@ -81,10 +81,10 @@ func wantUnchanged(t *testing.T, pod *oraclesim.Server, users ...string) {
 	}
 }
 
-// takeOver tries everything that could have a password changed.
+// takeOver sends every request that could change a password.
 func takeOver(operator e2etest.Mount) {
 	paths := []string{"rotate/prey", "check/prey", "directories/fusion/rotate", "directories/domain/rotate"}
-	for range 2 { // of a pair, each account has its turn
+	for range 2 { // once for each account of a pair
 		for _, path := range paths {
 			operator.Write(path, nil)
 		}

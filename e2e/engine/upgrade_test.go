@@ -14,11 +14,11 @@ import (
 
 // The old build is an untagged commit in a shallow clone. The new one adds an uncommitted file, so the two versions differ only
 // after the plus sign, which comparisons of semantic versions ignore.
-func TestUpgradeAndGoBackAsThePageSays(t *testing.T) {
+func TestDocumentedUpgradeAndRollback(t *testing.T) {
 	t.Parallel()
 	section := func(heading string) string { return strings.Join(shellBlocks(t, "../../docs/upgrade.md", heading), "") }
 	server := emptyVault(t)
-	admin := cloner(t)
+	admin := newGitShell(t)
 	admin = admin.with("PATH="+filepath.Join(admin.dir, "bin")+":"+programs(t, "vault")+":"+os.Getenv("PATH"),
 		"VAULT_ADDR="+server.Address(), "VAULT_TOKEN="+server.RootToken())
 	m := e2etest.Mount{T: t, Client: server.Client(), Path: "oracle-financials"}
@@ -31,15 +31,15 @@ func TestUpgradeAndGoBackAsThePageSays(t *testing.T) {
 	oldVersion, oldChecksum := build()
 	admin.run(shellBlocks(t, installPage, "go install")[1])
 	password := e2etest.NewPassword()
-	pod, signer := e2etest.Signing(t, password)
+	pod, signer := e2etest.StartSigningPod(t, password)
 	m.Write("config", e2etest.Fields{"allowed_hosts": "localhost"}).Want(http.StatusNoContent)
 	m.Write("signers/fin", signer).Want(http.StatusOK)
 	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password)).Want(http.StatusOK)
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected", "held": true})
 
 	switchTo := func(version, checksum, commands string) string {
-		kept := e2etest.Remember(t, m)
+		kept := e2etest.TakeSnapshot(t, m)
 		said := admin.run(commands)
 		m.Read("info").Want(http.StatusOK).Has(e2etest.Fields{"version": version})
 		mount, err := m.Client.Sys().GetMountWithContext(t.Context(), m.Path)

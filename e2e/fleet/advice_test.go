@@ -11,10 +11,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-func TestAdviceFitsTheSituation(t *testing.T) {
+func TestAdviceIsShownOnlyIfRelevant(t *testing.T) {
 	t.Parallel()
 	s, password := newShell(t, "1"), e2etest.NewPassword()
-	pod, _ := e2etest.Signing(t, password)
+	pod, _ := e2etest.StartSigningPod(t, password)
 	mentions := func(command string, code int, text string, want bool) {
 		t.Helper()
 		if out := s.run("operator", "oracle-financials-agent "+command, code); strings.Contains(out, text) != want {

@@ -30,10 +30,10 @@ func (s *shell) imports(pod *oraclesim.Server, args string, code int, want strin
 	}
 }
 
-func TestSecondRun(t *testing.T) {
+func TestRepeatedImportChangesOnlyFailedRows(t *testing.T) {
 	t.Parallel()
 	s, password := newShell(t, "1"), e2etest.NewPassword()
-	pod, _ := e2etest.Signing(t, password)
+	pod, _ := e2etest.StartSigningPod(t, password)
 	for _, name := range []string{"API_B", "API_AP"} {
 		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}))
 	}
@@ -60,7 +60,7 @@ func TestSecondRun(t *testing.T) {
 	}
 }
 
-func TestKV(t *testing.T) {
+func TestImportFromKV(t *testing.T) {
 	t.Parallel()
 	for _, version := range []string{"1", "2"} {
 		t.Run(version, func(t *testing.T) {
@@ -139,7 +139,7 @@ func TestOddKVPathFailsAlone(t *testing.T) {
 	s.imports(pod, "--kv "+s.kv+"/oracle", 1, "/oracle/old// failed, gl done")
 }
 
-func TestExportWithOtherSites(t *testing.T) {
+func TestImportIgnoresLoginsOfOtherSites(t *testing.T) {
 	t.Parallel()
 	s, password := newShell(t, "1"), e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password}, oraclesim.User{Name: "AP", Password: password})
@@ -156,7 +156,7 @@ func TestExportWithOtherSites(t *testing.T) {
 	}
 }
 
-func TestRowThatEngineRefusesReservesNoName(t *testing.T) {
+func TestRefusedRowReservesNoName(t *testing.T) {
 	t.Parallel()
 	s, password := newShell(t, "1"), e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: password})

@@ -13,8 +13,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestCommandsKeepPromises runs each command of package commandtest on several integrations at once, while Oracle obeys. The seed
-// picks SOAK_CELLS kinds of integration for each command. The test of the same name in cmd/oracle-financials-agent plays all kinds.
+// TestCommandsKeepPromises runs each command of package commandtest on several integrations at once, while Oracle works normally.
+// The seed picks SOAK_CELLS kinds of integration for each command. The tests of cmd/oracle-financials-agent cover all kinds.
 func TestCommandsKeepPromises(t *testing.T) {
 	t.Parallel()
 	seed := e2etest.Seed(t)

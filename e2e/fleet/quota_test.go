@@ -31,7 +31,7 @@ func TestBulkCommandsFinishUnderAQuota(t *testing.T) {
 	users, password := e2etest.Rounds(t, "SOAK_USERS", 6), e2etest.NewPassword()
 	vault := e2etest.OwnVault(t, vaultdev.StartDev)
 	s, fromKV := newShellOn(t, vault, "2"), e2etest.NewMount(t, vault, "-kv")
-	pod, signer := e2etest.Signing(t, password)
+	pod, signer := e2etest.StartSigningPod(t, password)
 	address := strings.Replace(pod.URL(), "localhost", "127.0.0.1", 1)
 	hosts := e2etest.Fields{"allowed_usernames": "API_*", "allowed_server_hosts": "localhost,127.0.0.1"}
 	s.Write("config", e2etest.Fields{"disable_automated_sweep": true, "allowed_hosts": "localhost,127.0.0.1"})

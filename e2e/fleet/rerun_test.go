@@ -25,7 +25,7 @@ func (s *shell) followImport(pod *oraclesim.Server, args string, code int, usern
 	s.run("operator", strings.Replace(advice[len(advice)-1], "USER", username, 1), 0)
 }
 
-func TestImportTakesAPasswordOnlyIfTheStoredOneIsRefused(t *testing.T) {
+func TestImportReplacesOnlyRefusedPassword(t *testing.T) {
 	t.Parallel()
 	s, first := newShell(t, "1"), e2etest.NewPassword()
 	pod := e2etest.StartPod(t, oraclesim.User{Name: "GL", Password: first})
@@ -33,14 +33,14 @@ func TestImportTakesAPasswordOnlyIfTheStoredOneIsRefused(t *testing.T) {
 	sheet(first)
 	s.imports(pod, "users.csv", 0, "gl done")
 
-	second := e2etest.SetElsewhere(t, pod, "GL")
+	second := e2etest.ChangeInOracle(t, pod, "GL")
 	sheet(second)
 	s.imports(pod, "users.csv", 0, "gl unchanged")
 	s.followImport(pod, "users.csv", 0, "GL", second)
 	s.Read("creds/gl").Has(e2etest.Fields{"password": second})
 
-	third := e2etest.SetElsewhere(t, pod, "GL")
-	s.CheckInTurn("gl").Has(e2etest.Fields{"state": "rejected"})
+	third := e2etest.ChangeInOracle(t, pod, "GL")
+	s.CheckWhenAllowed("gl").Has(e2etest.Fields{"state": "rejected"})
 	for _, old := range []string{first, second} {
 		sheet(old)
 		s.imports(pod, "users.csv --dry-run", 2, "gl failed")
@@ -59,7 +59,7 @@ func TestImportTakesAPasswordOnlyIfTheStoredOneIsRefused(t *testing.T) {
 func TestImportOfAChangedPair(t *testing.T) {
 	t.Parallel()
 	s, password := newShell(t, "1"), e2etest.NewPassword()
-	pod, _ := e2etest.Signing(t, password)
+	pod, _ := e2etest.StartSigningPod(t, password)
 	for _, name := range []string{"API_B", "API_C"} {
 		e2etest.MustDo(t, pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}))
 	}
@@ -79,7 +79,7 @@ func TestImportOfAChangedPair(t *testing.T) {
 
 	// The rotation makes the source's first user the standby.
 	s.Write("rotate/api_gl", nil).Want(http.StatusOK)
-	changed := e2etest.SetElsewhere(t, pod, "API_GL")
+	changed := e2etest.ChangeInOracle(t, pod, "API_GL")
 	s.Write("reconcile/api_gl", e2etest.Fields{"action": "release", "account": "standby"})
 	s.imports(pod, args, 2, "api_gl failed")
 	sheet(changed, "API_B", password)
@@ -99,7 +99,7 @@ func TestImportRetriesRefusedPasswordsOnRequest(t *testing.T) {
 	s.Write("integrations/gl", e2etest.Integration(pod, "GL", password)).Want(http.StatusOK)
 	s.writeFile("users.csv", fmt.Sprintf("user,password\nGL,%[1]s\nAP,%[1]s\n", password))
 	e2etest.MustDo(t, pod.Pod().SetSwitches(oraclesim.Switches{PasswordLoginsEnded: true}))
-	s.CheckInTurn("gl")
+	s.CheckWhenAllowed("gl")
 	s.imports(pod, "users.csv", 2, "gl failed, ap failed")
 
 	e2etest.MustDo(t, pod.Pod().SetSwitches(oraclesim.Switches{}))

@@ -50,7 +50,7 @@ func newShellOn(t *testing.T, server *vaultdev.Server, kvVersion string) *shell 
 // allowImport gives the operator the shipped policy for the KV folder "oracle", and any further rules.
 func (s *shell) allowImport(rules string) {
 	s.T.Helper()
-	policy := s.Shipped("operator") + strings.ReplaceAll(s.Shipped("import")+rules, `"secret/`, `"`+s.kv+"/")
+	policy := s.ShippedPolicy("operator") + strings.ReplaceAll(s.ShippedPolicy("import")+rules, `"secret/`, `"`+s.kv+"/")
 	e2etest.MustDo(s.T, s.Client.Sys().PutPolicy(s.Path+"-operator", policy))
 }
 
@@ -72,7 +72,7 @@ func (s *shell) run(role, command string, code int) string {
 }
 
 func showsPassword(text []byte) bool {
-	return strings.Contains(strings.ToLower(string(text)), strings.ToLower(e2etest.Mark))
+	return strings.Contains(strings.ToLower(string(text)), strings.ToLower(e2etest.Marker))
 }
 
 func (s *shell) writeFile(name, text string) {

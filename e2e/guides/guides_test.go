@@ -21,7 +21,7 @@ func TestMain(m *testing.M) { os.Exit(e2etest.Run(m)) }
 
 const tokensPage = "docs/move-off-passwords.md"
 
-// TestGuidesInOrder runs every command of the guides, each page on what the earlier ones left. With -v it prints the session.
+// TestGuidesInOrder runs every command of the guides. Each page builds on the earlier ones. With -v it prints the session.
 func TestGuidesInOrder(t *testing.T) {
 	t.Parallel()
 	r := newReader(t, vaultdev.StartDev)

@@ -54,7 +54,7 @@ func newReader(t *testing.T, start e2etest.Start) *reader {
 	r.vault, err = start(t.Context(), vaultdev.Options{})
 	e2etest.MustDo(t, err)
 	t.Cleanup(func() {
-		for _, fault := range e2etest.LeftoversIn(r.vault, r.vault.LogPath()) {
+		for _, fault := range e2etest.InspectFiles(r.vault, r.vault.LogPath()) {
 			t.Error(fault)
 		}
 		e2etest.MustDo(t, r.vault.Close())
@@ -128,7 +128,7 @@ func (r *reader) token(role string) string {
 
 // as returns the mount as a role sees it.
 func (r *reader) as(role string) e2etest.Mount {
-	return e2etest.Mount{T: r.t, Client: r.vault.Client(), Path: "oracle-financials"}.Holding(r.token(role))
+	return e2etest.Mount{T: r.t, Client: r.vault.Client(), Path: "oracle-financials"}.WithToken(r.token(role))
 }
 
 // shell returns a bash that runs the commands in a role, and answers a prompt with the password.

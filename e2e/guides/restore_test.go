@@ -145,7 +145,7 @@ func TestDrill(t *testing.T) {
 	// With the plugin's file, the same copy does reach Oracle.
 	plugin, err := e2etest.PluginBinary(e2etest.FirstVersion)
 	e2etest.MustDo(t, err)
-	e2etest.MustDo(t, os.Link(plugin, e2etest.PlaceOf(drill.vault, plugin)))
+	e2etest.MustDo(t, os.Link(plugin, e2etest.PluginPath(drill.vault, plugin)))
 	drill.run(installer, "vault operator seal")
 	unseal()
 	drill.as("operator").Write("check/gl-prod", nil).Want(http.StatusOK)
@@ -190,7 +190,7 @@ func (r *reader) changeEverything() {
 	r.writeFile("fin.pem", operator.Read("signers/fin/certificate").Text("certificate"))
 	r.replaceCertificates()
 	operator.Write("signers/fin/check", nil).Has(e2etest.Fields{"state": "ok"})
-	e2etest.SetElsewhere(r.t, r.oracle, "INT_AR")
+	e2etest.ChangeInOracle(r.t, r.oracle, "INT_AR")
 	for range 4 {
 		r.logsIn("INT_AR", r.password)
 		r.logsIn("INT_AP", r.password)
@@ -219,7 +219,7 @@ func (r *reader) startApplication() {
 
 // resetInFusion sets a new password, signs in with it, and saves it in a file, as Fusion's administrator does.
 func (r *reader) resetInFusion(user, file string) {
-	password := e2etest.SetElsewhere(r.t, r.oracle, user)
+	password := e2etest.ChangeInOracle(r.t, r.oracle, user)
 	if !r.logsIn(user, password) {
 		r.t.Fatalf("%s cannot sign in with a new password", user)
 	}

@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Whoever asks for any free port is given another one. Linux can be asked for any port from a range of one.
-func TestReservedPortIsGivenToNobody(t *testing.T) {
+// Linux can limit a socket's choice of a free port to a range. With a range of only the reserved port, it must find none.
+func TestReservedPortIsNotAssignedToOthers(t *testing.T) {
 	t.Parallel()
 	port := netip.MustParseAddrPort(reserve(t)).Port()
 	onlyThatPort := func(_, _ string, socket syscall.RawConn) error {

@@ -19,7 +19,7 @@ func reserve(t *testing.T) string {
 	return port.Address()
 }
 
-func TestServerComesBackToItsPort(t *testing.T) {
+func TestServerCanRestartOnReservedPort(t *testing.T) {
 	t.Parallel()
 	address := reserve(t)
 	for range 3 {
@@ -38,7 +38,7 @@ func TestServerComesBackToItsPort(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// The server hangs up first, so that its side of the connection stays on the port for a minute.
+		// The server closes first, so that its side of the connection stays on the port in TIME_WAIT.
 		if err := errors.Join(served.Close(), connection.Close(), listener.Close()); err != nil {
 			t.Fatal(err)
 		}

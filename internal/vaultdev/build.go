@@ -16,8 +16,8 @@ const (
 	pluginName = "vault-plugin-secrets-oracle-financials"
 )
 
-// Binary finds the Vault to run: VAULT_BIN, else one on the PATH, else the pinned one that `make vault` built. The order
-// and the place are known to scripts/tool.sh alone, which is asked.
+// Binary returns the path of the Vault to run: VAULT_BIN, or else one on the PATH, or else the one that `make vault` got. It asks
+// scripts/tool.sh, so that this order is defined in one place.
 func Binary(ctx context.Context) (string, error) {
 	module, err := output(ctx, nil, "go", "env", "GOMOD")
 	if err != nil {
@@ -34,24 +34,24 @@ func Binary(ctx context.Context) (string, error) {
 	return path, nil
 }
 
-// BuildPlugin builds the plugin of this source tree into a directory, as it is released: static and without paths. The
-// file's name carries the version, so that two versions fit into one plugin directory.
+// BuildPlugin builds the plugin of this source tree into dir as it is released: static and with -trimpath. The file name includes
+// the version, so that one plugin directory can hold several.
 func BuildPlugin(ctx context.Context, dir, version string) (string, error) {
 	binary := filepath.Join(dir, pluginName+"-"+version)
 	return binary, buildPlugin(ctx, binary, version, []string{"CGO_ENABLED=0"}, "-trimpath")
 }
 
-// BuildPluginRace is BuildPlugin with the race detector, which needs a C compiler. What it finds is in RaceReport.
+// BuildPluginRace is like BuildPlugin, but with the race detector, which needs a C compiler. RaceReport returns its findings.
 func BuildPluginRace(ctx context.Context, dir, version string) (string, error) {
 	binary := filepath.Join(dir, pluginName+"-"+version+"-race")
-	// Paths stay in, so that the packages compiled for `go test -race` serve here too.
+	// Omit -trimpath, to reuse the packages compiled for `go test -race`.
 	return binary, buildPlugin(ctx, binary, version, []string{"CGO_ENABLED=1"}, "-race")
 }
 
 func buildPlugin(ctx context.Context, binary, version string, env []string, flags ...string) error {
 	args := append([]string{"build"}, flags...)
 	args = append(args,
-		// A checkout that Git distrusts could not be built otherwise, and each commit would build anew.
+		// Otherwise the build would fail in a checkout that Git distrusts, and each commit would cause a new build.
 		"-buildvcs=false",
 		"-ldflags", "-s -w -X "+modulePath+"/plugin.version="+version,
 		"-o", binary, modulePath+"/cmd/"+pluginName)
@@ -61,7 +61,7 @@ func buildPlugin(ctx context.Context, binary, version string, env []string, flag
 	return nil
 }
 
-// output runs a command and returns what it printed; what it complained about is in the error.
+// output runs a command and returns its standard output. An error includes its standard error.
 func output(ctx context.Context, env []string, name string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, name, args...)
 	cmd.Env = append(os.Environ(), env...)

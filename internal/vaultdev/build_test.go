@@ -37,7 +37,7 @@ func TestBuildPluginMakesTwoVersionsForOneVault(t *testing.T) {
 	}
 }
 
-func TestBinaryRefusesAVaultThatIsNone(t *testing.T) {
+func TestBinaryRejectsMissingVaultBin(t *testing.T) {
 	t.Setenv("VAULT_BIN", filepath.Join(t.TempDir(), "absent"))
 	_, err := vaultdev.Binary(t.Context())
 	if err == nil || !strings.Contains(err.Error(), "VAULT_BIN") {
@@ -45,7 +45,7 @@ func TestBinaryRefusesAVaultThatIsNone(t *testing.T) {
 	}
 }
 
-func TestBinarySaysHowToGetOne(t *testing.T) {
+func TestBinaryErrorRecommendsMakeVault(t *testing.T) {
 	t.Setenv("VAULT_BIN", "")
 	t.Setenv("XDG_CACHE_HOME", t.TempDir())
 	t.Setenv("PATH", pathWithoutVault(t))
@@ -55,7 +55,7 @@ func TestBinarySaysHowToGetOne(t *testing.T) {
 	}
 }
 
-// pathWithoutVault is the PATH less the directories with a Vault.
+// pathWithoutVault returns the PATH without the directories that have a Vault.
 func pathWithoutVault(t *testing.T) string {
 	t.Helper()
 	dirs := slices.DeleteFunc(filepath.SplitList(os.Getenv("PATH")), func(dir string) bool {

@@ -8,17 +8,17 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// NewClient returns a client of this Vault with another token, for tests that ask as somebody else.
+// NewClient returns a client for this Vault with another token.
 func (s *Server) NewClient(token string) (*api.Client, error) {
 	return newClient(s.Address(), token, s.transport)
 }
 
-// newClient builds a client that owes nothing to the caller's environment: the API package reads VAULT_TOKEN,
-// VAULT_NAMESPACE, VAULT_HEADERS and VAULT_WRAP_TTL by itself, and each of them is overridden here.
+// newClient returns a client that ignores the environment. The API package reads VAULT_TOKEN, VAULT_NAMESPACE, VAULT_HEADERS and
+// VAULT_WRAP_TTL by itself, so newClient overrides each of them.
 func newClient(address, token string, transport *http.Transport) (*api.Client, error) {
 	client, err := api.NewClient(&api.Config{
 		Address: address,
-		// Without this the client would resend writes behind the caller's back, and a test could not tell.
+		// Otherwise the client would repeat writes without the test's knowledge.
 		MaxRetries: 0,
 		Timeout:    2 * time.Minute,
 		HttpClient: &http.Client{

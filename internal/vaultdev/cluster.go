@@ -12,29 +12,29 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// Cluster is several Vaults that keep one state in raft, each with its own files and plugins. Between them stand
-// wires that can be cut. Its methods may be called from several goroutines, those that change a node one at a time.
+// Cluster is a raft cluster of Vaults, each with its own files and plugins. The nodes connect through relays, so that a test can
+// partition them. The methods may be called concurrently, but only one call at a time may change a node.
 type Cluster struct {
-	nodes []*Server
-	wires *wires
+	nodes  []*Server
+	relays *relays
 }
 
 const (
 	// joinTimeout bounds the time in which a new node becomes a standby.
 	joinTimeout = 60 * time.Second
-	// electionTimeout bounds how long a cluster may take to agree: a node that was stopped in the middle of a TLS
-	// handshake lets nobody in for a minute, and on a busy machine a second election follows a first that was lost.
+	// electionTimeout bounds the time until a cluster agrees on a leader. A node that was suspended during a TLS handshake blocks
+	// its peer's listener for a minute, and on a busy machine the first election may fail.
 	electionTimeout = 3 * time.Minute
 	// tryTimeout limits one round of requests to the nodes.
 	tryTimeout = 10 * time.Second
 )
 
-// StartCluster starts a raft cluster of so many Vaults, initialized and unsealed; the first is active. The context
-// bounds the start; the cluster then runs until Close.
+// StartCluster starts a raft cluster of size Vaults, initialized and unsealed. The first is active. The context bounds the start;
+// the cluster then runs until Close.
 func StartCluster(ctx context.Context, opts Options, size int) (*Cluster, error) {
-	// Vault's autopilot watches each new node for ten seconds and more before it has a vote.
+	// Vault's autopilot would watch each new node for at least ten seconds before it gives it a vote.
 	opts.Env = append(slices.Clone(opts.Env), "VAULT_RAFT_AUTOPILOT_DISABLE=true")
-	c := &Cluster{wires: newWires()}
+	c := &Cluster{relays: newRelays()}
 	for n := range size {
 		own := opts
 		if opts.Dir != "" {
@@ -54,7 +54,7 @@ func StartCluster(ctx context.Context, opts Options, size int) (*Cluster, error)
 	return c, nil
 }
 
-// allVote says whether every node has a vote, without which it could not become the active one.
+// allVote returns an error unless every node has a vote, which it needs to become active.
 func (c *Cluster) allVote(ctx context.Context) error {
 	answer, err := c.nodes[0].client.Logical().ReadWithContext(ctx, "sys/storage/raft/configuration")
 	if err != nil {
@@ -74,17 +74,17 @@ func (c *Cluster) allVote(ctx context.Context) error {
 	return nil
 }
 
-// startNode starts one Vault behind a wire of its own. The first begins the cluster, the others join it.
+// startNode starts one Vault behind its own relay. The first node creates the cluster, and the others join it.
 func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int) error {
 	addresses, err := s.reserve(2)
 	if err != nil {
 		return err
 	}
-	wire, err := c.wires.open(ctx, s, addresses[1])
+	relay, err := c.relays.open(ctx, s, addresses[1])
 	if err != nil {
 		return err
 	}
-	node := raftNode{id: nodeID(n), api: addresses[0], cluster: addresses[1], advertised: wire, patience: amongOthers}
+	node := raftNode{id: nodeID(n), api: addresses[0], cluster: addresses[1], advertised: relay, multiplier: clusterMultiplier}
 	if n == 0 {
 		return startRaftNode(ctx, s, opts, node)
 	}
@@ -103,7 +103,7 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 	s.setRootToken(token)
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
-	// Until it has reached the leader, it has nothing to unseal.
+	// The node cannot be unsealed until it has reached the leader.
 	if err := s.waitFor(ctx, "ready to join", s.initialized); err != nil {
 		return err
 	}
@@ -112,16 +112,16 @@ func (c *Cluster) startNode(ctx context.Context, s *Server, opts Options, n int)
 
 func nodeID(n int) string { return fmt.Sprintf("node%d", n+1) }
 
-// Nodes are the Vaults, in the order in which they were started.
+// Nodes returns the Vaults in the order in which they were started.
 func (c *Cluster) Nodes() []*Server { return c.nodes }
 
-// Active gives the node that says of itself that it is the active one; nil when none does. Nodes that are stopped
-// or cut off are not asked. One that was so until just now may not know yet that it is not active any more.
+// Active returns the node that reports itself as active, or nil. It skips nodes that are suspended or cut off. A node that has
+// just come back may still wrongly report itself as active.
 func (c *Cluster) Active(ctx context.Context) *Server {
 	said := make(chan *Server, len(c.nodes))
 	asked := 0
 	for _, node := range c.nodes {
-		if node.unfit() || c.wires.isCut(node) {
+		if node.unavailable() || c.relays.isCut(node) {
 			continue
 		}
 		asked++
@@ -141,21 +141,21 @@ func (c *Cluster) Active(ctx context.Context) *Server {
 	return nil
 }
 
-// Reign is the time in which one node is active without a break.
-type Reign struct {
+// Term is a period in which one node is active without a break.
+type Term struct {
 	Node  *Server
 	Since time.Time
 }
 
-// AwaitReign waits until a node is active that was not so in another reign: another node, or the same once more. Which
-// node leads after a loss is raft's choice, and it may choose the one that has just stepped down.
-func (c *Cluster) AwaitReign(ctx context.Context, before Reign) (now Reign, err error) {
+// AwaitNewTerm waits for a term other than before, and returns it. The node may be the same, because raft can elect the one that
+// has just stepped down.
+func (c *Cluster) AwaitNewTerm(ctx context.Context, before Term) (now Term, err error) {
 	return now, c.await(ctx, "another active node", func(ctx context.Context) error {
 		node := c.Active(ctx)
 		if node == nil {
 			return errors.New("no node is active")
 		}
-		now, err = node.Reign(ctx)
+		now, err = node.Term(ctx)
 		if err == nil && now == before {
 			return errors.New("the same node is active still")
 		}
@@ -163,12 +163,13 @@ func (c *Cluster) AwaitReign(ctx context.Context, before Reign) (now Reign, err 
 	})
 }
 
-// AwaitWhole waits until a node is active, and the others follow it and have applied the writes from before the wait. A node that is
-// suspended earlier may be in a TLS handshake, and its peer then accepts no connection for a minute.
-func (c *Cluster) AwaitWhole(ctx context.Context) (active *Server, err error) {
-	// The target index is read once for each reign. During constant writes, standbys are always behind the newest index.
+// AwaitHealthy waits until a node is active, and the others follow it and have applied the writes from before the wait. Call it
+// before Suspend: a node that is suspended earlier may be in a TLS handshake, and its peer then accepts no connection for a
+// minute.
+func (c *Cluster) AwaitHealthy(ctx context.Context) (active *Server, err error) {
+	// The target index is read once for each term. During constant writes, standbys are always behind the newest index.
 	var target *api.LeaderResponse
-	err = c.await(ctx, "a whole cluster", func(ctx context.Context) error {
+	err = c.await(ctx, "a healthy cluster", func(ctx context.Context) error {
 		if active = c.Active(ctx); active == nil {
 			return errors.New("no node is active")
 		}
@@ -222,25 +223,25 @@ func (c *Cluster) await(ctx context.Context, what string, try func(context.Conte
 	}
 }
 
-// CutOff cuts a node off from the others, in both directions, as a partition of the network would; clients and the
-// world outside still reach it, and it them. Only Linux tells whose a connection is.
-func (c *Cluster) CutOff(node *Server) error { return c.wires.cut(node) }
+// CutOff partitions a node from the others, in both directions. Its connections to clients and pods keep working. CutOff works
+// only on Linux, which shows the process that owns a connection.
+func (c *Cluster) CutOff(node *Server) error { return c.relays.cut(node) }
 
-// Mend ends every partition.
-func (c *Cluster) Mend() { c.wires.mend() }
+// Reconnect ends the partition.
+func (c *Cluster) Reconnect() { c.relays.reconnect() }
 
-// Close ends all the nodes and removes the directories that were made for them: these last, for a node may write into
-// another's as long as it runs, such as its audit.
+// Close stops all nodes, and only then removes their directories, because a running node may write into another's, such as to the
+// audit file.
 func (c *Cluster) Close() error {
 	var ending sync.WaitGroup
 	for _, node := range c.nodes {
-		ending.Go(func() { _ = node.current().stop(stopGrace) }) // Close says what went wrong
+		ending.Go(func() { _ = node.current().stop(stopGrace) }) // Close reports the error below
 	}
 	ending.Wait()
 	var faults []error
 	for _, node := range c.nodes {
 		faults = append(faults, node.Close())
 	}
-	c.wires.close()
+	c.relays.close()
 	return errors.Join(faults...)
 }

@@ -30,12 +30,12 @@ func startCluster(t *testing.T) *vaultdev.Cluster {
 
 // loss is one way to lose the active node.
 type loss struct {
-	what  string
-	falls func(context.Context, *vaultdev.Server) error
-	rises func(context.Context, *vaultdev.Server) error
+	what    string
+	lose    func(context.Context, *vaultdev.Server) error
+	restore func(context.Context, *vaultdev.Server) error
 }
 
-func TestClusterHandsOverWhateverHappensToItsActiveNode(t *testing.T) {
+func TestClusterSurvivesLossOfActiveNode(t *testing.T) {
 	t.Parallel()
 	cluster := startCluster(t)
 	losses := []loss{
@@ -57,31 +57,31 @@ func TestClusterHandsOverWhateverHappensToItsActiveNode(t *testing.T) {
 		},
 	}
 	for _, loss := range losses {
-		reign := awaitWhole(t, cluster)
-		before := reign.Node
+		term := awaitHealthy(t, cluster)
+		before := term.Node
 		begun := time.Now()
-		if err := loss.falls(t.Context(), before); err != nil {
+		if err := loss.lose(t.Context(), before); err != nil {
 			t.Fatalf("%s: %v", loss.what, err)
 		}
-		after := awaitNext(t, cluster, reign).Node
+		after := awaitNext(t, cluster, term).Node
 		t.Logf("when %s, a node was active after %s", loss.what, time.Since(begun).Round(time.Millisecond))
-		if err := loss.rises(t.Context(), before); err != nil {
+		if err := loss.restore(t.Context(), before); err != nil {
 			t.Fatalf("after %s: %v", loss.what, err)
 		}
 		if err := vaultdev.Mount(t.Context(), after.Client(), loss.what, "kv", ""); err != nil {
 			t.Errorf("when %s, the new active node: %v", loss.what, err)
 		}
 	}
-	if _, err := cluster.AwaitWhole(t.Context()); err != nil {
+	if _, err := cluster.AwaitHealthy(t.Context()); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestNodeThatIsCutOffLosesItsClusterAndFindsItAgain(t *testing.T) {
+func TestPartitionedNodeRejoinsCluster(t *testing.T) {
 	t.Parallel()
 	cluster := startCluster(t)
-	reign := awaitWhole(t, cluster)
-	before := reign.Node
+	term := awaitHealthy(t, cluster)
+	before := term.Node
 	err := cluster.CutOff(before)
 	if runtime.GOOS != "linux" {
 		if err == nil {
@@ -92,7 +92,7 @@ func TestNodeThatIsCutOffLosesItsClusterAndFindsItAgain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	after := awaitNext(t, cluster, reign).Node
+	after := awaitNext(t, cluster, term).Node
 	if err := vaultdev.Mount(t.Context(), after.Client(), "there", "kv", ""); err != nil {
 		t.Errorf("the part with two nodes does not work: %v", err)
 	}
@@ -102,11 +102,11 @@ func TestNodeThatIsCutOffLosesItsClusterAndFindsItAgain(t *testing.T) {
 	if text := cluster.Describe(t.Context()); strings.Count(text, "(*Core).runStandby") < len(cluster.Nodes()) {
 		t.Errorf("the description lacks a node's goroutines:\n%s", text)
 	}
-	cluster.Mend()
-	if _, err := cluster.AwaitWhole(t.Context()); err != nil {
+	cluster.Reconnect()
+	if _, err := cluster.AwaitHealthy(t.Context()); err != nil {
 		t.Error(err)
 	}
-	// It serves what was stored without it, as soon as it has connected to the active node.
+	// The node serves what was stored during the partition as soon as it has connected to the active node.
 	for deadline := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		_, err := before.Client().Sys().GetMountWithContext(t.Context(), "there")
 		if err == nil {
@@ -118,19 +118,19 @@ func TestNodeThatIsCutOffLosesItsClusterAndFindsItAgain(t *testing.T) {
 	}
 }
 
-// awaitWhole returns the reign of a whole cluster's active node.
-func awaitWhole(t *testing.T, cluster *vaultdev.Cluster) vaultdev.Reign {
+// awaitHealthy waits for a healthy cluster and returns the current term.
+func awaitHealthy(t *testing.T, cluster *vaultdev.Cluster) vaultdev.Term {
 	t.Helper()
-	if _, err := cluster.AwaitWhole(t.Context()); err != nil {
+	if _, err := cluster.AwaitHealthy(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return awaitNext(t, cluster, vaultdev.Reign{})
+	return awaitNext(t, cluster, vaultdev.Term{})
 }
 
-// awaitNext returns the next reign. Raft may elect a node again that has stepped down.
-func awaitNext(t *testing.T, cluster *vaultdev.Cluster, before vaultdev.Reign) vaultdev.Reign {
+// awaitNext returns the next term. Raft may elect a node again that has stepped down.
+func awaitNext(t *testing.T, cluster *vaultdev.Cluster, before vaultdev.Term) vaultdev.Term {
 	t.Helper()
-	next, err := cluster.AwaitReign(t.Context(), before)
+	next, err := cluster.AwaitNewTerm(t.Context(), before)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,10 +17,10 @@ func (c *Cluster) Describe(ctx context.Context) string {
 	ctx = context.WithoutCancel(ctx)
 	var text strings.Builder
 	for n, node := range c.nodes {
-		if node.unfit() {
+		if node.unavailable() {
 			fmt.Fprintf(&text, "%s: suspended or ended\n", nodeID(n))
 		} else {
-			fmt.Fprintf(&text, "%s: %s cut_off=%t\ngoroutines:\n%s\n", nodeID(n), node.raftState(ctx), c.wires.isCut(node), node.goroutines(ctx))
+			fmt.Fprintf(&text, "%s: %s cut_off=%t\ngoroutines:\n%s\n", nodeID(n), node.raftState(ctx), c.relays.isCut(node), node.goroutines(ctx))
 		}
 		fmt.Fprintf(&text, "log:\n%s\n", logTail(node.LogPath()))
 	}

@@ -17,7 +17,7 @@ func startDev(ctx context.Context, s *Server, opts Options) error {
 		return err
 	}
 	config := s.layout.baseConfig(opts)
-	config["disable_clustering"] = true // or it listens for other nodes on the port after its own, which may be somebody else's
+	config["disable_clustering"] = true // otherwise Vault also listens on the next port, which is not reserved
 	path, err := s.layout.writeConfig(config)
 	if err != nil {
 		return err

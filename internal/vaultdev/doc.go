@@ -1,13 +1,12 @@
-// Package vaultdev starts a real Vault for tests and the demo, and puts the plugin into it.
+// Package vaultdev starts a real Vault for tests and the demo, and installs the plugin in it.
 //
-// Two kinds of server: StartDev is quick, unsealed and forgets everything; StartRaft keeps its state on disk and can be
-// killed, restarted, sealed and unsealed. StartCluster makes a raft cluster of several, whose nodes can also hand over,
-// be stopped and go on, and be cut off from one another. All listen on free loopback ports, log into a file of their
-// own, and live in a process group of their own that dies with the process that started it, so that nothing is left
-// behind.
+// StartDev starts quickly, is unsealed and stores nothing on disk. StartRaft keeps its state on disk, and can be killed,
+// restarted, sealed and unsealed. StartCluster starts a raft cluster whose nodes can also step down, be suspended and be
+// partitioned. Every server listens on free loopback ports and has its own log file. It runs in its own process group, which is
+// killed when the starting process ends.
 //
-// The package talks to Vault's API only and never imports Vault itself. It does not read the caller's VAULT_* variables,
-// except that VAULT_BIN names the binary: a developer's own Vault is never touched.
+// The package uses only Vault's API, and does not import Vault itself. It ignores the VAULT_* environment variables, except
+// VAULT_BIN, which names the binary. So it never touches a developer's own Vault.
 //
 //	server, err := vaultdev.StartDev(ctx, vaultdev.Options{Dir: t.TempDir()})
 //	...

@@ -1,6 +1,6 @@
 package vaultdev
 
-// What other systems print is read by these; no test could make them print it.
+// These parsers are tested directly, because a test cannot make other systems produce their input.
 var (
 	ParentFromStat = parentFromStat
 	SocketInode    = socketInode

@@ -9,10 +9,10 @@ import (
 	"time"
 )
 
-// startTimeout bounds how long a Vault may take to answer when the caller's context says nothing shorter.
+// startTimeout bounds the wait for a Vault, unless the caller's context ends sooner.
 const startTimeout = 90 * time.Second
 
-// Options says how a Vault is started. The zero value works.
+// Options configures a Vault. The zero value works.
 type Options struct {
 	// Binary is the Vault to run; empty means the one that Binary finds.
 	Binary string
@@ -24,7 +24,7 @@ type Options struct {
 	Env []string
 }
 
-// layout is where one server keeps its files.
+// layout holds the paths of one server's files.
 type layout struct {
 	dir       string
 	pluginDir string
@@ -35,8 +35,8 @@ type layout struct {
 	temporary bool
 }
 
-// newLayout creates the directories. Vault refuses a plugin directory that is reached over a symlink, and the temporary
-// directory is one on macOS, so the real path is used throughout.
+// newLayout creates the directories. It resolves symbolic links, because Vault refuses a plugin directory behind one, and the
+// temporary directory on macOS is one.
 func newLayout(dir string) (layout, error) {
 	temporary := dir == ""
 	if temporary {
@@ -74,10 +74,10 @@ func newLayout(dir string) (layout, error) {
 	return l, nil
 }
 
-// racePath is where race detectors write, each adding a dot and its process id.
+// racePath returns the prefix of the race detector's files. Each process appends a dot and its ID.
 func (l layout) racePath() string { return filepath.Join(l.dir, "race") }
 
-// remove deletes the directory if it was ours to make.
+// remove deletes the directory if it is a temporary one.
 func (l layout) remove() error {
 	if !l.temporary {
 		return nil
@@ -88,7 +88,7 @@ func (l layout) remove() error {
 	return nil
 }
 
-// writeConfig writes Vault's configuration as JSON, which needs no quoting rules of our own, and returns its path.
+// writeConfig writes Vault's configuration and returns its path. It uses JSON, because HCL would need quoting rules here.
 func (l layout) writeConfig(config map[string]any) (string, error) {
 	raw, err := json.MarshalIndent(config, "", "  ")
 	if err != nil {
@@ -101,7 +101,7 @@ func (l layout) writeConfig(config map[string]any) (string, error) {
 	return path, nil
 }
 
-// baseConfig is what every server has, of either kind.
+// baseConfig returns the settings that dev and raft servers share.
 func (l layout) baseConfig(opts Options) map[string]any {
 	return map[string]any{
 		"plugin_directory": l.pluginDir,

@@ -13,8 +13,7 @@ import (
 	"syscall"
 )
 
-// PluginPIDs returns the process ids of the plugins that this Vault runs now: its children whose executable lies in the
-// plugin directory.
+// PluginPIDs returns the IDs of this Vault's running plugins: the child processes whose executable is in the plugin directory.
 func (s *Server) PluginPIDs(ctx context.Context) ([]int, error) {
 	list := childrenFromPS
 	if runtime.GOOS == "linux" {
@@ -33,8 +32,8 @@ func (s *Server) PluginPIDs(ctx context.Context) ([]int, error) {
 	return pids, nil
 }
 
-// KillPlugins ends every plugin process of this Vault at once and says how many there were. Vault starts one again on the
-// next request it gets for it, but a request that comes before Vault has noticed fails: ask until it answers.
+// KillPlugins kills every plugin process of this Vault, and returns their number. Vault starts a new process for the next
+// request. A request fails if it arrives before Vault has noticed the kill, so callers must retry.
 func (s *Server) KillPlugins(ctx context.Context) (int, error) {
 	pids, err := s.PluginPIDs(ctx)
 	if err != nil {
@@ -48,13 +47,13 @@ func (s *Server) KillPlugins(ctx context.Context) (int, error) {
 	return len(pids), nil
 }
 
-// child is a process and what it runs.
+// child is a process and its executable.
 type child struct {
 	pid        int
 	executable string
 }
 
-// childrenFromProc reads Linux's /proc. Processes end while it is read, so one that is gone is no error.
+// childrenFromProc reads Linux's /proc. It skips processes that exit meanwhile.
 func childrenFromProc(_ context.Context, parent int) ([]child, error) {
 	stats, err := filepath.Glob("/proc/[0-9]*/stat")
 	if err != nil {
@@ -72,19 +71,19 @@ func childrenFromProc(_ context.Context, parent int) ([]child, error) {
 		dir := filepath.Dir(path)
 		executable, err := os.Readlink(filepath.Join(dir, "exe"))
 		if err != nil {
-			continue // a zombie has none
+			continue // a zombie has no executable
 		}
 		pid, err := strconv.Atoi(filepath.Base(dir))
 		if err != nil {
 			return nil, fmt.Errorf("read /proc: %w", err)
 		}
-		// A binary that was replaced while it runs is marked so by the kernel.
+		// The kernel adds this suffix if the binary was replaced while it runs.
 		children = append(children, child{pid, strings.TrimSuffix(executable, " (deleted)")})
 	}
 	return children, nil
 }
 
-// parentFromStat takes the parent out of "pid (command) state ppid …". The command may hold blanks and parentheses.
+// parentFromStat returns the parent's ID from "pid (command) state ppid …". The command may contain spaces and parentheses.
 func parentFromStat(stat []byte) (int, bool) {
 	_, rest, found := bytes.Cut(stat[max(bytes.LastIndexByte(stat, ')'), 0):], []byte(") "))
 	fields := bytes.Fields(rest)
@@ -95,7 +94,7 @@ func parentFromStat(stat []byte) (int, bool) {
 	return ppid, err == nil
 }
 
-// childrenFromPS asks ps, where there is no /proc.
+// childrenFromPS runs ps, for systems without /proc.
 func childrenFromPS(ctx context.Context, parent int) ([]child, error) {
 	listing, err := output(ctx, nil, "ps", "-A", "-o", "pid=,ppid=,comm=")
 	if err != nil {

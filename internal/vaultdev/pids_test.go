@@ -28,7 +28,7 @@ func TestParentFromStat(t *testing.T) {
 	}
 }
 
-func TestChildrenInAListingOfPS(t *testing.T) {
+func TestChildrenFromListing(t *testing.T) {
 	t.Parallel()
 	const listing = `    1     0 /sbin/launchd
   411     7 /private/tmp/plugins/vault-plugin

@@ -14,9 +14,9 @@ import (
 
 // Plugin is a secrets engine to register.
 type Plugin struct {
-	// Name is what it is mounted by.
+	// Name is the plugin's name in Vault's catalog.
 	Name string
-	// Binary is the executable; it must lie in the server's PluginDir.
+	// Binary is the executable, which must be in the server's PluginDir.
 	Binary string
 	// Version is a semantic version with a v, or empty for none.
 	Version string
@@ -24,7 +24,7 @@ type Plugin struct {
 	Env []string
 }
 
-// RegisterPlugin tells Vault's catalog about a plugin, by the hash of its file.
+// RegisterPlugin adds a plugin to Vault's catalog, with the hash of its file.
 func RegisterPlugin(ctx context.Context, client *api.Client, plugin Plugin) error {
 	sum, err := sha256File(plugin.Binary)
 	if err != nil {
@@ -44,7 +44,7 @@ func RegisterPlugin(ctx context.Context, client *api.Client, plugin Plugin) erro
 	return nil
 }
 
-// Mount enables a registered plugin at a path. An empty version takes the newest.
+// Mount enables a registered plugin at a path. An empty version selects the newest.
 func Mount(ctx context.Context, client *api.Client, path, pluginName, version string) error {
 	err := client.Sys().MountWithContext(ctx, path, &api.MountInput{
 		Type:   pluginName,

@@ -17,34 +17,34 @@ import (
 // stopGrace is how long Vault gets to stop by itself, its plugins included, before it is killed.
 const stopGrace = 15 * time.Second
 
-// process is one running Vault and everything it starts.
+// process is a running Vault and its children.
 //
-// All of them share a process group whose leader is a guard: a shell that waits for its standard input to close and then
-// kills the group. Only this process holds the other end, so the group ends with it, however it ends. And since the guard
-// is reaped last, the group's number can't pass to a stranger while a signal may still be sent to it.
+// They share a process group whose leader is a guard: a shell that waits until its standard input is closed, and then kills the
+// group. Only the current process has the other end of that pipe, so the group ends with it in every case. The guard is reaped
+// last, so the group's ID cannot be reused while a signal may still be sent to it.
 type process struct {
-	vault  *exec.Cmd
-	guard  *exec.Cmd
-	leash  io.Closer
-	exited chan struct{}
+	vault      *exec.Cmd
+	guard      *exec.Cmd
+	guardInput io.Closer
+	exited     chan struct{}
 
 	stopOnce sync.Once
 	stopErr  error
 }
 
-// startProcess runs Vault with its output in the log file. The context doesn't end it: stop does.
+// startProcess runs Vault with its output in the log file. Only stop and kill end it; the context does not.
 func startProcess(ctx context.Context, binary string, args, env []string, dir, logPath string) (*process, error) {
 	ctx = context.WithoutCancel(ctx)
 	guard := exec.CommandContext(ctx, "/bin/sh", "-c", "read -r _; kill -KILL 0")
 	guard.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	leash, err := guard.StdinPipe()
+	guardInput, err := guard.StdinPipe()
 	if err != nil {
 		return nil, fmt.Errorf("start vault's guard: %w", err)
 	}
 	if err := guard.Start(); err != nil {
 		return nil, fmt.Errorf("start vault's guard: %w", err)
 	}
-	p := &process{guard: guard, leash: leash, exited: make(chan struct{})}
+	p := &process{guard: guard, guardInput: guardInput, exited: make(chan struct{})}
 
 	log, err := os.OpenFile(logPath, os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -62,20 +62,20 @@ func startProcess(ctx context.Context, binary string, args, env []string, dir, l
 		return nil, errors.Join(fmt.Errorf("start %s: %w", binary, err), p.abandon())
 	}
 	go func() {
-		// How it ended is in its log; that it ended is what the others wait for.
+		// The log shows why Vault exited.
 		_ = p.vault.Wait()
 		close(p.exited)
 	}()
 	return p, nil
 }
 
-// abandon ends the guard of a Vault that never started.
+// abandon kills the guard of a Vault that never started.
 func (p *process) abandon() error {
 	close(p.exited)
 	return p.kill()
 }
 
-// running says whether Vault still runs.
+// running reports whether Vault is still running.
 func (p *process) running() bool {
 	select {
 	case <-p.exited:
@@ -85,10 +85,10 @@ func (p *process) running() bool {
 	}
 }
 
-// stop asks Vault to end, and kills what is left after the grace.
+// stop sends SIGTERM to Vault, and kills the remaining processes after the grace period.
 func (p *process) stop(grace time.Duration) error {
 	if p.running() {
-		// It may end between the question and the signal; then there is nothing to ask.
+		// The signal fails only if Vault has just exited.
 		_ = p.vault.Process.Signal(syscall.SIGTERM)
 		timer := time.NewTimer(grace)
 		defer timer.Stop()
@@ -100,21 +100,21 @@ func (p *process) stop(grace time.Duration) error {
 	return p.kill()
 }
 
-// kill ends the whole group at once and returns when Vault is gone. Calls after the first do nothing.
+// kill kills the whole group and waits until Vault has exited. Later calls do nothing.
 func (p *process) kill() error {
 	p.stopOnce.Do(func() {
 		err := syscall.Kill(-p.guard.Process.Pid, syscall.SIGKILL)
 		if err != nil && !errors.Is(err, syscall.ESRCH) {
 			p.stopErr = fmt.Errorf("kill vault's process group: %w", err)
 		}
-		_ = p.leash.Close()
+		_ = p.guardInput.Close()
 		<-p.exited
 		_ = p.guard.Wait()
 	})
 	return p.stopErr
 }
 
-// childEnv is the caller's environment without anything that points to another Vault, and with the caller's additions.
+// childEnv returns the current environment without the variables that could select another Vault, plus extra.
 func childEnv(home string, extra []string) []string {
 	env := slices.DeleteFunc(os.Environ(), func(kv string) bool {
 		return strings.HasPrefix(kv, "VAULT_") || strings.HasPrefix(kv, "BAO_") || strings.HasPrefix(kv, "HOME=")

@@ -15,7 +15,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestStartSaysWhyVaultEnded(t *testing.T) {
+func TestStartErrorIncludesVaultLog(t *testing.T) {
 	t.Parallel()
 	broken := filepath.Join(t.TempDir(), "vault")
 	if err := os.WriteFile(broken, []byte("#!/bin/sh\necho no such storage >&2\nexit 1\n"), 0o700); err != nil {
@@ -31,13 +31,13 @@ func TestStartSaysWhyVaultEnded(t *testing.T) {
 	}
 }
 
-func TestNothingOutlivesItsStarter(t *testing.T) {
+func TestVaultEndsWithParentProcess(t *testing.T) {
 	t.Parallel()
 	if os.Getenv("VAULTDEV_TEST_ORPHAN") != "" {
 		abandonVault(t)
 		return
 	}
-	self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestNothingOutlivesItsStarter$", "-test.v")
+	self := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestVaultEndsWithParentProcess$", "-test.v")
 	self.Env = append(os.Environ(), "VAULTDEV_TEST_ORPHAN="+t.TempDir())
 	out, err := self.CombinedOutput()
 	if err == nil {
@@ -54,7 +54,7 @@ func TestNothingOutlivesItsStarter(t *testing.T) {
 	awaitGone(t, pid)
 }
 
-// abandonVault starts a Vault and dies without a chance to stop it.
+// abandonVault starts a Vault, and then kills the current process before it can stop that Vault.
 func abandonVault(t *testing.T) {
 	server, err := vaultdev.StartDev(t.Context(), vaultdev.Options{Dir: os.Getenv("VAULTDEV_TEST_ORPHAN")})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 var raceFlag = []string{"-race"}
 
-func TestRaceReportHasWhatAPluginsDetectorFound(t *testing.T) {
+func TestRaceReportShowsPluginRace(t *testing.T) {
 	t.Parallel()
 	server := start(t, vaultdev.StartDev)
 	mountEcho(t, server)

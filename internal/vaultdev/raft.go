@@ -20,27 +20,27 @@ func startRaft(ctx context.Context, s *Server, opts Options) error {
 	if err != nil {
 		return err
 	}
-	return startRaftNode(ctx, s, opts, raftNode{id: "node1", api: addresses[0], cluster: addresses[1], advertised: addresses[1], patience: alone})
+	return startRaftNode(ctx, s, opts, raftNode{id: "node1", api: addresses[0], cluster: addresses[1], advertised: addresses[1], multiplier: singleNodeMultiplier})
 }
 
-// raftNode is a Vault's place in its cluster. Addresses are without scheme, but for the leader's.
+// raftNode is the configuration of one node. Only the leader's address has a scheme.
 type raftNode struct {
 	id         string
 	api        string
-	cluster    string // where it listens for the others
-	advertised string // where it tells them to find it
-	leader     string // which it joins; empty: it begins the cluster
-	patience   string // by what raft's timeouts, of half a second and of a second, are multiplied
+	cluster    string // address on which it listens for other nodes
+	advertised string // address that it gives to other nodes
+	leader     string // node to join; empty for the first node
+	multiplier string // multiplier of raft's timeouts, which are half a second and a second
 }
 
 const (
-	// alone is the patience of a node that waits for nobody. Vault's default of 5 makes every restart wait for it.
-	alone = "1"
-	// amongOthers is that of a node in a cluster: with less, a machine that is busy with tests loses its leader by itself.
-	amongOthers = "4"
+	// singleNodeMultiplier is for a node without peers. Vault's default of 5 would slow down every restart.
+	singleNodeMultiplier = "1"
+	// clusterMultiplier is for a node in a cluster. With a lower value, a busy machine causes unwanted elections.
+	clusterMultiplier = "4"
 )
 
-// launchRaftNode starts a node and returns when it answers, sealed.
+// launchRaftNode starts a node and waits until it answers. The node is still sealed.
 func launchRaftNode(ctx context.Context, s *Server, opts Options, node raftNode) error {
 	config, err := s.layout.writeConfig(raftConfig(s.layout, opts, node))
 	if err != nil {
@@ -56,7 +56,7 @@ func launchRaftNode(ctx context.Context, s *Server, opts Options, node raftNode)
 	return s.waitFor(ctx, "listening", s.answering)
 }
 
-// startRaftNode begins a cluster.
+// startRaftNode starts, initializes and unseals the first node of a cluster.
 func startRaftNode(ctx context.Context, s *Server, opts Options, node raftNode) error {
 	if err := launchRaftNode(ctx, s, opts, node); err != nil {
 		return err
@@ -72,7 +72,7 @@ func startRaftNode(ctx context.Context, s *Server, opts Options, node raftNode) 
 	return s.Unseal(ctx)
 }
 
-// raftConfig is the configuration of one node.
+// raftConfig returns the configuration of one node.
 func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 	config := l.baseConfig(opts)
 	config["api_addr"] = "http://" + node.api
@@ -87,7 +87,7 @@ func raftConfig(l layout, opts Options, node raftNode) map[string]any {
 	raft := map[string]any{
 		"path":                   l.dataDir,
 		"node_id":                node.id,
-		"performance_multiplier": node.patience,
+		"performance_multiplier": node.multiplier,
 	}
 	if node.leader != "" {
 		raft["retry_join"] = map[string]any{"leader_api_addr": node.leader}
@@ -159,7 +159,7 @@ func (s *Server) UnsealKey() string {
 	return s.unsealKey
 }
 
-// StepDown makes the active node of a cluster hand over, and returns when its reign has ended. Vault answers the request before that.
+// StepDown makes the active node of a cluster step down, and waits until its term has ended. Vault answers the request before that.
 func (s *Server) StepDown(ctx context.Context) error {
 	begun := time.Now()
 	if _, err := s.client.Logical().WriteWithContext(ctx, "sys/step-down", nil); err != nil {
@@ -177,7 +177,7 @@ func (s *Server) StepDown(ctx context.Context) error {
 	})
 }
 
-// initialized says whether Vault has something to unseal.
+// initialized returns an error unless Vault is initialized.
 func (s *Server) initialized(ctx context.Context) error {
 	health, err := s.client.Sys().HealthWithContext(ctx)
 	if err != nil {
@@ -189,7 +189,7 @@ func (s *Server) initialized(ctx context.Context) error {
 	return nil
 }
 
-// unsealed says whether Vault is unsealed, active or not.
+// unsealed returns an error unless Vault is unsealed. It may be a standby.
 func (s *Server) unsealed(ctx context.Context) error {
 	health, err := s.client.Sys().HealthWithContext(ctx)
 	if err != nil {
@@ -201,7 +201,7 @@ func (s *Server) unsealed(ctx context.Context) error {
 	return nil
 }
 
-// answering says whether Vault listens, sealed or not.
+// answering returns an error unless Vault answers. It may be sealed.
 func (s *Server) answering(ctx context.Context) error {
 	if _, err := s.client.Sys().HealthWithContext(ctx); err != nil {
 		return fmt.Errorf("ask vault's health: %w", err)

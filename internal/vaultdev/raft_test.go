@@ -10,7 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestRaftServerKeepsItsStateThroughEverything(t *testing.T) {
+func TestRaftServerKeepsStateAcrossRestarts(t *testing.T) {
 	t.Parallel()
 	server := start(t, vaultdev.StartRaft)
 	mountEcho(t, server)

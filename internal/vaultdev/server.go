@@ -16,8 +16,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/ports"
 )
 
-// Server is one Vault process and what is needed to talk to it. Its methods may be called from several goroutines,
-// those that start and stop it one at a time.
+// Server is one Vault process and its client. The methods may be called concurrently, but only one call at a time may start or stop it.
 type Server struct {
 	layout    layout
 	binary    string
@@ -32,11 +31,11 @@ type Server struct {
 	process   *process
 	rootToken string
 	unsealKey string // empty for a dev server, which is never sealed
-	member    bool   // of a cluster, where another may be the active one
+	member    bool   // part of a cluster, in which another node may be active
 	suspended bool
 }
 
-// startServer runs start with a new server, of which nothing stays if that fails.
+// startServer calls start with a new server. If that fails, it stops the server and removes its files.
 func startServer(ctx context.Context, opts Options, start func(context.Context, *Server, Options) error) (*Server, error) {
 	s, err := newServer(ctx, opts)
 	if err != nil {
@@ -73,42 +72,42 @@ func newServer(ctx context.Context, opts Options) (*Server, error) {
 	}, nil
 }
 
-// Address is Vault's API address, with scheme.
+// Address returns Vault's API address, with the scheme.
 func (s *Server) Address() string { return s.address }
 
-// LogPath is the file with everything Vault and its plugins log.
+// LogPath returns the path of the log of Vault and its plugins.
 func (s *Server) LogPath() string { return s.layout.logPath }
 
-// PluginDir is the plugin directory: the binary of a plugin must be in it before it is registered.
+// PluginDir returns the plugin directory. A plugin's binary must be there before it is registered.
 func (s *Server) PluginDir() string { return s.layout.pluginDir }
 
-// AuditDir is an empty directory meant for audit files.
+// AuditDir returns an empty directory for audit files.
 func (s *Server) AuditDir() string { return s.layout.auditDir }
 
-// Client returns the root client. It is shared: use NewClient to ask with another token. It does not retry.
+// Client returns the shared root client, which does not retry. Use NewClient for another token.
 func (s *Server) Client() *api.Client { return s.client }
 
-// RootToken is the token that may do everything.
+// RootToken returns the root token.
 func (s *Server) RootToken() string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.rootToken
 }
 
-// PID is the process id of Vault, of the last one that ran if none does.
+// PID returns the ID of the running Vault process, or of the last one.
 func (s *Server) PID() int { return s.current().vault.Process.Pid }
 
-// Exited is closed when the Vault that now runs has ended, for whatever reason.
+// Exited returns a channel that is closed when the current Vault process exits.
 func (s *Server) Exited() <-chan struct{} { return s.current().exited }
 
-// Close stops Vault and its plugins, by force if they don't stop by themselves, and removes a directory that Start made.
+// Close stops Vault and its plugins, by force if necessary, and removes a temporary directory.
 func (s *Server) Close() error {
 	err := s.current().stop(stopGrace)
 	s.transport.CloseIdleConnections()
 	return errors.Join(err, s.release())
 }
 
-// release gives back what a server has beside its processes: its ports, and a directory that Start made.
+// release frees the server's ports and removes a temporary directory.
 func (s *Server) release() error {
 	for _, port := range s.ports {
 		port.Close()
@@ -123,8 +122,8 @@ func (s *Server) Kill() error {
 	return err
 }
 
-// RaceReport is what the race detector found in plugins built by BuildPluginRace; empty means nothing. It is kept apart
-// from the log, where Vault would show it on level debug only.
+// RaceReport returns the race detector's findings in plugins built by BuildPluginRace, or "". They go to separate files, because
+// Vault would log them only at the level debug.
 func (s *Server) RaceReport() (string, error) {
 	paths, err := filepath.Glob(s.layout.racePath() + ".*")
 	if err != nil {
@@ -159,7 +158,7 @@ func (s *Server) launch(ctx context.Context) error {
 	return nil
 }
 
-// reserve gives the server n addresses to listen on, which are its own until Close, however often it is started.
+// reserve returns n addresses that stay reserved for the server until Close, also across restarts.
 func (s *Server) reserve(n int) (addresses []string, err error) {
 	for range n {
 		port, err := ports.Reserve()
@@ -191,7 +190,7 @@ func (s *Server) setRootToken(token string) {
 	s.client.SetToken(token)
 }
 
-// waitFor asks ready until it says yes, Vault ends, or the context does.
+// waitFor polls ready until it succeeds, Vault exits or the context ends.
 func (s *Server) waitFor(ctx context.Context, what string, ready func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
@@ -213,20 +212,20 @@ func (s *Server) waitFor(ctx context.Context, what string, ready func(context.Co
 	}
 }
 
-// Reign is this node's, if it is the active one: since when it is.
-func (s *Server) Reign(ctx context.Context) (Reign, error) {
+// Term returns this node's current term, or an error if the node is not active.
+func (s *Server) Term(ctx context.Context) (Term, error) {
 	led, err := s.client.Sys().LeaderWithContext(ctx)
 	if err != nil {
-		return Reign{}, fmt.Errorf("ask for the leader: %w", err)
+		return Term{}, fmt.Errorf("ask for the leader: %w", err)
 	}
 	if !led.IsSelf {
-		return Reign{}, errors.New("this node is a standby")
+		return Term{}, errors.New("this node is a standby")
 	}
-	return Reign{Node: s, Since: led.ActiveTime}, nil
+	return Term{Node: s, Since: led.ActiveTime}, nil
 }
 
-// active says whether Vault is unsealed, the leader, and knows our token. Health alone is not enough: a dev server is
-// healthy a moment before its root token exists.
+// active returns an error unless Vault is unsealed, is the leader and accepts the root token. The health check alone is not
+// enough, because a dev server is healthy a moment before its root token exists.
 func (s *Server) active(ctx context.Context) error {
 	health, err := s.client.Sys().HealthWithContext(ctx)
 	if err != nil {

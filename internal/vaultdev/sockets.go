@@ -37,7 +37,7 @@ func holdsSocket(pid int, inode string) bool {
 	return false
 }
 
-// socketInode finds the socket with these two addresses in what Linux's /proc/net/tcp says; empty when it is not there.
+// socketInode returns the inode of the socket with these addresses in the contents of /proc/net/tcp, or "".
 func socketInode(table, local, remote string) string {
 	const inodeColumn = 9
 	here, there := procAddress(local), procAddress(remote)
@@ -50,8 +50,8 @@ func socketInode(table, local, remote string) string {
 	return ""
 }
 
-// procAddress writes an IPv4 address and port as Linux's /proc does: both in hexadecimal, the address in the order of
-// the machine's bytes. Empty for anything else.
+// procAddress formats an IPv4 address and port as Linux's /proc does: in hexadecimal, with the address in native byte order. It
+// returns "" for other input.
 func procAddress(hostPort string) string {
 	address, err := netip.ParseAddrPort(hostPort)
 	if err != nil || !address.Addr().Is4() {

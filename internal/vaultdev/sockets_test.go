@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestSocketIsFoundByBothItsEnds(t *testing.T) {
+func TestSocketInode(t *testing.T) {
 	t.Parallel()
 	const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000        0 11111 1 0000000000000000 100 0 0 10 0

@@ -7,13 +7,13 @@ import (
 	"syscall"
 )
 
-// Suspend stops Vault and its plugins in the middle of whatever they do, as a machine that freezes, until Resume.
+// Suspend freezes Vault and its plugins until Resume.
 func (s *Server) Suspend(ctx context.Context) error {
 	s.setSuspended(true)
 	return s.signal(ctx, syscall.SIGSTOP)
 }
 
-// Resume lets them go on as if nothing had been.
+// Resume continues Vault and its plugins after Suspend.
 func (s *Server) Resume(ctx context.Context) error {
 	if err := s.signal(ctx, syscall.SIGCONT); err != nil {
 		return err
@@ -22,7 +22,7 @@ func (s *Server) Resume(ctx context.Context) error {
 	return nil
 }
 
-// signal reaches Vault and its plugins, and not their guard, which must be able to end them whatever happens.
+// signal sends a signal to Vault and its plugins. It leaves out the guard, which must always be able to kill them.
 func (s *Server) signal(ctx context.Context, signal syscall.Signal) error {
 	plugins, err := s.PluginPIDs(ctx)
 	if err != nil {
@@ -42,8 +42,8 @@ func (s *Server) setSuspended(suspended bool) {
 	s.suspended = suspended
 }
 
-// unfit says whether there is no use in asking this Vault: it is stopped, or has ended.
-func (s *Server) unfit() bool {
+// unavailable reports whether this Vault is suspended or has exited.
+func (s *Server) unavailable() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.suspended || s.process == nil || !s.process.running()

@@ -19,7 +19,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// start runs a server for one test and stops it afterwards; by then the test's own context is over.
+// start starts a server that runs until the test ends.
 func start(t *testing.T, kind func(context.Context, vaultdev.Options) (*vaultdev.Server, error)) *vaultdev.Server {
 	t.Helper()
 	server, err := kind(t.Context(), vaultdev.Options{Dir: t.TempDir()})
@@ -51,7 +51,7 @@ func mountEcho(t *testing.T, server *vaultdev.Server) {
 	}
 }
 
-// echo asks the plugin who it is.
+// echo returns the plugin's process ID and greeting.
 func echo(t *testing.T, server *vaultdev.Server) (pid int, greeting string) {
 	t.Helper()
 	answer, err := server.Client().Logical().ReadWithContext(t.Context(), "echo/whoami")
@@ -65,8 +65,8 @@ func echo(t *testing.T, server *vaultdev.Server) (pid int, greeting string) {
 	return int(number), answer.Data["greeting"].(string)
 }
 
-// awaitRevival asks until Vault has noticed that the plugin is gone and started another, and returns its process id.
-func awaitRevival(t *testing.T, server *vaultdev.Server) int {
+// awaitRestart sends requests until Vault has started a new plugin process, and returns its ID.
+func awaitRestart(t *testing.T, server *vaultdev.Server) int {
 	t.Helper()
 	deadline := time.After(10 * time.Second)
 	tick := time.NewTicker(20 * time.Millisecond)
@@ -94,7 +94,7 @@ func pluginPIDs(t *testing.T, server *vaultdev.Server) []int {
 	return pids
 }
 
-// alive says whether a process exists; a zombie that nobody has reaped yet counts as gone.
+// alive reports whether a process exists. A zombie counts as gone.
 func alive(pid int) bool {
 	if errors.Is(syscall.Kill(pid, 0), syscall.ESRCH) {
 		return false
@@ -146,7 +146,7 @@ func TestDevServerRunsAPlugin(t *testing.T) {
 		t.Fatalf("KillPlugins is %d, %v; want one", killed, err)
 	}
 	awaitGone(t, first)
-	second := awaitRevival(t, server)
+	second := awaitRestart(t, server)
 	if second == first {
 		t.Error("the killed plugin answered")
 	}
@@ -160,8 +160,8 @@ func TestDevServerRunsAPlugin(t *testing.T) {
 	awaitGone(t, second)
 }
 
-func TestDevServerIgnoresTheCallersVault(t *testing.T) {
-	// The cache is found over the home directory, which is about to change.
+func TestDevServerIgnoresVaultEnvironment(t *testing.T) {
+	// Find the binary first, because its cache is in the home directory, which this test changes.
 	binary, err := vaultdev.Binary(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -204,7 +204,7 @@ func TestCloseRemovesItsOwnDirectory(t *testing.T) {
 	}
 }
 
-func TestVersionIsThatOfTheVaultThatRuns(t *testing.T) {
+func TestVersionMatchesRunningVault(t *testing.T) {
 	t.Parallel()
 	version, err := vaultdev.Version(t.Context())
 	if err != nil {

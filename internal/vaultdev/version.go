@@ -19,10 +19,10 @@ func Version(ctx context.Context) (string, error) {
 	return versionFrom(said)
 }
 
-var versionSaid = regexp.MustCompile(`^(?:Vault|OpenBao) v(\d+\.\d+\.\d+)`)
+var versionPattern = regexp.MustCompile(`^(?:Vault|OpenBao) v(\d+\.\d+\.\d+)`)
 
 func versionFrom(said string) (string, error) {
-	found := versionSaid.FindStringSubmatch(said)
+	found := versionPattern.FindStringSubmatch(said)
 	if found == nil {
 		return "", fmt.Errorf("ask vault for its version: it answers %q", said)
 	}

@@ -6,7 +6,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-func TestVersionIsReadFromWhatVaultSays(t *testing.T) {
+func TestVersionFrom(t *testing.T) {
 	t.Parallel()
 	for said, want := range map[string]string{
 		"Vault v1.19.4, built 2025-11-23T07:52:05Z (cgo)":                     "1.19.4",

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// event is what `go test -json` says of a test, or without one of a package, as far as it matters here.
+// event holds the needed fields of one line of `go test -json`. Test is empty in an event of a package.
 type event struct {
 	Action  string
 	Package string
@@ -17,24 +17,24 @@ type event struct {
 	Output  string
 }
 
-// result is what the tests came to on one Vault.
+// result is the outcome of the tests on one Vault.
 type result struct {
-	passed  int // tests, without those within tests
+	passed  int // top-level tests only
 	failed  []string
 	skipped []skip
 }
 
-// skip is a test that was left out.
+// skip is a skipped test and its reason.
 type skip struct{ test, why string }
 
 // reader collects events.
 type reader struct {
-	out    io.Writer         // for people: what failed, as it fails
-	said   map[string]string // by test, what it said until now
+	out    io.Writer         // gets each failure as it happens
+	said   map[string]string // output so far, by test
 	result result
 }
 
-// readEvents reads what go test says until it ends. Every word goes into the log; out gets what failed.
+// readEvents reads the output of `go test -json` to its end. It writes all output to log, and that of failed tests to out.
 func readEvents(from io.Reader, log, out io.Writer) (result, error) {
 	r := reader{out: out, said: map[string]string{}}
 	lines := bufio.NewReader(from)
@@ -43,7 +43,7 @@ func readEvents(from io.Reader, log, out io.Writer) (result, error) {
 		if line != "" {
 			var e event
 			if json.Unmarshal([]byte(line), &e) != nil {
-				e = event{Output: line} // go says so when it cannot even begin
+				e = event{Output: line} // go prints plain text if it cannot start the tests
 			}
 			fmt.Fprint(log, e.Output)
 			r.take(e)
@@ -58,7 +58,7 @@ func readEvents(from io.Reader, log, out io.Writer) (result, error) {
 }
 
 func (r *reader) take(e event) {
-	_, name, _ := strings.Cut(e.Package, "/") // as the pages name it, without the module
+	_, name, _ := strings.Cut(e.Package, "/") // drop the module's name, as the pages do
 	if e.Test != "" {
 		name += "." + e.Test
 	}
@@ -81,12 +81,12 @@ func (r *reader) take(e event) {
 	delete(r.said, name)
 }
 
-// saying is how a test says something: where, and what.
-var saying = regexp.MustCompile(`(?m)^\s*\w+\.go:\d+: (.*)$`)
+// logLine matches a line that a test has logged, and captures its text.
+var logLine = regexp.MustCompile(`(?m)^\s*\w+\.go:\d+: (.*)$`)
 
-// reason is the last that a test said before it was skipped.
+// reason returns the last line that a skipped test has logged.
 func reason(said string) string {
-	all := saying.FindAllStringSubmatch(said, -1)
+	all := logLine.FindAllStringSubmatch(said, -1)
 	if len(all) == 0 {
 		return "it gave no reason"
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// said is what go test -json prints, with a test of each kind.
+// said is output of go test -json with passed and skipped tests.
 const said = `{"Action":"start","Package":"m/e2e"}
 {"Action":"output","Package":"m/e2e","Test":"TestA","Output":"=== RUN   TestA\n"}
 {"Action":"output","Package":"m/e2e","Test":"TestA/one","Output":"    a_test.go:3: fine\n"}
@@ -19,7 +19,7 @@ const said = `{"Action":"start","Package":"m/e2e"}
 {"Action":"skip","Package":"m/e2e","Test":"TestC","Elapsed":0}
 `
 
-// end is how a package ends whose test failed.
+// end is the last output of a package with a failed test.
 const end = `{"Action":"output","Package":"m/e2e","Test":"TestD","Output":"    d_test.go:7: got 3\n"}
 {"Action":"fail","Package":"m/e2e","Test":"TestD","Elapsed":1}
 {"Action":"output","Package":"m/e2e","Output":"FAIL: after all tests: a password\n"}
@@ -51,7 +51,7 @@ func TestPassedAndSkippedTestsAreCountedWithTheirReasons(t *testing.T) {
 	}
 }
 
-func TestWhatFailedIsToldWithWhatItSaid(t *testing.T) {
+func TestFailedTestIsPrintedWithItsOutput(t *testing.T) {
 	t.Parallel()
 	got, _, told := read(t, said+end)
 	if want := []string{"e2e.TestD", "e2e"}; !slices.Equal(got.failed, want) {
@@ -67,7 +67,7 @@ func TestWhatFailedIsToldWithWhatItSaid(t *testing.T) {
 	}
 }
 
-func TestWhatIsNoEventIsKept(t *testing.T) {
+func TestPlainOutputIsLogged(t *testing.T) {
 	t.Parallel()
 	if got, log, _ := read(t, "go: no such module\n"); !strings.Contains(log, "no such module") || got.passed != 0 {
 		t.Errorf("got %+v and the log %q, want the complaint in the log and nothing passed", got, log)

@@ -1,12 +1,11 @@
-// Command compat runs the tests that need a real Vault on each Vault that this source tree pins: on the one that every
-// other test uses (tools/vault) and on the older ones (tools/compat). It builds what is missing, and tells in a table what
-// came of each.
+// Command compat runs the tests that need a real Vault on each pinned version: the default one (tools/vault) and those in
+// tools/compat. It gets the missing versions, and prints the results as a table.
 //
 //	go run ./scripts/compat
 //	go run ./scripts/compat -only 1.19,1.18
 //	go run ./scripts/compat -run TestPluginIsRegisteredByItsHash
 //
-// VAULT_BIN and a vault on the PATH are not looked at: which version ran is the point.
+// It ignores VAULT_BIN and a vault on the PATH, so that the version is certain.
 package main
 
 import (
@@ -23,7 +22,7 @@ import (
 // Exit codes.
 const (
 	exitPassed = 0
-	exitFailed = 1 // on a Vault a test failed, or nothing could be run
+	exitFailed = 1 // a test failed on some Vault, or the tests could not run
 	exitUsage  = 2
 )
 
@@ -47,7 +46,7 @@ func run(ctx context.Context, arguments []string, out, complaints io.Writer) int
 	}
 	pins, err := readPins(".")
 	if err == nil {
-		pins, err = chosen(pins, *only)
+		pins, err = choosePins(pins, *only)
 	}
 	if err != nil {
 		fmt.Fprintln(complaints, "compat:", err)

@@ -11,16 +11,16 @@ import (
 	"strings"
 )
 
-// pin is a Vault that a folder of this source tree pins: by a module, from which it is built, or by a file that names a release.
+// pin is a Vault version that a directory pins, either by a Go module or by a file that names a release.
 type pin struct {
-	dir     string // below the source tree
-	version string // as in 1.20.3
+	dir     string // relative to the source tree
+	version string // such as 1.20.3
 }
 
-// minor is its minor version, as in 1.20.
+// minor returns the minor version, such as 1.20.
 func (p pin) minor() string { return p.version[:strings.LastIndex(p.version, ".")] }
 
-// newerFirst orders pins by their numbers, as 2.0, 1.21, 1.9.
+// newerFirst orders pins numerically: 2.0, 1.21, 1.9.
 func newerFirst(a, b pin) int {
 	return slices.Compare(b.numbers(), a.numbers())
 }
@@ -28,7 +28,7 @@ func newerFirst(a, b pin) int {
 func (p pin) numbers() []int {
 	var numbers []int
 	for part := range strings.SplitSeq(p.version, ".") {
-		n, _ := strconv.Atoi(part) // both patterns want digits
+		n, _ := strconv.Atoi(part) // both patterns match only digits
 		numbers = append(numbers, n)
 	}
 	return numbers
@@ -61,7 +61,7 @@ func readPins(root string) ([]pin, error) {
 	return pins, nil
 }
 
-// versionIn is the version that a folder pins. Its module counts first, as for scripts/tool.sh.
+// versionIn returns the version that a directory pins. A module takes precedence, as in scripts/tool.sh.
 func versionIn(dir string) (string, error) {
 	file, pattern := filepath.Join(dir, "go.mod"), ofModule
 	text, err := os.ReadFile(file)
@@ -79,8 +79,8 @@ func versionIn(dir string) (string, error) {
 	return string(found[1]), nil
 }
 
-// chosen are the pins whose minor versions were named, with commas; all of them if none was.
-func chosen(pins []pin, only string) ([]pin, error) {
+// choosePins returns the pins for a comma-separated list of minor versions, or all pins if the list is empty.
+func choosePins(pins []pin, only string) ([]pin, error) {
 	if only == "" {
 		return pins, nil
 	}

@@ -31,7 +31,7 @@ func TestEachFolderPinsTheMinorItIsNamedAfter(t *testing.T) {
 	}
 }
 
-func TestOnlySomeAreChosen(t *testing.T) {
+func TestChoosePins(t *testing.T) {
 	t.Parallel()
 	pins := []pin{{"tools/vault", "1.21.1"}, {"tools/compat/1.20", "1.20.3"}, {"tools/compat/1.9", "1.9.0"}}
 	for _, test := range []struct {
@@ -39,11 +39,11 @@ func TestOnlySomeAreChosen(t *testing.T) {
 	}{
 		{"all, when none is named", "", "1.21.1 1.20.3 1.9.0"},
 		{"those that are named", "1.9, 1.20", "1.9.0 1.20.3"},
-		{"none that nobody pins", "1.2", "nothing pins"},
+		{"unknown version", "1.2", "nothing pins"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
-			got, err := chosen(pins, test.only)
+			got, err := choosePins(pins, test.only)
 			var versions []string
 			for _, p := range got {
 				versions = append(versions, p.version)
@@ -58,7 +58,7 @@ func TestOnlySomeAreChosen(t *testing.T) {
 	}
 }
 
-func TestAModuleThatPinsNoVaultIsAMistake(t *testing.T) {
+func TestModuleWithoutVaultIsRejected(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	dir := filepath.Join(root, "tools", "vault")

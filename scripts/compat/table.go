@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// verdict is what came of a Vault, in a word.
+// verdict returns the result for the table.
 func (t trial) verdict() string {
 	switch {
 	case t.passed():
@@ -20,7 +20,7 @@ func (t trial) verdict() string {
 	}
 }
 
-// writeTable tells what came of each Vault, and then why it failed and what was skipped.
+// writeTable prints a row for each Vault, and then the failed and skipped tests.
 func writeTable(out io.Writer, trials []trial) {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "\nvault\tresult\tduration\tpassed\tfailed\tskipped")
@@ -28,7 +28,7 @@ func writeTable(out io.Writer, trials []trial) {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%d\t%d\n", t.version, t.verdict(), t.took.Round(time.Second), t.result.passed,
 			len(t.failed), len(t.skipped))
 	}
-	_ = w.Flush() // a terminal that is gone can't be told so
+	_ = w.Flush() // there is nowhere to report a failed write
 	for _, t := range trials {
 		if t.err != nil {
 			fmt.Fprintf(out, "\n%s: %v\n", t.version, t.err)
@@ -42,13 +42,13 @@ func writeTable(out io.Writer, trials []trial) {
 	}
 }
 
-// skipped is a test that was left out for one reason, on one Vault or several.
+// skipped is a test that was skipped for the same reason on one or more Vaults.
 type skipped struct {
 	skip
 	versions []string
 }
 
-// skips puts together what was skipped for the same reason, in the order in which it first was.
+// skips groups the skipped tests by name and reason, in the order of their first occurrence.
 func skips(trials []trial) []skipped {
 	var all []skipped
 	for _, t := range trials {

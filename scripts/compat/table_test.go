@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-func TestTheTableTellsWhatCameOfEachVault(t *testing.T) {
+func TestWriteTable(t *testing.T) {
 	t.Parallel()
 	left := skip{"e2e.TestTofu", "there is no tofu"}
 	var out strings.Builder
@@ -31,7 +31,7 @@ func TestTheTableTellsWhatCameOfEachVault(t *testing.T) {
 	}
 }
 
-func TestATrialPassesOnlyIfTestsRanAndNoneFailed(t *testing.T) {
+func TestTrialPassesOnlyIfTestsRanAndNoneFailed(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		name string

@@ -12,23 +12,23 @@ import (
 	"time"
 )
 
-// limit bounds the tests on one Vault, as go test -timeout has it.
+// limit is the value of go test -timeout for one Vault.
 const limit = "45m"
 
-// packages are those whose tests start a Vault.
+// packages returns the packages whose tests start a Vault.
 func packages() []string { return []string{"./e2e/...", "./internal/vaultdev"} }
 
-// trial is what came of one Vault.
+// trial is the result for one Vault.
 type trial struct {
 	pin
 	result
-	took time.Duration // the tests, without the build of Vault
-	err  error         // why it could not be tried, or not to its end
+	took time.Duration // without the time to get Vault
+	err  error         // why the tests did not start or finish
 }
 
 func (t trial) passed() bool { return t.err == nil && len(t.failed) == 0 && t.result.passed > 0 }
 
-// try builds the Vault if need be and runs the tests on it. What failed is told as it fails.
+// try gets the Vault if necessary, and runs the tests on it. It prints failures as they happen.
 func try(ctx context.Context, p pin, tests string, out io.Writer) trial {
 	t := trial{pin: p}
 	binary, err := build(ctx, p)
@@ -44,7 +44,7 @@ func try(ctx context.Context, p pin, tests string, out io.Writer) trial {
 	return t
 }
 
-// build asks the script that knows how a Vault is built, and where it belongs.
+// build gets the pinned Vault with scripts/tool.sh, and returns its path.
 func build(ctx context.Context, p pin) (binary string, err error) {
 	cmd := exec.CommandContext(ctx, "scripts/tool.sh", p.dir)
 	cmd.Stderr = os.Stderr
@@ -55,7 +55,7 @@ func build(ctx context.Context, p pin) (binary string, err error) {
 	return strings.TrimSpace(string(path)), nil
 }
 
-// runTests leaves all that was said in bin/compat.
+// runTests runs the tests on one Vault, and saves their output in bin/compat.
 func runTests(ctx context.Context, p pin, binary, tests string, out io.Writer) (done result, err error) {
 	dir := filepath.Join("bin", "compat")
 	if err := os.MkdirAll(dir, 0o750); err != nil {
@@ -68,7 +68,7 @@ func runTests(ctx context.Context, p pin, binary, tests string, out io.Writer) (
 	defer func() { err = errors.Join(err, log.Close()) }()
 	args := append([]string{"test", "-tags", "e2e", "-json", "-count=1", "-timeout", limit, "-run", tests}, packages()...)
 	cmd := exec.CommandContext(ctx, "go", args...)
-	// The tests stop their Vaults before they end, if they are let.
+	// Interrupt instead of killing, so that the tests can stop their Vaults.
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) }
 	cmd.Env, cmd.Stderr = append(os.Environ(), "VAULT_BIN="+binary), io.MultiWriter(log, os.Stderr)
 	events, err := cmd.StdoutPipe()

@@ -20,7 +20,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
-// childVariable makes the test binary run a story: "demo" or "wrong". Each child has its own TMPDIR, and can receive signals.
+// childVariable makes the test binary run the demo ("demo") or a chapter that fails ("wrong"). Each child has its own TMPDIR, and
+// can receive signals.
 const childVariable = "DEMO_TEST_CHILD"
 
 func TestMain(m *testing.M) {
@@ -28,28 +29,28 @@ func TestMain(m *testing.M) {
 	case "demo":
 		main()
 	case "wrong":
-		os.Exit(run(context.Background(), newTeller(os.Stdout, false), wrongStory))
+		os.Exit(run(context.Background(), newPrinter(os.Stdout, false), failingChapters))
 	}
 	os.Exit(m.Run())
 }
 
-func wrongStory(f facts) []chapter {
-	return []chapter{{title: "A pod that is not there", scenes: []scene{
+func failingChapters(f facts) []chapter {
+	return []chapter{{title: "A pod that is not there", steps: []step{
 		{run: f.oracle("user show NOBODY"), want: []string{"name NOBODY"}},
 	}}}
 }
 
-// newChild returns the command that runs a story and writes its output to out.
-func newChild(t *testing.T, story string, out io.Writer) *exec.Cmd {
+// newChild returns the command that runs the demo and writes its output to out.
+func newChild(t *testing.T, mode string, out io.Writer) *exec.Cmd {
 	t.Helper()
 	child := exec.CommandContext(t.Context(), os.Args[0])
-	child.Env = append(os.Environ(), childVariable+"="+story, "TMPDIR="+demoDir(t))
+	child.Env = append(os.Environ(), childVariable+"="+mode, "TMPDIR="+demoDir(t))
 	child.Stdout, child.Stderr = out, out
 	return child
 }
 
-// demoDir is a temporary directory for all that the demo does; the test fails if anything is left of it. The name is
-// short, because sockets are in it, whose paths may not be long.
+// demoDir returns a temporary directory for the demo. The test fails if a file or process is left in it. The name is short,
+// because the length of a socket's path is limited.
 func demoDir(t *testing.T) string {
 	t.Helper()
 	dir, err := os.MkdirTemp("", "demo")
@@ -71,7 +72,7 @@ func demoDir(t *testing.T) string {
 	return dir
 }
 
-// processesIn names the processes whose working directory is below a directory, where the system has a /proc.
+// processesIn returns the processes whose working directory is below dir. It finds none on a system without /proc.
 func processesIn(t *testing.T, dir string) []string {
 	t.Helper()
 	links, err := filepath.Glob("/proc/[0-9]*/cwd")
@@ -87,7 +88,7 @@ func processesIn(t *testing.T, dir string) []string {
 	return found
 }
 
-func TestStory(t *testing.T) {
+func TestDemoShowsMainJob(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	if err := newChild(t, "demo", &out).Run(); err != nil {
@@ -109,7 +110,7 @@ func TestStory(t *testing.T) {
 		}
 	}
 	wantMainJob(t, text)
-	// The password that works is shown where applications read it, by creds and by connector, and nowhere else.
+	// Only the reads of creds/ and connector/ show a password.
 	for password, want := range map[string]int{stage.Password: 2, stage.WrongPassword: 0, stage.NewPassword: 0} {
 		if got := strings.Count(text, password); got != want {
 			t.Errorf("the password %q is shown %d times, want %d", password, got, want)
@@ -139,7 +140,7 @@ func wantMainJob(t *testing.T, output string) {
 	}
 }
 
-func TestStoryGoesWrong(t *testing.T) {
+func TestUnexpectedResultFailsDemo(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
 	child := newChild(t, "wrong", &out)
@@ -155,11 +156,11 @@ func TestStoryGoesWrong(t *testing.T) {
 	}
 }
 
-func TestNoVault(t *testing.T) {
+func TestMissingVaultFailsDemo(t *testing.T) {
 	t.Setenv("TMPDIR", demoDir(t))
 	t.Setenv("VAULT_BIN", "/nowhere/vault")
 	var out bytes.Buffer
-	if code := run(t.Context(), newTeller(&out, false), story); code != 1 || !strings.Contains(out.String(), "VAULT_BIN=/nowhere/vault") {
+	if code := run(t.Context(), newPrinter(&out, false), allChapters); code != 1 || !strings.Contains(out.String(), "VAULT_BIN=/nowhere/vault") {
 		t.Errorf("exit code %d, output:\n%s", code, &out)
 	}
 }
@@ -190,7 +191,7 @@ func TestInterrupted(t *testing.T) {
 	}
 }
 
-// watched collects an output, and tells when a text is in it.
+// watched collects output, and closes reached when the output contains until.
 type watched struct {
 	until   string
 	reached chan struct{}

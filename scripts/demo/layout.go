@@ -7,10 +7,10 @@ import (
 	"unicode/utf8"
 )
 
-// tableRow finds where the last column of a row begins: columns are at least two spaces apart.
+// tableRow matches a table row up to its second column. Columns are at least two spaces apart.
 var tableRow = regexp.MustCompile(`^(\S+ {2,})\S`)
 
-// splitLines gives the lines of an output without blank ones around them, and never two blank ones together.
+// splitLines returns the lines of text without leading, trailing and repeated blank lines.
 func splitLines(text string) []string {
 	text = strings.Trim(text, "\n")
 	if text == "" {
@@ -19,7 +19,7 @@ func splitLines(text string) []string {
 	return slices.CompactFunc(strings.Split(text, "\n"), func(a, b string) bool { return a == "" && b == "" })
 }
 
-// pick keeps the lines whose first word is named, and counts the others; without names it keeps all.
+// pick returns the lines whose first word is in names, and the number of the others. Without names it returns all lines.
 func pick(lines, names []string) (kept []string, left int) {
 	if len(names) == 0 {
 		return lines, 0
@@ -34,9 +34,9 @@ func pick(lines, names []string) (kept []string, left int) {
 	return kept, left
 }
 
-// hang is the indent of what follows when a line of output is wrapped: below the value of a row, below the text of a
-// bullet, or as the line itself.
-func hang(line string) string {
+// hangingIndent returns the indent for the continuation of a wrapped line: up to the value of a table row, up to the text of a
+// bullet, or that of the line itself.
+func hangingIndent(line string) string {
 	if row := tableRow.FindStringSubmatch(line); row != nil {
 		return strings.Repeat(" ", len(row[1]))
 	}
@@ -46,7 +46,7 @@ func hang(line string) string {
 	return line[:len(line)-len(strings.TrimLeft(line, " "))]
 }
 
-// wrap breaks a line between words; what follows the first part begins with the indent. Spaces within a part stay.
+// wrap breaks a line between words, and starts each continuation with indent. It keeps the spaces within each part.
 func wrap(line string, width int, indent string) []string {
 	var parts []string
 	for utf8.RuneCountInString(line) > width {
@@ -60,7 +60,7 @@ func wrap(line string, width int, indent string) []string {
 	return append(parts, line)
 }
 
-// wrapCommand shows a command line as it would be typed, with a backslash where it goes on.
+// wrapCommand formats a command line with a prompt, and with a backslash before each line break.
 func wrapCommand(line string, width int) []string {
 	parts := wrap("$ "+line, width, "      ")
 	for i := range len(parts) - 1 {
@@ -69,7 +69,7 @@ func wrapCommand(line string, width int) []string {
 	return parts
 }
 
-// clip cuts a line that is too long after a word, and shows that it did.
+// clip cuts a long line after a word, and appends an ellipsis.
 func clip(line string, width int) string {
 	if utf8.RuneCountInString(line) <= width {
 		return line
@@ -81,7 +81,7 @@ func clip(line string, width int) string {
 	return line + "…"
 }
 
-// offset is where the rune number n begins, which the line has.
+// offset returns the byte offset of the nth rune.
 func offset(line string, n int) int {
 	for at := range line {
 		if n == 0 {

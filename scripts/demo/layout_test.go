@@ -24,12 +24,12 @@ func TestWrap(t *testing.T) {
 		"indented, longer": {"  one two three four five", []string{"  one two three four", "  five"}},
 		"one long word":    {"abcdefghijklmnopqrstuvwxyz", []string{"abcdefghijklmnopqrstuvwxyz"}},
 		"long after key":   {"key     abcdefghijklmnopqrstuvwxyz", []string{"key     abcdefghijklmnopqrstuvwxyz"}},
-		"not one byte":     {"äöüäöüäöü äöüäöüäöü äöü", []string{"äöüäöüäöü äöüäöüäöü", "äöü"}},
+		"multi-byte":       {"äöüäöüäöü äöüäöüäöü äöü", []string{"äöüäöüäöü äöüäöüäöü", "äöü"}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if got := wrap(test.line, 20, hang(test.line)); !slices.Equal(got, test.want) {
+			if got := wrap(test.line, 20, hangingIndent(test.line)); !slices.Equal(got, test.want) {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
@@ -59,13 +59,13 @@ func TestClip(t *testing.T) {
 	}
 }
 
-// TestOutput: complaints first and whole, then the picked lines, then what was left out.
+// The output has all of standard error, then the selected lines, then the number of omitted lines.
 func TestOutput(t *testing.T) {
 	t.Parallel()
 	var out bytes.Buffer
-	newTeller(&out, false).output(stage.Result{
+	newPrinter(&out, false).output(stage.Result{
 		Code: 2, Stderr: "\nWARNING!\n\n\n  * careful\n\n", Stdout: "Key    Value\nstate  ok\nstate_since  today\n",
-	}, scene{show: []string{"state"}})
+	}, step{show: []string{"state"}})
 	want := "    WARNING!\n\n      * careful\n\n    state  ok\n    … (2 more lines)\n    (exit code 2)\n\n"
 	if out.String() != want {
 		t.Errorf("got %q, want %q", out.String(), want)
@@ -76,9 +76,9 @@ func TestColour(t *testing.T) {
 	t.Parallel()
 	var plain, coloured bytes.Buffer
 	for out, colour := range map[*bytes.Buffer]bool{&plain: false, &coloured: true} {
-		teller := newTeller(out, colour)
-		teller.chapter(1, "Title")
-		teller.command("vault status")
+		printer := newPrinter(out, colour)
+		printer.chapter(1, "Title")
+		printer.command("vault status")
 	}
 	for _, code := range []string{bold, cyan} {
 		coloured = *bytes.NewBufferString(strings.ReplaceAll(coloured.String(), "\x1b["+code+"m", ""))
@@ -92,16 +92,16 @@ func TestFault(t *testing.T) {
 	t.Parallel()
 	result := stage.Result{Code: 2, Stdout: "state     ok\nheld      false\n", Stderr: "a warning\nin two lines\n"}
 	tests := map[string]struct {
-		scene scene
-		want  string
+		step step
+		want string
 	}{
-		"as told":    {scene{exit: 2, want: []string{"state ok", "warning in two"}, rows: 2}, ""},
-		"exit code":  {scene{}, "expected exit code 0, got 2"},
-		"not there":  {scene{exit: 2, want: []string{"state expired"}}, `expected "state expired" in its output`},
-		"too little": {scene{exit: 2, rows: 3}, "expected 3 lines of output, got 2"},
+		"as expected": {step{exit: 2, want: []string{"state ok", "warning in two"}, rows: 2}, ""},
+		"exit code":   {step{}, "expected exit code 0, got 2"},
+		"not there":   {step{exit: 2, want: []string{"state expired"}}, `expected "state expired" in its output`},
+		"too little":  {step{exit: 2, rows: 3}, "expected 3 lines of output, got 2"},
 	}
 	for name, test := range tests {
-		if got := test.scene.fault(result); got != test.want {
+		if got := test.step.fault(result); got != test.want {
 			t.Errorf("%s: got %q, want %q", name, got, test.want)
 		}
 	}

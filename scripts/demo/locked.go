@@ -2,7 +2,7 @@ package main
 
 import "vault-plugin-secrets-oracle-financials/scripts/stage"
 
-// The second integration, whose user is locked in the course of the story.
+// The paths of the second integration, whose user gets locked.
 const (
 	lockedIntegration = stage.EngineName + "/integrations/ap-prod"
 	lockedStatus      = stage.EngineName + "/status/ap-prod"
@@ -11,7 +11,7 @@ const (
 
 func locked(f facts) chapter {
 	verdict := []string{"state", "reason", "confidence", "message", "held", "refused_logins"}
-	return chapter{title: "A scheduled check reports a lockout", scenes: []scene{
+	return chapter{title: "A scheduled check reports a lockout", steps: []step{
 		{
 			say: "Oracle answers 401 without a reason, whether the password is wrong or the user is locked, expired or disabled. The " +
 				"identity domain of the pod has the details. An administrator creates a client for Vault there.",

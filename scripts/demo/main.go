@@ -1,6 +1,5 @@
-// Command demo tells what the engine does as a story: a real Vault, the plugin, and a simulated Oracle pod, steered by
-// the commands that a person would type. Each is really run, and its outcome is held against what the story says, so
-// that the exit code is 0 only if all of it is true.
+// Command demo shows the engine at work with a real Vault, the plugin and a simulated Oracle pod. It runs each command that it
+// shows, and compares the result with its description. The exit code is 0 only if all results match.
 package main
 
 import (
@@ -14,13 +13,13 @@ import (
 
 func main() {
 	ctx, stop := stage.UntilInterrupted(context.Background())
-	code := run(ctx, newTeller(os.Stdout, onTerminal(os.Stdout)), story)
+	code := run(ctx, newPrinter(os.Stdout, onTerminal(os.Stdout)), allChapters)
 	stop()
 	os.Exit(code)
 }
 
-// run sets the stage, tells the story, clears the stage, and returns the exit code.
-func run(ctx context.Context, t *teller, tell func(facts) []chapter) int {
+// run starts the servers, plays the chapters, stops the servers, and returns the exit code.
+func run(ctx context.Context, t *printer, chaptersFor func(facts) []chapter) int {
 	began := time.Now()
 	t.title("vault-plugin-secrets-oracle-financials: a demo in fourteen chapters")
 	t.say(opening)
@@ -29,7 +28,7 @@ func run(ctx context.Context, t *teller, tell func(facts) []chapter) int {
 	if err != nil {
 		return t.ended(ctx, err)
 	}
-	err = play(ctx, t, s, tell, began)
+	err = play(ctx, t, s, chaptersFor, began)
 	if closeErr := s.Close(); closeErr != nil {
 		t.fail(fmt.Errorf("some programs could not be stopped: %w", closeErr))
 		return 1
@@ -43,7 +42,7 @@ func run(ctx context.Context, t *teller, tell func(facts) []chapter) int {
 	return 0
 }
 
-// onTerminal says whether somebody sees colours: NO_COLOR is the common wish not to (no-color.org).
+// onTerminal reports whether to use colours. It respects NO_COLOR (no-color.org).
 func onTerminal(file *os.File) bool {
 	info, err := file.Stat()
 	return err == nil && info.Mode()&os.ModeCharDevice != 0 && os.Getenv("NO_COLOR") == "" && os.Getenv("TERM") != "dumb"

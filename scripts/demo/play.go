@@ -9,43 +9,43 @@ import (
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
-// logLines is how much of Vault's log is shown when the story goes wrong.
+// logLines is the number of lines of Vault's log that are shown after a failure.
 const logLines = 15
 
-// chapter is one numbered part of the story.
+// chapter is one numbered part of the demo.
 type chapter struct {
-	title  string
-	scenes []scene
+	title string
+	steps []step
 }
 
-// scene is a sentence or two, a command, and what must come of it.
-type scene struct {
+// step is a short explanation, a command and its expected result.
+type step struct {
 	say string
 	run string // the command line
-	// did is what the command printed when it was run to set the stage.
+	// did is the output of a command that already ran during the setup.
 	did string
-	// show names the lines of the output to show, by their first word; none shows all.
+	// show selects lines of the output by their first word. If it is empty, all lines are shown.
 	show []string
-	// clip cuts long lines, where wrapping them would hide that they are a table.
+	// clip cuts long lines instead of wrapping them, to keep a table readable.
 	clip bool
-	// until repeats the command, unseen, until its output has this.
+	// until repeats the command silently until its output contains this text.
 	until string
 
 	exit int
-	want []string // must be in the output, however it is spaced
-	rows int      // must be the number of lines; 0 is any
+	want []string // texts that the output must contain, ignoring the amount of white space
+	rows int      // required number of lines, or 0 for any
 }
 
-// play tells all chapters up to the first thing that does not come out as told.
-func play(ctx context.Context, t *teller, s *stage.Stage, tell func(facts) []chapter, began time.Time) error {
+// play runs all chapters, and stops at the first unexpected result.
+func play(ctx context.Context, t *printer, s *stage.Stage, chaptersFor func(facts) []chapter, began time.Time) error {
 	f, err := factsOf(s, began)
 	if err != nil {
 		return err
 	}
-	chapters := tell(f)
+	chapters := chaptersFor(f)
 	for i, c := range chapters {
 		t.chapter(i+1, c.title)
-		for _, sc := range c.scenes {
+		for _, sc := range c.steps {
 			if err := sc.play(ctx, t, s); err != nil {
 				return fmt.Errorf("chapter %d: %w\n\nThe end of Vault's log:\n%s", i+1, err, s.VaultLog(logLines))
 			}
@@ -55,7 +55,7 @@ func play(ctx context.Context, t *teller, s *stage.Stage, tell func(facts) []cha
 	return nil
 }
 
-func (s scene) play(ctx context.Context, t *teller, on *stage.Stage) error {
+func (s step) play(ctx context.Context, t *printer, on *stage.Stage) error {
 	if s.say != "" {
 		t.say(s.say)
 	}
@@ -68,22 +68,22 @@ func (s scene) play(ctx context.Context, t *teller, on *stage.Stage) error {
 		}
 	}
 	if fault := s.fault(result); fault != "" {
-		t.output(result, scene{}) // all of it
+		t.output(result, step{}) // show all lines
 		return fmt.Errorf("the last command did not have the expected result: %s", fault)
 	}
 	t.output(result, s)
 	return nil
 }
 
-// How often and how long a scene waits for what happens by itself.
+// How often and how long a step with until repeats its command.
 const (
-	lookEvery = 500 * time.Millisecond
-	lookFor   = 2 * time.Minute
+	pollInterval = 500 * time.Millisecond
+	pollLimit    = 2 * time.Minute
 )
 
-// await runs the command, again and again where the scene waits for something.
-func (s scene) await(ctx context.Context, on *stage.Stage) (stage.Result, error) {
-	for end := time.Now().Add(lookFor); ; {
+// await runs the command, and repeats it if the step has until.
+func (s step) await(ctx context.Context, on *stage.Stage) (stage.Result, error) {
+	for end := time.Now().Add(pollLimit); ; {
 		result, err := on.Run(ctx, s.run)
 		if err != nil || s.until == "" || strings.Contains(spaced(result), s.until) || time.Now().After(end) {
 			return result, err
@@ -91,18 +91,18 @@ func (s scene) await(ctx context.Context, on *stage.Stage) (stage.Result, error)
 		select {
 		case <-ctx.Done():
 			return result, fmt.Errorf("wait for %q: %w", s.until, context.Cause(ctx))
-		case <-time.After(lookEvery):
+		case <-time.After(pollInterval):
 		}
 	}
 }
 
-// spaced is all output with single spaces, as scenes ask for it.
+// spaced returns all output with single spaces, the form that want and until use.
 func spaced(result stage.Result) string {
 	return strings.Join(strings.Fields(result.Stderr+" "+result.Stdout), " ")
 }
 
-// fault is a sentence about what should have come of a scene and did not.
-func (s scene) fault(result stage.Result) string {
+// fault describes how the result differs from the expected one, or returns "".
+func (s step) fault(result stage.Result) string {
 	if result.Code != s.exit {
 		return fmt.Sprintf("expected exit code %d, got %d", s.exit, result.Code)
 	}

@@ -6,7 +6,7 @@ const rotatePath = stage.EngineName + "/rotate/gl-prod"
 
 func rotating(f facts) chapter {
 	outcome := []string{"state", "credential_version", "rotation_phase", "last_rotation_error"}
-	return chapter{title: "Rotate the password", scenes: []scene{
+	return chapter{title: "Rotate the password", steps: []step{
 		{
 			say: "So far, people set the passwords. The engine can do it too, with a client that has the right to change passwords in " +
 				"the identity domain. The engine uses this client for one user only.",

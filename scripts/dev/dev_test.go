@@ -16,7 +16,7 @@ import (
 	"time"
 )
 
-// childVariable makes the test binary be the program itself, so that a signal can be sent to it.
+// childVariable makes the test binary run main, so that the test can send it a signal.
 const childVariable = "DEV_TEST_CHILD"
 
 func TestMain(m *testing.M) {
@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// dev is a running program, up to the line that says how to stop it.
+// dev is a running dev command. Its output up to the line about Ctrl-C is in text.
 type dev struct {
 	*exec.Cmd
 	dir  string
@@ -37,7 +37,7 @@ type dev struct {
 
 func start(t *testing.T, name string, args ...string) *dev {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "dev") // short, because sockets are in it
+	dir, err := os.MkdirTemp("", "dev") // short, because the length of a socket's path is limited
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,7 +46,7 @@ func start(t *testing.T, name string, args ...string) *dev {
 	t.Cleanup(cancel)
 	d := &dev{Cmd: exec.CommandContext(ctx, name, args...), dir: dir}
 	d.Env = append(os.Environ(), childVariable+"=1", "TMPDIR="+dir)
-	d.WaitDelay = 30 * time.Second // should a child of it live on with its output
+	d.WaitDelay = 30 * time.Second // in case a child process keeps the output open
 	out, in := io.Pipe()
 	d.Stdout, d.Stderr = in, in
 	if err := d.Start(); err != nil {
@@ -54,7 +54,7 @@ func start(t *testing.T, name string, args ...string) *dev {
 	}
 	d.rest = bufio.NewReader(out)
 	go func() {
-		_ = d.Wait() // the state says how it ended
+		_ = d.Wait() // the tests read ProcessState
 		in.Close()
 	}()
 	for !strings.Contains(d.text, "Ctrl-C stops") {
@@ -67,7 +67,7 @@ func start(t *testing.T, name string, args ...string) *dev {
 	return d
 }
 
-// end waits for the end and checks that nothing is left: no file, and nothing that listens.
+// end waits for the program to exit, checks that no file or listener is left, and returns the remaining output.
 func (d *dev) end(t *testing.T) string {
 	t.Helper()
 	rest, err := io.ReadAll(d.rest)
@@ -84,7 +84,7 @@ func (d *dev) end(t *testing.T) string {
 	addresses := regexp.MustCompile(`https?://(\S+)`).FindAllStringSubmatch(d.text, -1)
 	for _, address := range addresses {
 		if strings.Contains(address[1], ":844") {
-			continue // the simulator's usual ports: another package's test may have taken them by now
+			continue // the simulator's default ports, which another package's test may be using by now
 		}
 		if conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address[1]); err == nil {
 			conn.Close()
@@ -94,8 +94,8 @@ func (d *dev) end(t *testing.T) string {
 	return string(rest)
 }
 
-// leadsTo are commands that check for the state that a line promises, in the three checks that the slowest one takes.
-func leadsTo(line string) string {
+// stateCheck returns commands that verify the state that a line's remark promises. They check three times, which the slowest state needs.
+func stateCheck(line string) string {
 	state := regexp.MustCompile(`# .*\bstate (\w+)`).FindStringSubmatch(line)
 	if state == nil {
 		return ""
@@ -104,7 +104,7 @@ func leadsTo(line string) string {
 	return check + "\n" + check + "\ntest \"$(" + check + `)" = ` + state[1] + "\n"
 }
 
-// TestEveryCommandWorks does what the guide says, in its order.
+// TestEveryCommandWorks runs the printed commands in their order.
 func TestEveryCommandWorks(t *testing.T) {
 	t.Parallel()
 	d := start(t, os.Args[0])
@@ -114,10 +114,10 @@ func TestEveryCommandWorks(t *testing.T) {
 	for line := range strings.Lines(d.text) {
 		if strings.HasPrefix(line, "  ") {
 			script.WriteString(line)
-			script.WriteString(leadsTo(line))
+			script.WriteString(stateCheck(line))
 			commands++
 		}
-		if len(line) > 101 && !strings.Contains(line, "--control") { // which is there when the usual ports are taken
+		if len(line) > 101 && !strings.Contains(line, "--control") { // this flag is added if the default ports are taken
 			t.Errorf("a line is too long: %q", line)
 		}
 	}
@@ -145,8 +145,8 @@ func TestEveryCommandWorks(t *testing.T) {
 	}
 }
 
-// TestEndsWithItsStarter: `go run` dies of a SIGTERM and does not pass it on.
-func TestEndsWithItsStarter(t *testing.T) {
+// `go run` exits on SIGTERM without passing the signal on.
+func TestEndsWithParentProcess(t *testing.T) {
 	t.Parallel()
 	d := start(t, "/bin/sh", "-c", `"$0" & wait`, os.Args[0])
 	if err := d.Process.Signal(syscall.SIGTERM); err != nil {

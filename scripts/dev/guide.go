@@ -7,16 +7,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
-// group is a few commands that go together.
+// group is a list of related commands.
 type group struct {
 	title string
 	lines []line
 }
 
-// line is a command to try, and what comes of it.
+// line is a command to try, with an optional remark.
 type line struct{ command, remark string }
 
-// width is that of the longest command with a remark.
+// width returns the length of the longest command that has a remark.
 func (g group) width() int {
 	width := 0
 	for _, l := range g.lines {
@@ -27,7 +27,7 @@ func (g group) width() int {
 	return width
 }
 
-// commands are what to try, in an order in which all of them work.
+// commands returns the commands to try, in an order in which all of them work.
 func commands(s *stage.Stage) []group {
 	return []group{
 		{"Read the credential and the stored settings", []line{
@@ -95,7 +95,7 @@ func commands(s *stage.Stage) []group {
 	}
 }
 
-// guide prints how to reach what runs, and what to try.
+// guide prints the servers' addresses and the commands to try.
 func guide(out io.Writer, s *stage.Stage) {
 	fmt.Fprintf(out, `
 Vault     %s   root token %s

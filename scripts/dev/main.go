@@ -1,5 +1,5 @@
-// Command dev starts what `make demo` plays on, a real Vault with the engine mounted and a simulated Oracle pod behind
-// it, stores one integration, prints commands to try, and waits until it is interrupted.
+// Command dev starts the same servers as `make demo`: a real Vault with the engine mounted, and a simulated Oracle pod. It stores
+// one integration, prints commands to try, and waits until it is interrupted.
 package main
 
 import (
@@ -23,7 +23,7 @@ func main() {
 	}
 }
 
-// run serves until the context ends, which is no error.
+// run serves until the context ends, and then returns nil.
 func run(ctx context.Context, out io.Writer) error {
 	fmt.Fprintln(out, "Building the programs, and starting Vault and the Oracle simulator ...")
 	if err := openAndServe(ctx, out); err != nil && !errors.Is(err, context.Canceled) {
@@ -58,7 +58,7 @@ func serve(ctx context.Context, out io.Writer, s *stage.Stage) error {
 	}
 }
 
-// prepare mounts the engine, and stores the integration gl-prod of a user who can do a little too much.
+// prepare mounts the engine and stores the integration gl-prod, whose user has one privilege too many.
 func prepare(ctx context.Context, s *stage.Stage) error {
 	if err := s.Mount(ctx); err != nil {
 		return err

@@ -11,14 +11,14 @@ import (
 const (
 	// resourcesPath is the context root of the REST resources of Financials.
 	resourcesPath = "/fscmRestApi/resources/"
-	// version is the one in the documented paths.
+	// version is the API version in Oracle's documentation.
 	version = "11.13.18.05/"
 	// unknown is a resource that no pod has.
 	unknown = version + "podTestNoSuchResource"
 	ledgers = version + "ledgersLOV"
 )
 
-// anonymousChecks come first: what they find says whether there is a pod to send a password or a token to.
+// anonymousChecks returns the checks without a login. They run first, to show whether it is safe to send a password or token.
 func anonymousChecks() []check {
 	return []check{
 		{
@@ -40,7 +40,7 @@ func anonymousChecks() []check {
 	}
 }
 
-// askAnswering ends the run at anything that is not Oracle's REST API: no password belongs there.
+// askAnswering ends the run unless Oracle's REST API answers, so that no other server gets a password.
 func askAnswering(ctx context.Context, s *session) finding {
 	answer, err := s.anonymous(ctx, "")
 	if err != nil {
@@ -54,7 +54,7 @@ func askAnswering(ctx context.Context, s *session) finding {
 	return judge(isREST, form(answer), answer)
 }
 
-// askCatalogueOpen goes by the answer that the first check had.
+// askCatalogueOpen reuses the response of the first check.
 func askCatalogueOpen(_ context.Context, s *session) finding {
 	if s.opening == nil || s.over != "" {
 		return notAsked(notAskedError{s.over})
@@ -78,7 +78,7 @@ func askUnknownAnonymous(ctx context.Context, s *session) finding {
 	return judge(answer.status == http.StatusUnauthorized, form(answer), answer)
 }
 
-// isUsualRefusal reports whether a 401 has the form that was reported of real pods.
+// isUsualRefusal reports whether a 401 has the form that has been reported for real pods.
 func isUsualRefusal(answer *exchange) bool {
 	return answer.status == http.StatusUnauthorized && strings.Contains(challengeOf(answer), "Basic") && len(answer.body) == 0
 }
@@ -93,12 +93,12 @@ func refusalForm(s *session, answer *exchange) string {
 	if challenge == "" {
 		challenge = "no challenge"
 	}
-	return fmt.Sprintf("%s, %s", form(answer), s.hidden.foreign(challenge))
+	return fmt.Sprintf("%s, %s", form(answer), s.redactor.foreign(challenge))
 }
 
 var plainMedia = regexp.MustCompile(`^[a-z0-9.+-]+/[a-z0-9.+-]+$`)
 
-// form says what an answer is without repeating any of it: status, media type, length.
+// form describes a response by its status, media type and length, without quoting its body.
 func form(answer *exchange) string {
 	switch media := strings.TrimPrefix(answer.media(), "application/vnd.oracle."); {
 	case len(answer.body) == 0:

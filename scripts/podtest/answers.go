@@ -11,7 +11,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/evidence"
 )
 
-// answerChecks look at the forms of answers that the engine reads, or that would mislead it.
+// answerChecks returns the checks of the response formats that the engine reads, or that could mislead it.
 func answerChecks() []check {
 	return []check{
 		{
@@ -110,7 +110,7 @@ func askForbiddenBody(_ context.Context, s *session) finding {
 	return judge(true, form(s.forbidden), s.forbidden)
 }
 
-// wrongField is a mistake that every pod has to refuse.
+// wrongField is a request that every pod must refuse.
 const wrongField = ledgers + "?onlyData=true&limit=1&fields=PodTestNoSuchField"
 
 func askErrorAsked(ctx context.Context, s *session) finding {
@@ -136,7 +136,7 @@ func askErrorUnasked(ctx context.Context, s *session) finding {
 	return judge(!hasDetails(answer), form(answer), answer)
 }
 
-// hasDetails says whether an answer is ADF's structured error.
+// hasDetails reports whether a response is ADF's structured error.
 func hasDetails(answer *exchange) bool {
 	_, has := answer.object()["o:errorDetails"]
 	return has
@@ -169,7 +169,7 @@ func askEnvelope(ctx context.Context, s *session) finding {
 	for _, name := range []string{"items", "count", "hasMore", "limit", "offset", "links"} {
 		asAssumed = asAssumed && slices.Contains(members, name)
 	}
-	return judge(asAssumed, s.hidden.foreign(strings.Join(members, ", ")), answer)
+	return judge(asAssumed, s.redactor.foreign(strings.Join(members, ", ")), answer)
 }
 
 func askTotalResults(ctx context.Context, s *session) finding {
@@ -184,7 +184,7 @@ func askTotalResults(ctx context.Context, s *session) finding {
 	return judge(total == "number", total, answer)
 }
 
-// askPageLimit asks for more than any figure that was published, of one column.
+// askPageLimit requests one column of more rows than any published limit allows.
 func askPageLimit(ctx context.Context, s *session) finding {
 	answer, err := s.get(ctx, ledgers+"?onlyData=true&fields=LedgerId&limit=1000", acceptADF)
 	if err != nil {

@@ -9,12 +9,12 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// TestBudget: whatever fails at whichever request, no password follows a login that was refused or not answered.
-func TestBudget(t *testing.T) {
+// Whichever request fails, and however, no password is sent after a refused or unanswered login.
+func TestNoPasswordAfterFailedLogin(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		fault oraclesim.Fault
-		step  int // at every so many-th request
+		step  int // distance between the requests that fail
 	}{
 		{oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401}, 4},
 		{oraclesim.Fault{Kind: oraclesim.FaultLostReply}, 7},
@@ -26,7 +26,7 @@ func TestBudget(t *testing.T) {
 		fault.Count = 1
 		for _, way := range []struct {
 			domain   bool
-			requests int // more than a run asks of it
+			requests int // more than a run sends to this server
 		}{{false, 50}, {true, 10}} {
 			fault.Domain = way.domain
 			for fault.Skip = 0; fault.Skip < way.requests; fault.Skip += test.step {
@@ -47,7 +47,7 @@ func checkBudget(t *testing.T, fault oraclesim.Fault) {
 	})
 }
 
-// wantNoLoginAfterRefusal goes by what reached the pod and its domain.
+// wantNoLoginAfterRefusal checks the log of the pod and its domain for a password after a refused or unanswered login.
 func (p pod) wantNoLoginAfterRefusal(t *testing.T) {
 	t.Helper()
 	over := false
@@ -62,22 +62,22 @@ func (p pod) wantNoLoginAfterRefusal(t *testing.T) {
 	}
 }
 
-// TestRefusedAtOnce: a right password that is refused ends the run there, with or without leave for a refused login.
-func TestRefusedAtOnce(t *testing.T) {
+// A refusal of the given password ends the run, with or without permission for a refused login.
+func TestRefusedPasswordEndsRun(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		setUp func(*oraclesim.Pod) error
 		env   map[string]string
 		said  string
 	}{
-		"wrong":    {func(p *oraclesim.Pod) error { return p.SetPassword(user, "Other-1234!") }, nil, "catalogue"},
-		"locked":   {func(p *oraclesim.Pod) error { return p.Lock(user) }, nil, "catalogue"},
-		"disabled": {func(p *oraclesim.Pod) error { return p.Disable(user) }, nil, "catalogue"},
-		"expired":  {func(p *oraclesim.Pod) error { return p.Expire(user) }, nil, "catalogue"},
-		"unknown":  {nil, map[string]string{"USERNAME": "NOBODY", "TOKEN": "", "SPEND_ONE_REFUSED_LOGIN": "NOBODY"}, "catalogue"},
-		"no leave": {func(p *oraclesim.Pod) error { return p.Lock(user) }, map[string]string{"SPEND_ONE_REFUSED_LOGIN": ""}, "catalogue"},
-		"admin":    {func(p *oraclesim.Pod) error { return p.Lock(admin) }, nil, "scim-user"},
-		"client":   {func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }, nil, "domain-token"},
+		"wrong":         {func(p *oraclesim.Pod) error { return p.SetPassword(user, "Other-1234!") }, nil, "catalogue"},
+		"locked":        {func(p *oraclesim.Pod) error { return p.Lock(user) }, nil, "catalogue"},
+		"disabled":      {func(p *oraclesim.Pod) error { return p.Disable(user) }, nil, "catalogue"},
+		"expired":       {func(p *oraclesim.Pod) error { return p.Expire(user) }, nil, "catalogue"},
+		"unknown":       {nil, map[string]string{"USERNAME": "NOBODY", "TOKEN": "", "SPEND_ONE_REFUSED_LOGIN": "NOBODY"}, "catalogue"},
+		"no permission": {func(p *oraclesim.Pod) error { return p.Lock(user) }, map[string]string{"SPEND_ONE_REFUSED_LOGIN": ""}, "catalogue"},
+		"admin":         {func(p *oraclesim.Pod) error { return p.Lock(admin) }, nil, "scim-user"},
+		"client":        {func(p *oraclesim.Pod) error { return p.Domain.SetClientSecret(clientID, "other") }, nil, "domain-token"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -110,8 +110,8 @@ func TestRefusedAtOnce(t *testing.T) {
 	}
 }
 
-// TestNoLeave: without the user's name nothing is refused, and what may be is not asked.
-func TestNoLeave(t *testing.T) {
+// Without SPEND_ONE_REFUSED_LOGIN, the checks that could cause a refused login are skipped.
+func TestNoRefusedLoginWithoutPermission(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
 	delete(p.env, "SPEND_ONE_REFUSED_LOGIN")
@@ -124,8 +124,8 @@ func TestNoLeave(t *testing.T) {
 	}
 }
 
-// TestUserAlone: without directories their checks stay open, and the rest is asked.
-func TestUserAlone(t *testing.T) {
+// Without directories, their checks stay open and the others run.
+func TestRunWithoutDirectories(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
 	for name := range p.env {
@@ -147,8 +147,7 @@ func TestUserAlone(t *testing.T) {
 	}
 }
 
-// TestNobodyThere: a pod that cannot be reached is no refused login.
-func TestNobodyThere(t *testing.T) {
+func TestUnreachablePodCountsNoRefusedLogin(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
 	must(t, p.sim.Pod().SetDown(true))
@@ -157,7 +156,7 @@ func TestNobodyThere(t *testing.T) {
 	if got.code != exitEnded || !strings.Contains(got.written, "refused logins: 0.") || len(got.marked("open")) != countChecks() {
 		t.Errorf("exit code %d, complaints %q:\n%s", got.code, got.complaints, got.shown)
 	}
-	if time.Since(began) > patience {
+	if time.Since(began) > requestTimeout {
 		t.Error("it asked again and again")
 	}
 }

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// check settles one question of docs/oracle.md.
+// check answers one question of docs/oracle.md.
 type check struct {
-	name     string // as the page calls it
+	name     string // its name in docs/oracle.md
 	question string
-	assumes  string // the page's words
+	assumes  string // the assumption, as docs/oracle.md states it
 	needs    need
-	password bool // only a password can ask it, and no token
+	password bool // the check needs a password; a token is not enough
 	ask      func(context.Context, *session) finding
 }
 
-// need is what a check cannot do without. The list is closed.
+// need is a setting that a check requires.
 type need string
 
 const (
@@ -27,7 +27,7 @@ const (
 	needsRefusal need = "leave to spend a refused login (SPEND_ONE_REFUSED_LOGIN)"
 	needsBoth    need = "an identity domain, and leave to spend a refused login"
 	needsToken   need = "a token of the user (TOKEN_FILE)"
-	// A token that has ended is leave to have it refused.
+	// Giving an expired token permits one refusal of it.
 	needsEndedToken     need = "a token that has ended, of a user nobody needs (ENDED_TOKEN_FILE)"
 	needsEndedAndDomain need = "such a token, and an identity domain"
 )
@@ -53,23 +53,23 @@ func (s *session) has(n need) bool {
 	return true
 }
 
-// verdict is how an answer compares with the page. The list is closed.
+// verdict is how a response compares with docs/oracle.md.
 type verdict string
 
 const (
 	agrees  verdict = "agrees"
 	differs verdict = "DIFFERS"
-	open    verdict = "open" // the pod was not asked, or its answer settles nothing
+	open    verdict = "open" // the check did not run, or the response was inconclusive
 )
 
-// finding is what a check found.
+// finding is the result of a check.
 type finding struct {
 	verdict verdict
 	said    string
-	answer  *exchange // that decided; nil when none did
+	answer  *exchange // the deciding response, or nil
 }
 
-// judge compares: what the pod said is the same in either case.
+// judge returns a finding with the verdict agrees or differs.
 func judge(asAssumed bool, said string, answer *exchange) finding {
 	if asAssumed {
 		return finding{agrees, said, answer}
@@ -81,13 +81,13 @@ func unsettled(said string, answer *exchange) finding { return finding{open, sai
 
 func notAsked(err error) finding { return finding{verdict: open, said: "not asked: " + because(err)} }
 
-// topic is a group of checks, which are asked in their order.
+// topic is a group of checks, which run in their order.
 type topic struct {
 	title  string
 	checks []check
 }
 
-// topics lists every check. The login that is to be refused comes after every other, because no password leaves after it.
+// topics returns all checks. The login with a wrong password is the last, because no password is sent after it.
 func topics() []topic {
 	return []topic{
 		{"Without a login", anonymousChecks()},
@@ -97,11 +97,11 @@ func topics() []topic {
 		{"With a signer's token", tokenChecks()},
 		{"With one refused token", refusedTokenChecks()},
 		{"With one refused login", refusalChecks()},
-		{"Seen along the way", passingChecks()},
+		{"Seen along the way", passiveChecks()},
 	}
 }
 
-// row is a check with what it found, fit to be shown.
+// row is a check and its finding, without secrets.
 type row struct {
 	check
 	at      time.Time
@@ -111,7 +111,7 @@ type row struct {
 	headers []string
 }
 
-// run makes all checks and shows each as it is found.
+// run runs all checks, and prints each result at once.
 func (s *session) run(ctx context.Context, t *table) []row {
 	var rows []row
 	for _, topic := range topics() {
@@ -135,19 +135,19 @@ func (s *session) find(ctx context.Context, c check) finding {
 	return c.ask(ctx, s)
 }
 
-// row scrubs what was found: this is the one way into a table.
+// row removes secrets from a finding. Every finding passes through it on its way to a table.
 func (s *session) row(c check, f finding) row {
-	r := row{check: c, at: s.now(), verdict: f.verdict, said: s.hidden.scrubbed(f.said)}
+	r := row{check: c, at: s.now(), verdict: f.verdict, said: s.redactor.scrubbed(f.said)}
 	if f.answer != nil {
 		r.at, r.status = f.answer.at, fmt.Sprint(f.answer.status)
-		for _, header := range s.hidden.headersOf(f.answer) {
-			r.headers = append(r.headers, s.hidden.scrubbed(header))
+		for _, header := range s.redactor.headersOf(f.answer) {
+			r.headers = append(r.headers, s.redactor.scrubbed(header))
 		}
 	}
 	return r
 }
 
-// summary counts.
+// summary returns the counts of verdicts and of refused logins.
 func summary(rows []row, s *session) string {
 	count := map[verdict]int{}
 	for _, r := range rows {

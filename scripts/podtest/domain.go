@@ -11,16 +11,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// The extensions of a domain's user that tell the state of its account and of its password.
+// The schema extensions that hold the state of a domain user's account and password.
 const (
 	userState     = "urn:ietf:params:scim:schemas:oracle:idcs:extension:userState:User"
 	passwordState = "urn:ietf:params:scim:schemas:oracle:idcs:extension:passwordState:User" //nolint:gosec // G101: the name of a schema
 )
 
-// lastLoginDate is absent for a user who never logged in, or is not known to.
+// lastLoginDate is absent if the domain knows of no login of the user.
 const lastLoginDate = userState + ":lastSuccessfulLoginDate"
 
-// stateAttributes are those that the engine reads.
+// stateAttributes returns the attributes that the engine reads.
 func stateAttributes() []string {
 	return []string{
 		userState + ":locked.on", userState + ":locked.expired", userState + ":loginAttempts",
@@ -64,14 +64,14 @@ func askToken(ctx context.Context, s *session) finding {
 	object := answer.object()
 	token, _ := object["access_token"].(string)
 	if answer.status != http.StatusOK || token == "" {
-		if object["error"] == "invalid_client" { // which some servers say by 400
+		if object["error"] == "invalid_client" { // some servers report this with a 400
 			s.settle(true)
 			s.over = refusedRight
 		}
 		return unsettled("no token: "+form(answer), answer)
 	}
 	s.token = credential{username: s.client.username, secret: s.client.secret, token: secret.New(token)}
-	s.hidden.add(s.token)
+	s.redactor.add(s.token)
 	life, has := object["expires_in"].(float64)
 	if !has {
 		return judge(false, "it does not say", answer)
@@ -79,7 +79,7 @@ func askToken(ctx context.Context, s *session) finding {
 	return judge(life == 3600, fmt.Sprintf("%v seconds", life), answer)
 }
 
-// fromDomain asks the domain with the token in hand, which is no login.
+// fromDomain sends a request to the domain with the client's token, which does not count as a login.
 func (s *session) fromDomain(ctx context.Context, place string) (*exchange, error) {
 	if s.token.token.IsZero() {
 		return nil, notAskedError{"there is no token"}
@@ -87,19 +87,19 @@ func (s *session) fromDomain(ctx context.Context, place string) (*exchange, erro
 	return s.send(ctx, question{base: s.domain, path: "/admin/v1/" + place, accept: acceptJSON, by: s.token})
 }
 
-// observation is what the domain said of the user last.
+// observation is what the domain reported about a user.
 type observation struct {
 	known     bool // the domain answered
 	lastLogin string
 	attempts  float64
 	counted   bool // attempts is known
 	policyID  string
-	missing   []string // of stateAttributes
+	missing   []string // the stateAttributes that were absent
 }
 
 var plainID = regexp.MustCompile(`^[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}$`)
 
-// observe asks the domain about the user, or says why it learned nothing.
+// observe looks the user up in the domain. If that fails, it returns a finding with the reason.
 func (s *session) observe(ctx context.Context) (seen observation, answer *exchange, none *finding) {
 	return s.observeUser(ctx, s.user.username)
 }
@@ -132,7 +132,7 @@ func (s *session) observeUser(ctx context.Context, name string) (seen observatio
 	return seen, answer, nil
 }
 
-// valueAt finds an attribute by its schema and path; nil when it is absent.
+// valueAt returns an attribute by its schema and path, or nil if it is absent.
 func valueAt(user map[string]any, path string) any {
 	at := strings.LastIndex(path, ":")
 	inner, _ := user[path[:at]].(map[string]any)
@@ -156,8 +156,8 @@ func askDomainUser(ctx context.Context, s *session) finding {
 	return judge(false, "without "+strings.Join(seen.missing, ", "), answer)
 }
 
-// askStore logs in at the pod and looks whether the domain noticed. It settles without a refused login what else only one
-// could: that domain and pod share their accounts.
+// askStore logs in at the pod and checks whether the domain has recorded the login. This shows without a refused login that the
+// two share their accounts.
 func askStore(ctx context.Context, s *session) finding {
 	if !s.observation.known {
 		return unsettled("not asked: the domain did not tell of the user", nil)

@@ -9,16 +9,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// endpoint is an address as the engine is given it: one attempt, to this host only.
+// endpoint returns an endpoint for the engine's client that allows one attempt, and only to this host.
 func (s *session) endpoint(address string) oracle.Endpoint {
 	host := ""
 	if parsed, err := url.Parse(address); err == nil {
 		host = parsed.Hostname()
 	}
-	return oracle.Endpoint{ServerURL: address, CACert: s.roots, AllowedHosts: []string{host}, Timeout: patience}
+	return oracle.Endpoint{ServerURL: address, CACert: s.roots, AllowedHosts: []string{host}, Timeout: requestTimeout}
 }
 
-// byEngine lets the engine ask by itself, which it does with logins of its own, at most one of them refused.
+// byEngine calls ask, which logs in with the engine's client, and accounts for that login. The client causes at most one refusal.
 func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error {
 	if err := s.mayAsk(true); err != nil {
 		return err
@@ -35,12 +35,12 @@ func (s *session) byEngine(ask func() (oracle.LoginResult, oracle.Answer)) error
 		s.settle(false)
 	}
 	if answer.Delivery != oracle.Answered || answer.Outcome == oracle.Throttled || answer.Outcome == oracle.Unavailable {
-		s.over = fmt.Sprintf("the engine got no answer: %s", s.hidden.foreign(string(answer.Outcome)+" "+answer.Detail))
+		s.over = fmt.Sprintf("the engine got no answer: %s", s.redactor.foreign(string(answer.Outcome)+" "+answer.Detail))
 	}
 	return nil
 }
 
-// survey lets the engine ask every module for a row.
+// survey reads one row of every module with the engine's client.
 func (s *session) survey(ctx context.Context, by credential) oracle.Findings {
 	var plans []oracle.Plan
 	for _, module := range oracle.Modules() {
@@ -84,7 +84,7 @@ func askScimEngine(ctx context.Context, s *session) finding {
 	return judge(view.Found == oracle.Yes && view.ID != "" && view.Active != oracle.NotKnown && view.RolesKnown, said, nil)
 }
 
-// lookUp lets the engine ask a directory about the user.
+// lookUp looks the user up in a directory with the engine's client.
 func (s *session) lookUp(ctx context.Context, kind oracle.DirectoryKind, address string, by credential) (oracle.LookUp, error) {
 	var look oracle.LookUp
 	err := s.byEngine(func() (oracle.LoginResult, oracle.Answer) {

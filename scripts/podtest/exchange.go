@@ -20,8 +20,8 @@ import (
 )
 
 const (
-	patience  = 30 * time.Second // for one answer
-	maxAnswer = 4 << 20          // of a body; the largest is one page of key columns
+	requestTimeout = 30 * time.Second // for one request
+	maxAnswer      = 4 << 20          // bytes of a body; the largest is one page of key columns
 )
 
 // Media types to ask for.
@@ -30,18 +30,18 @@ const (
 	acceptADF  = "application/json, application/vnd.oracle.adf.resourcecollection+json, application/vnd.oracle.adf.error+json"
 )
 
-// credential is a name and its secret, or the token that they were given.
+// credential is a name with a secret or a token.
 type credential struct {
 	username string
 	secret   secret.Value
 	token    secret.Value
-	ends     time.Time // the token's, as it says itself; zero when it does not
-	alone    bool      // the token stands in for a password that was not given
-	client   bool      // of OAuth, whose name and secret are sent as a form encodes them (RFC 6749, 2.3.1)
+	ends     time.Time // the token's own expiry claim, or zero
+	alone    bool      // the token is used because no password was given
+	client   bool      // an OAuth client, whose name and secret are form-encoded (RFC 6749, 2.3.1)
 }
 
-// isLogin says whether a request with this credential is charged as a login, which a server may count against an account.
-// A token that stands in for the password is, because nobody knows yet whether a pod counts refused tokens.
+// isLogin reports whether a server may count a request with this credential against an account. A token that replaces the
+// password counts as a login, because it is unknown whether a pod counts refused tokens.
 func (c credential) isLogin() bool { return c.username != "" && (c.token.IsZero() || c.alone) }
 
 func (c credential) header() string {
@@ -66,7 +66,7 @@ type question struct {
 	by         credential
 }
 
-// exchange is an answer that was read to its end.
+// exchange is a request and its complete response.
 type exchange struct {
 	question question
 	at       time.Time
@@ -76,8 +76,8 @@ type exchange struct {
 	tls      *tls.ConnectionState
 }
 
-// newTransport speaks HTTP/1.1 over TLS 1.2 or later, on a new connection for every request: on one that was used before,
-// the standard library may send a request again by itself, and with a password that would be a second login.
+// newTransport returns a transport for HTTP/1.1 over TLS 1.2 or later that opens a new connection for every request. On a reused
+// connection, net/http may repeat a request by itself, which would be a second login.
 func newTransport(roots string) (*http.Transport, error) {
 	pool, err := oracle.ParseCACert(roots)
 	if err != nil {
@@ -90,16 +90,16 @@ func newTransport(roots string) (*http.Transport, error) {
 	}, nil
 }
 
-// errUnsent is a request of which not a byte left.
+// errUnsent reports that no byte of a request was sent.
 var errUnsent = errors.New("not sent")
 
-// send asks once. It follows no redirect, because the password would go where it points.
+// send sends the request once. It follows no redirect, because the password would go to the new address.
 func (q question) send(ctx context.Context, transport http.RoundTripper, now func() time.Time) (*exchange, error) {
 	method, body := http.MethodGet, ""
 	if q.form != nil {
 		method, body = http.MethodPost, q.form.Encode()
 	}
-	sent := false // from when there is a connection, TLS included, it may have arrived
+	sent := false // once there is a TLS connection, the request may have arrived
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { sent = true }})
 	request, err := http.NewRequestWithContext(ctx, method, q.base+q.path, strings.NewReader(body))
 	if err != nil {
@@ -114,7 +114,7 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 		request.Header.Set("Authorization", header)
 	}
 	client := &http.Client{
-		Transport: transport, Timeout: patience,
+		Transport: transport, Timeout: requestTimeout,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 	}
 	response, err := client.Do(request)
@@ -127,12 +127,12 @@ func (q question) send(ctx context.Context, transport http.RoundTripper, now fun
 	defer response.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxAnswer))
 	if err != nil {
-		text = nil // the status stands, and is what counts for a login
+		text = nil // the status is still valid, and only it matters for a login
 	}
 	return &exchange{question: q, at: now(), status: response.StatusCode, header: response.Header, body: text, tls: response.TLS}, nil
 }
 
-// withoutURL leaves out what http.Client writes before every error.
+// withoutURL removes the method and URL that http.Client adds to every error.
 func withoutURL(err error) error {
 	var wrapped *url.Error
 	if errors.As(err, &wrapped) {
@@ -141,7 +141,7 @@ func withoutURL(err error) error {
 	return err
 }
 
-// media is the media type of an answer, without parameters.
+// media returns the response's media type without parameters.
 func (e *exchange) media() string {
 	media, _, err := mime.ParseMediaType(e.header.Get("Content-Type"))
 	if err != nil {
@@ -150,7 +150,7 @@ func (e *exchange) media() string {
 	return media
 }
 
-// object is the JSON object of an answer; without members when it is none.
+// object returns the body as a JSON object, or nil if it is not one.
 func (e *exchange) object() map[string]any {
 	var object map[string]any
 	if json.Unmarshal(e.body, &object) != nil {

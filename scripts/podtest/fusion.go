@@ -35,7 +35,7 @@ func fusionChecks() []check {
 	}
 }
 
-// userFilter asks for one user; settings refuse a name that could ask for another.
+// userFilter returns the query for one user. readSettings refuses names that could change the filter.
 func userFilter(username string) string {
 	return "Users?count=2&filter=" + strings.ReplaceAll(url.QueryEscape(`userName eq "`+username+`"`), "+", "%20")
 }
@@ -44,7 +44,7 @@ func (s *session) scim(ctx context.Context, what string, by credential) (*exchan
 	return s.rightLogin(ctx, question{base: s.pod, path: scimPath + what, accept: acceptJSON, by: by})
 }
 
-// scimUser gives the one user that SCIM found, or a finding that says why there is none.
+// scimUser returns the one user that SCIM found, or a finding that explains why there is none.
 func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *exchange, none *finding) {
 	answer, err := s.scim(ctx, userFilter(s.user.username), s.admin)
 	if err != nil {
@@ -67,11 +67,11 @@ func (s *session) scimUser(ctx context.Context) (user map[string]any, answer *ex
 	return user, answer, nil
 }
 
-// stateWords are what an attribute would be called that tells more than active. The password itself is write-only.
+// stateWords matches names of attributes that would show more state than active does. The attribute password is write-only.
 var stateWords = regexp.MustCompile(`(?i)lock|expir|login|attempt|passw.+`)
 
-// tellsState picks the names that would tell of a lock, of logins or of the password's age.
-func tellsState(names []string) []string {
+// stateNames returns the names that suggest a lock, logins or the password's age.
+func stateNames(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool {
 		return strings.EqualFold(name, "password") || !stateWords.MatchString(name)
 	})
@@ -83,7 +83,7 @@ func askScimUser(ctx context.Context, s *session) finding {
 		return *none
 	}
 	names := slices.Sorted(maps.Keys(user))
-	return judge(slices.Contains(names, "active") && len(tellsState(names)) == 0, s.hidden.foreign(strings.Join(names, ", ")), answer)
+	return judge(slices.Contains(names, "active") && len(stateNames(names)) == 0, s.redactor.foreign(strings.Join(names, ", ")), answer)
 }
 
 var (
@@ -121,15 +121,15 @@ func askScimSchemas(ctx context.Context, s *session) finding {
 	if answer.status != http.StatusOK || len(names) == 0 {
 		return unsettled("no attributes: "+form(answer), answer)
 	}
-	telling := tellsState(names)
+	suspicious := stateNames(names)
 	said := fmt.Sprintf("%d attributes", len(names))
-	if len(telling) > 0 {
-		said += ", among them " + s.hidden.foreign(strings.Join(telling, ", "))
+	if len(suspicious) > 0 {
+		said += ", among them " + s.redactor.foreign(strings.Join(suspicious, ", "))
 	}
-	return judge(len(telling) == 0, said, answer)
+	return judge(len(suspicious) == 0, said, answer)
 }
 
-// attributeNames finds every named member of attributes and subAttributes, however deep: the form of the page was not seen.
+// attributeNames returns the names in all attributes and subAttributes at any depth, because the layout of a real response is unknown.
 func attributeNames(value any) []string {
 	found := map[string]bool{}
 	var walk func(value any, listed bool)

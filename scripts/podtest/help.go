@@ -25,10 +25,10 @@ const codes = `
 Exit codes: 0 nothing differs, 1 something does, 2 wrong use and nothing was asked, 3 ended early.
 `
 
-// variable is one of the environment, without its prefix.
+// variable is an environment variable, without its prefix.
 type variable struct{ name, meaning string }
 
-// group is variables that belong together.
+// group is a list of related variables.
 type group struct {
 	title     string
 	variables []variable
@@ -75,7 +75,7 @@ func help() string {
 	return b.String()
 }
 
-// listing names the checks and what each needs.
+// listing returns the list of the checks and what each needs.
 func listing() string {
 	var b strings.Builder
 	for i, t := range topics() {

@@ -1,9 +1,8 @@
-// Command podtest asks a real Oracle Fusion pod what docs/oracle.md only assumes, and says where the pod differs.
+// Command podtest tests the assumptions of docs/oracle.md on a real Oracle Fusion pod, and reports the differences.
 //
-// It reads and changes nothing. It asks one thing at a time, sends a password over TLS to the addresses it was given and
-// nowhere else, and never sends one again. Its invariant: after a login that was refused, or that got no answer, no
-// password leaves any more, so that a run costs at most one refused login; and none at all on purpose, unless its user
-// was named for it. Without a password of the user, a signer's token takes its place, and the same holds for it.
+// It only reads. It sends one request at a time, sends passwords only over TLS to the given addresses, and never retries. After a
+// refused or unanswered login it sends no further password, so a run causes at most one refused login. It causes one on purpose
+// only if SPEND_ONE_REFUSED_LOGIN names the user. If no password is given, a signer's token replaces it under the same rules.
 package main
 
 import (
@@ -20,10 +19,10 @@ import (
 
 // Exit codes.
 const (
-	exitAgrees  = 0 // nothing that was asked differs from the page
+	exitAgrees  = 0 // no check differs from the page
 	exitDiffers = 1
-	exitUsage   = 2 // nothing was asked
-	exitEnded   = 3 // ended early: a login was refused, or the pod could not be asked
+	exitUsage   = 2 // no request was sent
+	exitEnded   = 3 // ended early: a login was refused, or the pod was unavailable
 )
 
 func main() {
@@ -33,7 +32,7 @@ func main() {
 	os.Exit(code)
 }
 
-// run reads flags and environment, asks, and returns the exit code.
+// run reads the flags and the environment, runs the checks, and returns the exit code.
 func run(ctx context.Context, arguments []string, getenv func(string) string, out, complaints io.Writer) int {
 	flags := flag.NewFlagSet("podtest", flag.ContinueOnError)
 	flags.SetOutput(io.Discard) // the flag package would print its own form of help
@@ -79,8 +78,8 @@ func codeOf(err error) int {
 	return exitUsage
 }
 
-// ask runs the checks, shows each row as it is found, and writes the file, which is opened first: a table that cannot be
-// kept is not worth a login.
+// ask runs the checks, prints each row at once, and writes the file. It opens the file first, so that no login is wasted on a
+// table that cannot be saved.
 func ask(ctx context.Context, set settings, path string, out io.Writer) (err error) {
 	var file *os.File
 	if path != "" {

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// markdown writes rows as a page that can be shown to others.
+// markdown returns the rows as a page that is safe to share.
 func markdown(began time.Time, rows []row, s *session) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# What a pod said, %s\n\n", began.UTC().Format(time.DateOnly))
 	fmt.Fprintf(&b, "Written by `make pod-test`, which compares a pod with docs/oracle.md. %s\n", summary(rows, s))
 	if s.over != "" {
-		fmt.Fprintf(&b, "\nThe run ended early: %s.\n", inCell(s.hidden.scrubbed(s.over)))
+		fmt.Fprintf(&b, "\nThe run ended early: %s.\n", inCell(s.redactor.scrubbed(s.over)))
 	}
 	fmt.Fprint(&b, "\n| date | check | question | the page assumes | the pod said | agrees | HTTP | headers |\n|---|---|---|---|---|---|---|---|\n")
 	for _, r := range rows {
@@ -39,7 +39,7 @@ func inWord(v verdict) string {
 	return "open"
 }
 
-// inCell keeps a text from ending its cell or becoming markup of its own.
+// inCell escapes text for a cell of a Markdown table.
 func inCell(text string) string {
 	return strings.NewReplacer("|", `\|`, "\n", " ", "\r", " ", "<", "&lt;").Replace(text)
 }

@@ -10,10 +10,10 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// absentNames are of connector guides: Oracle's Financials REST guide has neither.
+// absentNames returns resources that connector guides name, but Oracle's Financials REST guide does not.
 func absentNames() []string { return []string{"chartOfAccounts", "customers"} }
 
-// moduleChecks ask for the catalogue, and for every candidate of every module.
+// moduleChecks returns the checks of the catalogue, and of every candidate resource of every module.
 func moduleChecks() []check {
 	checks := []check{
 		{
@@ -39,7 +39,7 @@ func moduleChecks() []check {
 	})
 }
 
-// presence is the page's sentence about candidates.
+// presence returns the assumption of docs/oracle.md about which candidates exist.
 func presence(candidates []string) string {
 	var there, absent []string
 	for _, candidate := range candidates {
@@ -56,7 +56,7 @@ func presence(candidates []string) string {
 	return sentence
 }
 
-// nameOf is a candidate without version and query.
+// nameOf returns a candidate without its version and query.
 func nameOf(candidate string) string {
 	name, _, _ := strings.Cut(strings.TrimPrefix(candidate, version), "?")
 	return name
@@ -80,7 +80,7 @@ func askCatalogue(ctx context.Context, s *session) finding {
 	}
 	said := form(answer)
 	if len(versions) > 0 {
-		said += ": " + s.hidden.foreign(strings.Join(versions, ", "))
+		said += ": " + s.redactor.foreign(strings.Join(versions, ", "))
 	}
 	return judge(slices.Contains(versions, strings.TrimSuffix(version, "/")), said, answer)
 }
@@ -101,8 +101,8 @@ func askLatest(ctx context.Context, s *session) finding {
 	return judge(answer.status == documented.status, fmt.Sprintf("latest %d, 11.13.18.05 %d", answer.status, documented.status), answer)
 }
 
-// askModule asks for every candidate, where the engine stops at the first that exists. Of 404 and anything else it takes
-// only the first for absence; 403 and 400 come from a resource that is there.
+// askModule requests every candidate, whereas the engine stops at the first that exists. Only a 404 counts as absent, because 403
+// and 400 come from a resource that exists.
 func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 	var first *exchange
 	var said []string
@@ -125,7 +125,7 @@ func askModule(ctx context.Context, s *session, module oracle.Module) finding {
 	return judge(asAssumed, strings.Join(said, ", "), first)
 }
 
-// remember keeps what later checks look at again.
+// remember saves the responses that later checks reuse.
 func (s *session) remember(candidate string, answer *exchange) {
 	if nameOf(candidate) == "ledgerBalances" {
 		s.bare = answer

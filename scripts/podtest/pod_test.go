@@ -12,19 +12,19 @@ import (
 
 const (
 	user     = "INT_GL"
-	password = "Canary-7Zq!" // also what leak tests look for
+	password = "Canary-7Zq!" // the leak tests search for it
 	admin    = "ROTATOR"
 	clientID = "podtest-app"
-	nobody   = "NOT_NEEDED" // whose token is there to be refused
+	nobody   = "NOT_NEEDED" // the user of the expired token
 )
 
-// pod is a simulated one with its directories, and what the program is told about it.
+// pod is a simulated pod with its directories, and the environment variables for it.
 type pod struct {
 	sim *oraclesim.Server
 	env map[string]string
 }
 
-// start serves a pod whose user may be refused once, until the test ends.
+// start starts a pod that runs until the test ends. Its settings permit one refused login.
 func start(t *testing.T, switches oraclesim.Switches) pod {
 	t.Helper()
 	sim, err := oraclesim.Start(oraclesim.Config{
@@ -48,7 +48,7 @@ func start(t *testing.T, switches oraclesim.Switches) pod {
 	}}
 }
 
-// result is how a run ended.
+// result is the exit code and output of a run.
 type result struct {
 	code                       int
 	shown, complaints, written string
@@ -71,7 +71,7 @@ func runWith(t *testing.T, env map[string]string, arguments ...string) result {
 	return result{code: code, shown: out.String(), complaints: complaints.String()}
 }
 
-// verdicts reads the written table: check by check, whether the pod agrees.
+// verdicts returns the verdict of each check in the written table.
 func (r result) verdicts() map[string]string {
 	found := map[string]string{}
 	for line := range strings.Lines(r.written) {
@@ -82,7 +82,7 @@ func (r result) verdicts() map[string]string {
 	return found
 }
 
-// marked lists the checks with a verdict, in the order of the table.
+// marked returns the checks that have the given verdict, in the order of the table.
 func (r result) marked(verdict string) []string {
 	var names []string
 	all := r.verdicts()
@@ -96,7 +96,7 @@ func (r result) marked(verdict string) []string {
 	return names
 }
 
-// refusedLogins counts the logins that any user of the pod was refused.
+// refusedLogins counts the refused logins of the user and the administrator.
 func (p pod) refusedLogins() int {
 	refused := 0
 	for _, name := range []string{user, admin} {

@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// policyChecks read the password policy that the domain applies to the user. They are about the pod only where the domain
-// is its login store.
+// policyChecks returns the checks of the password policy that the domain applies to the user. Their results apply to the pod only
+// if the domain is its login store.
 func policyChecks() []check {
 	return []check{
 		{
@@ -30,7 +30,7 @@ func policyChecks() []check {
 	}
 }
 
-// rule is one figure of a policy, and what the page assumes of it.
+// rule is one number in a policy, with the value that docs/oracle.md assumes.
 type rule struct {
 	name    string
 	assumed float64
@@ -54,7 +54,7 @@ func askPolicy(ctx context.Context, s *session) finding {
 	return comparePolicy("%s days, warning %s days before", []rule{{"passwordExpiresAfter", 90}, {"passwordExpireWarning", 10}})(ctx, s)
 }
 
-// comparePolicy goes by the policy that askPolicy read.
+// comparePolicy returns a check function that compares rules with the policy that askPolicy has read.
 func comparePolicy(sentence string, rules []rule) func(context.Context, *session) finding {
 	return func(_ context.Context, s *session) finding {
 		if s.rules == nil {
@@ -79,7 +79,7 @@ func comparePolicy(sentence string, rules []rule) func(context.Context, *session
 	}
 }
 
-// figureOf gives a number, and of a list of characters, such as the forbidden ones, how many it names.
+// figureOf returns a number unchanged. For a list of characters, such as the forbidden ones, it returns their count.
 func figureOf(value any) (float64, bool) {
 	switch v := value.(type) {
 	case float64:
@@ -90,7 +90,7 @@ func figureOf(value any) (float64, bool) {
 	return 0, false
 }
 
-// charactersOf gives the characters of a policy's list, which has commas between them ("<,>") or names each as it stands.
+// charactersOf returns the characters in a policy's list, which may separate them by commas ("<,>") or not.
 func charactersOf(list string) []rune {
 	all := []rune(strings.ReplaceAll(list, " ", ""))
 	var named []rune

@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// refusalChecks are those that may or shall be answered by 401. The first may be, with the right password; then the
-// second is not made.
+// refusalChecks returns the checks that can cause a failed login. If the first is refused despite the right password, the second
+// does not run.
 func refusalChecks() []check {
 	return []check{
 		{
@@ -28,7 +28,7 @@ func refusalChecks() []check {
 	}
 }
 
-// askOwnSCIM is permitted with the refused login only, because a pod may answer a missing privilege by 401.
+// askOwnSCIM needs permission for a refused login, because a pod may answer a missing privilege with 401.
 func askOwnSCIM(ctx context.Context, s *session) finding {
 	answer, err := s.scim(ctx, userFilter(s.user.username), s.user)
 	if err != nil {
@@ -44,11 +44,11 @@ func askOwnSCIM(ctx context.Context, s *session) finding {
 	return judge(answer.status == http.StatusForbidden, said, answer)
 }
 
-// askRefusedLogin spends the one login with a wrong password. It asks for what the right one was just accepted for, and
-// nothing that carries a password follows it.
+// askRefusedLogin sends the one login with a wrong password, to a resource that has just accepted the right one. No password is
+// sent after it.
 func askRefusedLogin(ctx context.Context, s *session) finding {
 	wrong := credential{username: s.user.username, secret: secret.New("podtest-" + rand.Text())}
-	s.hidden.add(wrong)
+	s.redactor.add(wrong)
 	answer, err := s.send(ctx, question{base: s.pod, path: resourcesPath + ledgers + "?onlyData=true&limit=1", accept: acceptADF, by: wrong})
 	if err != nil {
 		return notAsked(err)
@@ -57,7 +57,7 @@ func askRefusedLogin(ctx context.Context, s *session) finding {
 	return judge(isUsualRefusal(answer), refusalForm(s, answer), answer)
 }
 
-// askCounts compares with what the domain said after the last accepted login.
+// askCounts compares the domain's count of failed logins with the count after the last accepted login.
 func askCounts(ctx context.Context, s *session) finding {
 	switch {
 	case s.refused == 0:

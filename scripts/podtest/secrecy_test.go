@@ -18,18 +18,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/secret"
 )
 
-// TestNothingSecret: no secret and no name in anything that is printed or written.
-func TestNothingSecret(t *testing.T) {
+func TestOutputHasNoSecretsOrNames(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
-	wantHarmless(t, p.run(t), "INT_GL", admin, clientID, "localhost")
+	wantNoSecrets(t, p.run(t), "INT_GL", admin, clientID, "localhost")
 }
 
-// echoedToken holds nothing of a password.
+// echoedToken is an access token that contains no part of a password.
 const echoedToken = "eyJ0-opaque-4711"
 
-// TestEcho: a server that repeats what it was sent, wherever a table could show it.
-func TestEcho(t *testing.T) {
+// The server repeats the credentials in every header and field that a table could show.
+func TestEchoedSecretsAreRedacted(t *testing.T) {
 	t.Parallel()
 	echo := func(w http.ResponseWriter, r *http.Request) {
 		sent := r.Header.Get("Authorization")
@@ -61,14 +60,14 @@ func TestEcho(t *testing.T) {
 	p.env["CA_CERT"] = write(t, trustOf(server))
 	p.env["SERVER_URL"], p.env["DIRECTORY_DOMAIN_URL"] = server.URL, server.URL
 	got := p.run(t)
-	wantHarmless(t, got, user, admin, clientID, "127.0.0.1")
+	wantNoSecrets(t, got, user, admin, clientID, "127.0.0.1")
 	if !strings.Contains(got.written, leftOut) {
 		t.Errorf("nothing had to be left out:\n%s", got.written)
 	}
 }
 
-// wantHarmless looks for the canary in every form, and for names where the table could be shown to others.
-func wantHarmless(t *testing.T, got result, names ...string) {
+// wantNoSecrets searches all output for each form of the passwords, and the written table also for the names.
+func wantNoSecrets(t *testing.T, got result, names ...string) {
 	t.Helper()
 	for where, text := range map[string]string{"shown": got.shown, "complaints": got.complaints, "written": got.written} {
 		for _, secret := range []string{
@@ -88,13 +87,13 @@ func wantHarmless(t *testing.T, got result, names ...string) {
 	}
 }
 
-// encoded leaves out the padding, and the last character, which depends on what follows.
+// encoded returns text in Base64 without the padding and the last character, which depends on the bytes that follow.
 func encoded(text string) string {
 	code := base64.RawStdEncoding.EncodeToString([]byte(text))
 	return code[:len(code)-1]
 }
 
-// TestRowIsScrubbed: the last way into a table is closed, whatever a check forgot.
+// session.row removes secrets even if a check has left one in its finding.
 func TestRowIsScrubbed(t *testing.T) {
 	t.Parallel()
 	s, err := newSession(settings{user: credential{username: user, secret: secret.New(password)}}, time.Now)
@@ -110,7 +109,7 @@ func TestRowIsScrubbed(t *testing.T) {
 	}
 }
 
-// TestRedirectIsNotFollowed, with a password or without, though the other host is trusted.
+// No redirect is followed, with or without a password, even to a host with a trusted certificate.
 func TestRedirectIsNotFollowed(t *testing.T) {
 	t.Parallel()
 	elsewhere, trust, visits := serve(t, tls.VersionTLS12)
@@ -126,8 +125,7 @@ func TestRedirectIsNotFollowed(t *testing.T) {
 	}
 }
 
-// TestOldTLS: nothing is sent.
-func TestOldTLS(t *testing.T) {
+func TestOldTLSGetsNoRequest(t *testing.T) {
 	t.Parallel()
 	old, trust, visits := serve(t, tls.VersionTLS11)
 	p := start(t, oraclesim.Switches{})
@@ -137,7 +135,7 @@ func TestOldTLS(t *testing.T) {
 	}
 }
 
-// serve starts a server that speaks one version of TLS, and counts what reaches it.
+// serve starts a server that accepts one version of TLS, and counts its requests.
 func serve(t *testing.T, version uint16) (address, trust string, visits *atomic.Int32) {
 	t.Helper()
 	visits = new(atomic.Int32)
@@ -155,7 +153,7 @@ func trustOf(server *httptest.Server) string {
 
 func TestForeign(t *testing.T) {
 	t.Parallel()
-	h := hide("https://abcd.fa.us2.oraclecloud.com:8443", "", credential{username: "INT_GL", secret: secret.New(password)})
+	h := newRedactor("https://abcd.fa.us2.oraclecloud.com:8443", "", credential{username: "INT_GL", secret: secret.New(password)})
 	for text, want := range map[string]string{
 		"dial abcd.fa.us2.oraclecloud.com:8443: no": "dial …: no",
 		"lookup ABCD.fa.us2.oraclecloud.com":        "lookup …",

@@ -10,29 +10,29 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// session is one run: what was given, what was learned, and whether anything may still be asked.
+// session is the state of one run: its settings, what it has learned, and which requests are still allowed.
 type session struct {
 	settings
 	transport *http.Transport
-	engine    *oracle.Client // the engine's own way of asking
+	engine    *oracle.Client // the client that the engine uses
 	now       func() time.Time
-	hidden    hidden
+	redactor  redactor
 
-	over    string // why nothing is asked any more; empty while something is
-	spent   string // why no password leaves any more; empty while one may
+	over    string // why no more requests are sent, or empty
+	spent   string // why no more passwords are sent, or empty
 	refused int    // logins that were refused or not answered
 	journal []*exchange
 
-	// What one check learned and another goes on from.
-	opening     *exchange // the first answer
-	bare        *exchange // of ledgerBalances without a finder
+	// Results that later checks reuse.
+	opening     *exchange // the first response
+	bare        *exchange // the response of ledgerBalances without a finder
 	forbidden   *exchange // the first 403 of a resource
 	token       credential
 	observation observation
 	rules       *exchange // the password policy
 	surveyed    oracle.Findings
 
-	before       observation // of the user whose token is to be refused
+	before       observation // the state of the expired token's user before its refusal
 	tokenRefused bool
 }
 
@@ -43,22 +43,22 @@ func newSession(set settings, now func() time.Time) (*session, error) {
 	}
 	return &session{
 		settings: set, transport: transport, engine: oracle.NewClient(), now: now,
-		hidden: hide(set.pod, set.domain, set.user, set.admin, set.client, set.signed, set.ended),
+		redactor: newRedactor(set.pod, set.domain, set.user, set.admin, set.client, set.signed, set.ended),
 	}, nil
 }
 
 func (s *session) close() { s.engine.Close() }
 
-// notAskedError is why a check has no answer, for people.
+// notAskedError is the reason why a check got no response.
 type notAskedError struct{ because string }
 
 func (e notAskedError) Error() string { return e.because }
 
-// underWay stands in spent from before a login leaves until it is answered.
+// underWay is the value of spent from just before a login is sent until it is answered.
 const underWay = "a login got no answer, so it may count as refused"
 
-// mayAsk says why a request must not leave, and charges a login before it does: whatever happens to it, no second one
-// follows until it has an answer other than 401.
+// mayAsk returns an error if a request must not be sent. It counts a login before the login is sent, so that no second one
+// follows until the first has a response other than 401.
 func (s *session) mayAsk(isLogin bool) error {
 	switch {
 	case s.over != "":
@@ -71,7 +71,7 @@ func (s *session) mayAsk(isLogin bool) error {
 	return nil
 }
 
-// send asks one thing. An answer that is a reason to stop ends the run, and is returned all the same.
+// send sends one request. A response that is a reason to stop ends the run, but is still returned.
 func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 	if err := s.mayAsk(q.by.isLogin()); err != nil {
 		return nil, err
@@ -81,7 +81,7 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 		if q.by.isLogin() && !errors.Is(err, errUnsent) {
 			s.refused++
 		}
-		s.over = "no answer: " + s.hidden.foreign(err.Error())
+		s.over = "no answer: " + s.redactor.foreign(err.Error())
 		return nil, notAskedError{s.over}
 	}
 	s.journal = append(s.journal, answer)
@@ -101,7 +101,7 @@ func (s *session) send(ctx context.Context, q question) (*exchange, error) {
 	return answer, nil
 }
 
-// settle ends a login that was answered.
+// settle records that a login was answered.
 func (s *session) settle(refused bool) {
 	s.spent = ""
 	if refused {
@@ -110,8 +110,8 @@ func (s *session) settle(refused bool) {
 	}
 }
 
-// get asks for a resource of Financials, given below the context root, as the integration user with the right password, or
-// with the token in its place. When that is refused the run ends at once.
+// get requests a Financials resource, relative to the context root, with the integration user's password or token. A refusal ends
+// the run.
 func (s *session) get(ctx context.Context, resource, accept string) (*exchange, error) {
 	return s.rightLogin(ctx, question{base: s.pod, path: resourcesPath + resource, accept: accept, by: s.user})
 }
@@ -127,12 +127,12 @@ func (s *session) rightLogin(ctx context.Context, q question) (*exchange, error)
 const refusedRight = "a login with the secret that was given as the right one was refused: wrong, locked, expired, disabled, " +
 	"not from this address, or a password after the end of password logins (-h tells how to ask without); find out before another run"
 
-// anonymous asks for a resource without credentials, which is a login of nobody.
+// anonymous requests a resource without credentials, so it does not count as a login.
 func (s *session) anonymous(ctx context.Context, resource string) (*exchange, error) {
 	return s.send(ctx, question{base: s.pod, path: resourcesPath + resource, accept: acceptADF})
 }
 
-// because gives an error's reason.
+// because returns the reason in an error.
 func because(err error) string {
 	if err == nil {
 		return ""

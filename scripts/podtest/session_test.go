@@ -13,7 +13,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// session opens one as the program does, without asking anything.
+// session returns a session as the program creates it. It sends no request.
 func (p pod) session(t *testing.T) *session {
 	t.Helper()
 	set, err := readSettings(func(name string) string { return p.env[strings.TrimPrefix(name, prefix)] })
@@ -24,9 +24,8 @@ func (p pod) session(t *testing.T) *session {
 	return s
 }
 
-// TestNothingAfterTheRefusal tries every way in which a password can leave, after the one wrong one was refused, or was
-// answered in another way.
-func TestNothingAfterTheRefusal(t *testing.T) {
+// After the wrong password was sent, whatever the response, no check may send another password.
+func TestNoLoginAfterWrongPassword(t *testing.T) {
 	t.Parallel()
 	for name, faults := range map[string][]oraclesim.Fault{
 		"refused": nil,
@@ -64,8 +63,8 @@ func TestNothingAfterTheRefusal(t *testing.T) {
 	}
 }
 
-// TestChargedFirst: while a login is under way there is no second one, and how it ended decides about the next.
-func TestChargedFirst(t *testing.T) {
+// No second login is allowed while one is running, and the first one's result decides about the next.
+func TestLoginIsCountedBeforeItIsSent(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		login  oracle.LoginResult
@@ -97,7 +96,7 @@ func TestChargedFirst(t *testing.T) {
 	}
 }
 
-// TestClientRefusedBy400: some servers say so of a client's secret.
+// Some servers refuse a client's secret with a 400.
 func TestClientRefusedBy400(t *testing.T) {
 	t.Parallel()
 	domain := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

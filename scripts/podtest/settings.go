@@ -12,19 +12,19 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// prefix is common to all variables; the texts below leave it out.
+// prefix starts the name of every environment variable. The names in this package omit it.
 const prefix = "ORACLE_FINANCIALS_"
 
-// settings is what the operator gave.
+// settings holds the values of the environment variables.
 type settings struct {
-	pod, roots   string     // the pod's address, and PEM certificates or nothing
-	user         credential // the integration user with the right password or, where none was given, with the signer's token
-	spendRefused bool       // the user was named for one login with a wrong password
-	admin        credential // of Fusion SCIM on the pod; without a name when none was given
+	pod, roots   string     // the pod's address, and optional PEM certificates
+	user         credential // the integration user with its password, or else with the signer's token
+	spendRefused bool       // one login of the user with a wrong password is permitted
+	admin        credential // the user of Fusion SCIM; the name is empty if none was given
 	domain       string     // the identity domain's address; empty when none was given
-	client       credential // of the identity domain
-	signed       credential // a signer's token of the user; without a token when none was given
-	ended        credential // a token that has ended, of another user: leave to have it refused
+	client       credential // the identity domain's client
+	signed       credential // a signer's token for the user, if one was given
+	ended        credential // an expired token of another user, which may be refused
 }
 
 // readSettings reads the variables. Its errors name variables and never repeat a value.
@@ -78,7 +78,7 @@ type environment struct{ getenv func(string) string }
 
 func (e environment) value(name string) string { return e.getenv(prefix + name) }
 
-// missing names what nothing can be asked without.
+// missing returns the required variables that are not set.
 func (e environment) missing() []string {
 	var missing []string
 	for _, name := range []string{"SERVER_URL", "USERNAME"} {
@@ -96,7 +96,7 @@ func (e environment) hasSecret(name string) bool {
 	return e.value(name) != "" || e.value(name+"_FILE") != ""
 }
 
-// user reads the integration user, who logs in with the password, and only where there is none with the signer's token.
+// user returns the integration user with its password or, if there is none, with the signer's token.
 func (e environment) user(signed credential) (credential, error) {
 	if e.hasSecret("PASSWORD") {
 		return e.credential("USERNAME", "PASSWORD")
@@ -115,7 +115,7 @@ func (e environment) address(name string) (string, error) {
 	return address, nil
 }
 
-// credential reads a name and its secret, which come together or not at all.
+// credential reads a name and its secret. Both must be set, or neither.
 func (e environment) credential(name, word string) (credential, error) {
 	username := e.value(name)
 	text, err := e.secret(word)
@@ -131,7 +131,7 @@ func (e environment) credential(name, word string) (credential, error) {
 	return credential{username: username, secret: secret.New(text)}, nil
 }
 
-// token reads an access token, which says itself whom it names.
+// token reads an access token, and takes the user name from it.
 func (e environment) token(name string) (credential, error) {
 	text, err := e.secret(name)
 	if err != nil || text == "" {
@@ -144,7 +144,7 @@ func (e environment) token(name string) (credential, error) {
 	return credential{username: user, token: secret.New(text), ends: ends}, nil
 }
 
-// secret reads a secret from its variable or from its file, where editors put a line break at the end.
+// secret reads a secret from its variable or its file. It drops line breaks at the end of the file, which editors add.
 func (e environment) secret(name string) (string, error) {
 	if e.value(name) != "" && e.value(name+"_FILE") != "" {
 		return "", fmt.Errorf("set %s%s or %s%s_FILE, not both", prefix, name, prefix, name)
@@ -174,7 +174,7 @@ func (e environment) file(name string) (string, error) {
 
 func isControl(r rune) bool { return r < ' ' || r == 0x7f }
 
-// inWords joins names as a sentence does.
+// inWords joins names as in "a, b and c".
 func inWords(names []string) string {
 	last := len(names) - 1
 	if last < 1 {

@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// column is one of a table for a terminal of 100 columns.
+// column is a column of the table, which fits a terminal that is 100 characters wide.
 type column struct {
 	title string
 	width int
@@ -17,10 +17,10 @@ func columns() []column {
 	return []column{{"", 7}, {"check", 18}, {"docs/oracle.md assumes", 30}, {"the pod said", 33}, {"http", 4}}
 }
 
-// gap stands between two columns.
+// gap separates two columns.
 const gap = "  "
 
-// table shows rows as they come.
+// table prints each row at once.
 type table struct{ out io.Writer }
 
 func newTable(out io.Writer) *table {
@@ -39,7 +39,7 @@ func (t *table) row(r row) {
 	t.cells([]string{string(r.verdict), r.name, r.assumes, r.said, r.status})
 }
 
-// cells writes one row, in as many lines as its longest cell takes.
+// cells writes one row, with as many lines as its longest cell needs.
 func (t *table) cells(cells []string) {
 	var wrapped [][]string
 	height := 0
@@ -60,7 +60,7 @@ func (t *table) cells(cells []string) {
 	}
 }
 
-// wrap breaks a text between words, and a word that is too long where the line ends.
+// wrap breaks text between words, and splits words that are longer than width.
 func wrap(text string, width int) []string {
 	var lines []string
 	line := ""

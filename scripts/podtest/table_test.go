@@ -42,15 +42,15 @@ DIFFERS  page-limit          500 rows                        what is longer than
 	}
 }
 
-// TestTableOfARun: the table fits a terminal, and the written one is a table to every reader of Markdown.
-func TestTableOfARun(t *testing.T) {
+// The printed table fits a terminal, and the written one is a valid Markdown table.
+func TestTableOfFullRun(t *testing.T) {
 	t.Parallel()
 	got := start(t, oraclesim.Switches{}).run(t)
 	if want := fmt.Sprintf("%d agree, 0 differ, 0 open, refused logins: 1.\nLog in once", countChecks()); !strings.Contains(got.shown, want) {
 		t.Errorf("no summary in\n%s", got.shown)
 	}
 	for line := range strings.Lines(got.shown) {
-		if !strings.HasPrefix(line, "Written to ") { // which names a folder of the test's
+		if !strings.HasPrefix(line, "Written to ") { // this line has the long path of a temporary file
 			wantNarrow(t, line)
 		}
 	}
@@ -79,7 +79,7 @@ func TestInCell(t *testing.T) {
 	}
 }
 
-func TestTellsState(t *testing.T) {
+func TestStateNames(t *testing.T) {
 	t.Parallel()
 	body := map[string]any{"Resources": []any{map[string]any{"name": "User", "attributes": []any{
 		map[string]any{"name": "active"},
@@ -90,7 +90,7 @@ func TestTellsState(t *testing.T) {
 	if want := []string{"active", "locked", "password", "passwordExpiry", "state"}; !slices.Equal(names, want) {
 		t.Errorf("attributes are %q, want %q", names, want)
 	}
-	if got, want := tellsState(names), []string{"locked", "passwordExpiry"}; !slices.Equal(got, want) {
+	if got, want := stateNames(names), []string{"locked", "passwordExpiry"}; !slices.Equal(got, want) {
 		t.Errorf("of state tell %q, want %q", got, want)
 	}
 }

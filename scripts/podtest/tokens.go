@@ -12,7 +12,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/oracle"
 )
 
-// tokenChecks use a token that a signer got. It is no login, and nothing is refused unless the token is bad.
+// tokenChecks returns the checks that use a signer's token. They send no password, and a valid token is not refused.
 func tokenChecks() []check {
 	return []check{{
 		name: "token-modules", question: "Does a signer's token open the modules, as the password does?", needs: needsToken,
@@ -20,7 +20,7 @@ func tokenChecks() []check {
 	}}
 }
 
-// refusedTokenChecks spend the one token that was given to be refused.
+// refusedTokenChecks returns the checks that send the expired token, once.
 func refusedTokenChecks() []check {
 	return []check{
 		{
@@ -34,7 +34,7 @@ func refusedTokenChecks() []check {
 	}
 }
 
-// readToken reads whom a token names and when it ends, without any check of it.
+// readToken returns a token's subject and expiry, without verifying the token.
 func readToken(token string) (subject string, ends time.Time) {
 	parts := strings.Split(token, ".")
 	if len(parts) != 3 {
@@ -54,13 +54,13 @@ func readToken(token string) (subject string, ends time.Time) {
 	return claims.Subject, ends
 }
 
-// askTokenModules asks as the engine does. After a refusal no password leaves: whether refused tokens count is what the last
-// check asks, with a user nobody needs.
+// askTokenModules probes the modules with the token, as the engine does. After a refusal no password is sent, because refused
+// tokens may count as failed logins. A later check tests that with an unused user.
 func askTokenModules(ctx context.Context, s *session) finding {
 	if s.over != "" {
 		return notAsked(notAskedError{s.over})
 	}
-	found := s.surveyed // with this token, where it stands in for the password
+	found := s.surveyed // already probed with this token if there is no password
 	if !s.user.alone {
 		found = s.survey(ctx, s.signed)
 	}
@@ -79,7 +79,7 @@ func askTokenModules(ctx context.Context, s *session) finding {
 	return judge(asAssumed, said, nil)
 }
 
-// askRefusedToken notes what the domain counts of the token's user, and sends the token once.
+// askRefusedToken saves the domain's count of failed logins for the token's user, and sends the token once.
 func askRefusedToken(ctx context.Context, s *session) finding {
 	if s.domain != "" {
 		if seen, _, none := s.observeUser(ctx, s.ended.username); none == nil {
@@ -94,7 +94,7 @@ func askRefusedToken(ctx context.Context, s *session) finding {
 	if !s.tokenRefused {
 		return unsettled("the token was not refused: "+form(answer), answer)
 	}
-	if s.user.alone { // a run without a password has one refusal in all
+	if s.user.alone { // a run without a password allows one refusal in total
 		s.spent = "a token was refused, which may count as a refused login"
 	}
 	return judge(isUsualRefusal(answer), refusalForm(s, answer), answer)

@@ -18,7 +18,7 @@ import (
 
 const signer = "podtest-signer"
 
-// signingKey is made once for all pods, because that takes long.
+// signingKey is shared by all pods, because generating it is slow.
 var signingKey = sync.OnceValues(func() (der []byte, private string) {
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
 	if err != nil {
@@ -36,7 +36,7 @@ var signingKey = sync.OnceValues(func() (der []byte, private string) {
 	return der, base64.StdEncoding.EncodeToString(sealed)
 })
 
-// tokensOf gives a token of the user, and one of somebody else that is no good any more.
+// tokensOf returns a valid token of the user, and a revoked token of another user.
 func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 	t.Helper()
 	der, private := signingKey()
@@ -47,7 +47,7 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 	defer client.Close()
 	give := func(username string) string {
 		token, _, answer := client.UserToken(t.Context(), oracle.TokenRequest{
-			Endpoint: oracle.Endpoint{ServerURL: sim.DomainURL(), CACert: string(sim.CACertPEM()), AllowedHosts: []string{"localhost"}, Timeout: patience},
+			Endpoint: oracle.Endpoint{ServerURL: sim.DomainURL(), CACert: string(sim.CACertPEM()), AllowedHosts: []string{"localhost"}, Timeout: requestTimeout},
 			ClientID: signer, Scope: sim.Pod().Domain.FusionScope(), Audience: "https://identity.oraclecloud.com/",
 			Key: oracle.SigningKey{Alias: signer, Private: secret.New(private)}, Username: username, Life: time.Hour,
 		})
@@ -63,8 +63,8 @@ func tokensOf(t *testing.T, sim *oraclesim.Server) (good, ended string) {
 	return good, ended
 }
 
-// TestTokensAreSpentWhereGiven: without a token that may be refused none is, and without any their checks stay open.
-func TestTokensAreSpentWhereGiven(t *testing.T) {
+// Without an expired token, no token is refused. Without any token, the token checks stay open.
+func TestTokenChecksNeedTheirTokens(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{BearerRefusalsCount: true})
 	delete(p.env, "ENDED_TOKEN_FILE")
@@ -85,8 +85,8 @@ func TestTokensAreSpentWhereGiven(t *testing.T) {
 	}
 }
 
-// TestARefusedTokenSavesTheLogin: where the user's own token is refused, no wrong password follows it.
-func TestARefusedTokenSavesTheLogin(t *testing.T) {
+// After the user's own token is refused, the wrong password is not sent.
+func TestNoWrongPasswordAfterRefusedToken(t *testing.T) {
 	t.Parallel()
 	p := start(t, oraclesim.Switches{})
 	p.sim.Pod().Domain.RevokeUserTokens()
@@ -99,7 +99,7 @@ func TestARefusedTokenSavesTheLogin(t *testing.T) {
 	}
 }
 
-func TestTokensThatAreNotTaken(t *testing.T) {
+func TestInvalidTokensAreRejected(t *testing.T) {
 	t.Parallel()
 	of := func(name string) string {
 		return "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"sub":"`+name+`"}`)) + ".e30"

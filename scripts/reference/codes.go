@@ -19,7 +19,7 @@ Programs and alerts can rely on these codes. A code never changes its meaning, a
 the [changelog](../CHANGELOG.md). The sentences in ` + "`message`" + ` are for people, and can change at any time.
 `
 
-// codesPage is docs/codes.md.
+// codesPage returns docs/codes.md.
 func codesPage(root string) (string, error) {
 	var page strings.Builder
 	page.WriteString(codesIntroduction)
@@ -35,7 +35,7 @@ func codesPage(root string) (string, error) {
 	return page.String(), nil
 }
 
-// table lists the members of one closed list with their meanings.
+// table returns a section that lists the values of one type with their meanings.
 func table[T ~string](root, file string, list []T, head, columns string, row func(value T, meaning string) string) (string, error) {
 	found, err := constants(root, file)
 	if err != nil {
@@ -52,7 +52,7 @@ func table[T ~string](root, file string, list []T, head, columns string, row fun
 	return text, nil
 }
 
-// plainTable is one with nothing beside the meaning.
+// plainTable is like table, with only the columns for value and meaning.
 func plainTable[T ~string](root, file string, list []T, head, word string) (string, error) {
 	return table(root, file, list, head, "| "+word+" | meaning |", func(value T, meaning string) string {
 		return fmt.Sprintf("`%s` | %s", value, meaning)

@@ -49,7 +49,7 @@ func literalText(literal *ast.BasicLit) string {
 	return literal.Value
 }
 
-// comment is what stands above a constant or, if nothing does, beside it.
+// comment returns the comment above a constant, or else the one beside it.
 func comment(value *ast.ValueSpec) string {
 	text := value.Doc.Text()
 	if text == "" {
@@ -58,8 +58,8 @@ func comment(value *ast.ValueSpec) string {
 	return strings.Join(strings.Fields(text), " ")
 }
 
-// described finds the comment of each value, in the order of the closed list. A value without one is an error: the table
-// would have a hole.
+// described returns the constant of each value, in the order of list. A value without a comment is an error, because its table
+// cell would be empty.
 func described[T ~string](found []constant, list []T) ([]constant, error) {
 	var all []constant
 	for _, value := range list {

@@ -15,17 +15,17 @@ import (
 	"vault-plugin-secrets-oracle-financials/backend"
 )
 
-// prefix is what Vault puts before the names of our operations: the type under which the plugin is mounted.
+// prefix is the plugin's type name, which Vault puts before each operation ID.
 const prefix = "oracle-financials"
 
-// engine is what the engine says of itself, without a Vault and without a mount.
+// engine holds the engine's own documentation, which is read without a Vault.
 type engine struct {
 	document *framework.OASDocument
-	help     map[string]string // by path, as the document writes it: what its help says below DESCRIPTION
+	help     map[string]string // the DESCRIPTION section of the help, by OpenAPI path
 }
 
-// ask asks the engine what Vault asks it for path-help and OpenAPI.
-func ask() (engine, error) {
+// loadEngine sends the engine the requests that Vault sends for path-help and OpenAPI.
+func loadEngine() (engine, error) {
 	ctx := context.Background()
 	system := logical.StaticSystemView{PluginEnvironment: &logical.PluginEnvironment{}}
 	config := &logical.BackendConfig{Logger: hclog.NewNullLogger(), System: system, StorageView: &logical.InmemStorage{}}
@@ -63,10 +63,10 @@ func ask() (engine, error) {
 	return e, nil
 }
 
-// paths are the paths in the order in which they are told: that of the alphabet, lists before what they list.
+// paths returns the paths in alphabetical order, in which a list precedes its entries.
 func (e engine) paths() []string { return slices.Sorted(maps.Keys(e.document.Paths)) }
 
-// indented gives a description back the indentation of its first line, which the framework trims off.
+// indented restores the indentation of a description's first line, which the framework trims.
 func indented(description string) string {
 	if strings.HasPrefix(description, "vault ") {
 		description = "    " + description

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/vault/sdk/framework"
 )
 
-// Words in the engine's schema that the heading of a group says already.
+// Phrases in the engine's schema that the heading of a group makes redundant.
 const (
 	readOnly  = "Read only: "
 	writeOnly = " Write-only."
@@ -22,18 +22,18 @@ type fieldRow struct {
 	sent, returned          []string
 }
 
-// fieldTable has each field of a path once, whichever operations know it.
+// fieldTable lists each field of a path once, for all of its operations.
 type fieldTable []fieldRow
 
-// add notes the fields that an operation accepts (sent) or returns. The first description of a field is kept: what can be
-// written is added first, and says more.
+// add records the fields that an operation accepts (sent) or returns. It keeps the first description of a field, because request
+// fields are added first and have more detail.
 func (t *fieldTable) add(operation string, schema *framework.OASSchema, sent bool) {
 	if schema == nil {
 		return
 	}
 	for name, field := range schema.Properties {
 		if sent && strings.HasPrefix(field.Description, readOnly) {
-			continue // accepted, so that an answer can be sent back, and ignored
+			continue // accepted only so that a response can be written back
 		}
 		at := slices.IndexFunc(*t, func(row fieldRow) bool { return row.name == name })
 		if at < 0 {

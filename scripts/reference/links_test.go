@@ -71,7 +71,7 @@ func anchors(page string) map[string]bool {
 
 type markdownFile struct{ path, text string }
 
-// readPages reads the pages for people.
+// readPages returns the Markdown pages of the manual.
 func readPages(t *testing.T) []markdownFile {
 	t.Helper()
 	var all []markdownFile

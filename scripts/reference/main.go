@@ -1,6 +1,5 @@
-// Command reference writes the pages of docs/ that are generated from the code: docs/paths.md and docs/openapi.json from
-// the engine's own schema, docs/codes.md from the closed lists of states, reasons and exit codes. A test of this package
-// fails when one of them is stale.
+// Command reference generates pages of docs/ from the code: docs/paths.md and docs/openapi.json from the engine's schema, and
+// docs/codes.md from the lists of states, reasons and exit codes. A test of this package fails if one of them is stale.
 //
 //	go run ./scripts/reference
 package main
@@ -21,15 +20,15 @@ func main() {
 	}
 }
 
-// page is one generated file, by its path below the source tree.
+// page is one generated file. Its path is relative to the source tree.
 type page struct {
 	path string
 	text []byte
 }
 
-// pages generates every page anew.
+// pages generates all pages.
 func pages(root string) ([]page, error) {
-	engine, err := ask()
+	engine, err := loadEngine()
 	if err != nil {
 		return nil, err
 	}

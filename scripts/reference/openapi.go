@@ -11,8 +11,8 @@ const about = "Paths of the Oracle Financials secrets engine, below its mount. G
 	"serves it at /v1/sys/internal/specs/openapi. A schema of an answer describes what Vault puts into its field data; " +
 	"warnings are beside it. What is wrong with a request is a 400 or 404 with a list of sentences in errors."
 
-// openAPI is the document as it is checked in. Vault's own speaks of all its mounts and names no server, and its version
-// is Vault's; this one stands alone.
+// openAPI returns the contents of docs/openapi.json. Vault's own document covers all mounts, names no server and has Vault's
+// version, so openAPI adds what a separate document needs.
 func (e engine) openAPI() ([]byte, error) {
 	raw, err := json.Marshal(e.document)
 	if err != nil {
@@ -43,7 +43,7 @@ func (e engine) openAPI() ([]byte, error) {
 		}
 	}
 	var out bytes.Buffer
-	encoder := json.NewEncoder(&out) // which sorts the keys of maps
+	encoder := json.NewEncoder(&out) // sorts the keys of maps
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	if err := encoder.Encode(document); err != nil {

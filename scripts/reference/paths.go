@@ -84,7 +84,7 @@ func (e engine) section(page *strings.Builder, path string, first firstUses) {
 	var fields fieldTable
 	elsewhere := map[string][]string{}
 	for _, o := range operationsOf(item) {
-		fields.add(o.name, e.taken(o.described), true)
+		fields.add(o.name, e.requestSchema(o.described), true)
 	}
 	for _, o := range operationsOf(item) {
 		answered := e.answered(o.described)
@@ -103,8 +103,8 @@ func (e engine) section(page *strings.Builder, path string, first firstUses) {
 	}
 }
 
-// taken is what an operation takes, in its body or in its query.
-func (e engine) taken(o *framework.OASOperation) *framework.OASSchema {
+// requestSchema returns the fields that an operation accepts in its body or query.
+func (e engine) requestSchema(o *framework.OASOperation) *framework.OASSchema {
 	if o.RequestBody != nil {
 		return e.schema(o.RequestBody.Content)
 	}
@@ -134,7 +134,8 @@ func (e engine) schema(content framework.OASContent) *framework.OASSchema {
 	return e.document.Components.Schemas[strings.TrimPrefix(body.Schema.Ref, "#/components/schemas/")]
 }
 
-// home is the path whose read answers the same, so that it is told once; else that of the schema itself.
+// home returns the path that documents a response, so that it is described only once. That is a path whose read returns the same
+// fields, or else the path of the schema itself.
 func (e engine) home(schema *framework.OASSchema) string {
 	own := ""
 	for _, path := range e.paths() {
@@ -164,7 +165,7 @@ func rows(schema *framework.OASSchema) string {
 	return table.String()
 }
 
-// typeOf says what a field is, in words.
+// typeOf returns a field's type in words.
 func typeOf(field *framework.OASSchema) string {
 	kind := field.Type
 	switch {
@@ -183,7 +184,7 @@ func typeOf(field *framework.OASSchema) string {
 	return kind
 }
 
-// shown writes a path as people do.
+// shown returns a path in the form that the page shows.
 func shown(path string) string {
 	return strings.ReplaceAll(strings.TrimPrefix(path, "/"), "{name}", ":name")
 }
@@ -191,12 +192,12 @@ func shown(path string) string {
 // link returns a Markdown link to the section of a path.
 func link(path string) string { return fmt.Sprintf("[`%s`](#%s)", shown(path), anchor(path)) }
 
-// anchor is what GitHub makes of a heading.
+// anchor returns the anchor that GitHub gives to the heading of a path.
 func anchor(path string) string {
 	return strings.NewReplacer("/", "", ":", "").Replace(shown(path))
 }
 
-// cell makes a text fit into a table.
+// cell escapes text for a cell of a Markdown table.
 func cell(text string) string {
 	return strings.NewReplacer("|", `\|`, "\n", " ", "<", "&lt;").Replace(text)
 }

@@ -29,8 +29,8 @@ func TestGeneratedPagesAreFresh(t *testing.T) {
 	}
 }
 
-// A page that renders wrongly is worse than none: every table has as many cells in each row as in its head.
-func TestTablesAreWhole(t *testing.T) {
+// Every row of a generated table has as many cells as its header.
+func TestGeneratedTablesAreWellFormed(t *testing.T) {
 	t.Parallel()
 	all, err := pages(root)
 	if err != nil {

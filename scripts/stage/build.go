@@ -17,11 +17,11 @@ const (
 	simulatorName    = "oracle-financials-sim"
 	simulatorPackage = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-sim"
 	agentPackage     = "vault-plugin-secrets-oracle-financials/cmd/oracle-financials-agent"
-	// pluginVersion is what a build from a working tree is called.
+	// pluginVersion is the version of a plugin that is built from the working tree.
 	pluginVersion = "v0.1.0-dev"
 )
 
-// installTools puts vault, the agent and the simulator's program into the stage's bin, and returns the Vault that it found.
+// installTools puts vault, the agent and the simulator into BinDir, and returns the original path of vault.
 func (s *Stage) installTools(ctx context.Context) (string, error) {
 	binary, err := vaultdev.Binary(ctx)
 	if err != nil {
@@ -47,13 +47,13 @@ func (s *Stage) buildPlugin(ctx context.Context) error {
 	return nil
 }
 
-// PluginVersion is the version under which the plugin is registered.
+// PluginVersion returns the version under which the plugin is registered.
 func (s *Stage) PluginVersion() string { return s.plugin.Version }
 
-// PluginCommand is the file's name in Vault's plugin directory.
+// PluginCommand returns the plugin's file name in Vault's plugin directory.
 func (s *Stage) PluginCommand() string { return filepath.Base(s.plugin.Binary) }
 
-// PluginSHA256 is what `sha256sum` says of the plugin.
+// PluginSHA256 returns the plugin's checksum in hexadecimal.
 func (s *Stage) PluginSHA256() (string, error) {
 	raw, err := os.ReadFile(s.plugin.Binary)
 	if err != nil {

@@ -16,16 +16,15 @@ import (
 // commandTimeout is more than the engine's own limit for a request.
 const commandTimeout = time.Minute
 
-// Result is how a command ended.
+// Result is the exit code and output of a command.
 type Result struct {
-	Code   int // its exit code
+	Code   int
 	Stdout string
 	Stderr string
 }
 
-// Run runs a command line in the working directory: vault, oracle-financials-agent or oracle-financials-sim,
-// and words without quotes. A command
-// that fails is a result; an error is one that could not be run.
+// Run runs vault, oracle-financials-agent or oracle-financials-sim in the working directory. It splits line at spaces and does
+// not interpret quotes. It returns an error only if the command could not be run, not for an exit code.
 func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
@@ -45,7 +44,7 @@ func (s *Stage) Run(ctx context.Context, line string) (Result, error) {
 	return Result{Code: cmd.ProcessState.ExitCode(), Stdout: stdout.String(), Stderr: stderr.String()}, nil
 }
 
-// environment is the caller's, but for everything that points to another Vault.
+// environment returns the current environment, with the variables for this Vault in place of any others.
 func (s *Stage) environment() []string {
 	env := slices.DeleteFunc(os.Environ(), func(kv string) bool {
 		return strings.HasPrefix(kv, "VAULT_") || strings.HasPrefix(kv, "BAO_") || strings.HasPrefix(kv, "HOME=")

@@ -1,9 +1,8 @@
-// Package stage is what `make demo` and `make dev` play on: a real Vault in dev mode with the plugin in its plugin
-// directory, a simulated Oracle pod in a process of its own, and a working directory with the files that the commands
-// name, so that a command line is short.
+// Package stage starts the servers of `make demo` and `make dev`: a real Vault in dev mode with the plugin in its plugin
+// directory, and a simulated Oracle pod in a separate process. It also creates a working directory with the files that the
+// commands name, so that command lines stay short.
 //
-// Commands are given as a person would type them and run as they are given. Nothing outlives Close, nor the process
-// that opened the stage.
+// Commands run exactly as a person would type them. All processes end with Close, or with the process that called Open.
 //
 //	s, err := stage.Open(ctx, "demo")
 //	...

@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// parentPoll is how often the parent is looked for.
+// parentPoll is how often UntilInterrupted checks that the parent process is alive.
 const parentPoll = 250 * time.Millisecond
 
-// UntilInterrupted returns a context that ends with Ctrl-C, SIGTERM or the terminal. It also ends with the process that
-// started this one: `go run` dies of a SIGTERM without passing it on, and would leave us behind with a Vault.
+// UntilInterrupted returns a context that ends on Ctrl-C, SIGTERM or SIGHUP. It also ends when the parent process exits, because
+// `go run` exits on SIGTERM without passing it on, which would leave a Vault running.
 func UntilInterrupted(ctx context.Context) (context.Context, context.CancelFunc) {
 	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // as under nohup
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores it
 		signals = append(signals, syscall.SIGHUP)
 	}
 	ctx, cancel := signal.NotifyContext(ctx, signals...)

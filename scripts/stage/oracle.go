@@ -20,30 +20,29 @@ const (
 	readyFile        = "pod.ready"
 	oracleStartLimit = 20 * time.Second
 	oracleStopLimit  = 5 * time.Second
-	// Application is the one in the identity domain that may name users in signed assertions. No certificate is in it yet.
+	// Application is the application in the identity domain that may request tokens for users. It has no certificate at first.
 	Application = "vault-signer"
-	// usualControl is the control port that the simulator's commands speak to when they are told no other.
-	usualControl = "http://127.0.0.1:8444"
+	// defaultControl is the control address that the simulator's commands use by default.
+	defaultControl = "http://127.0.0.1:8444"
 )
 
 var errOracleEnded = errors.New("the simulator ended before it served")
 
-// oracle is a running simulator. It is in a process group with a shell that kills the group when this process is gone,
-// however it went, and that is out of reach of the terminal's Ctrl-C, so that we decide the order of the end.
+// oracle is a running simulator. Its process group has a guard, a shell that kills the group when the current process exits for
+// any reason. Ctrl-C does not reach that group, so that Close decides the order of the shutdown.
 type oracle struct {
 	line                 string // the command that started it
-	said                 string // what it printed
+	said                 string // its output
 	url, domain, control string
-	scope                string // of tokens for the pod
+	scope                string // the scope of tokens for the pod
 
-	program *exec.Cmd
-	guard   *exec.Cmd
-	leash   io.Closer
-	exited  chan struct{}
+	program    *exec.Cmd
+	guard      *exec.Cmd
+	guardInput io.Closer
+	exited     chan struct{}
 }
 
-// startOracle starts the simulator on its usual ports, which its commands know without being told, or on free ones where
-// something else has those.
+// startOracle starts the simulator on its default ports, for which its commands need no flag. If those are taken, it uses free ones.
 func startOracle(ctx context.Context, dir, binary, logPath string) (*oracle, error) {
 	files := "--application " + Application + " --ca-file " + CAFile + " --ready-file " + readyFile
 	o, err := tryOracle(ctx, dir, binary, logPath, "serve --domain 127.0.0.1:8445 "+files)
@@ -61,10 +60,10 @@ func tryOracle(ctx context.Context, dir, binary, logPath, arguments string) (*or
 	defer log.Close() //nolint:errcheck // the simulator holds its own copy; this one was never written to
 
 	o := &oracle{line: simulatorName + " " + arguments, exited: make(chan struct{})}
-	unbound := context.WithoutCancel(ctx) // stop ends it
+	unbound := context.WithoutCancel(ctx) // only stop ends it
 	o.guard = exec.CommandContext(unbound, "/bin/sh", "-c", "read -r _; kill -KILL 0")
 	o.guard.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
-	if o.leash, err = o.guard.StdinPipe(); err != nil {
+	if o.guardInput, err = o.guard.StdinPipe(); err != nil {
 		return nil, fmt.Errorf("start the simulator's guard: %w", err)
 	}
 	if err := o.guard.Start(); err != nil {
@@ -78,7 +77,7 @@ func tryOracle(ctx context.Context, dir, binary, logPath, arguments string) (*or
 		return nil, errors.Join(fmt.Errorf("start the simulator: %w", err), o.stop())
 	}
 	go func() {
-		_ = o.program.Wait() // how it ended is in its log
+		_ = o.program.Wait() // the log shows why it exited
 		close(o.exited)
 	}()
 	if err := o.awaitReady(ctx, logPath, filepath.Join(dir, readyFile)); err != nil {
@@ -87,7 +86,7 @@ func tryOracle(ctx context.Context, dir, binary, logPath, arguments string) (*or
 	return o, nil
 }
 
-// awaitReady waits until the simulator serves, and learns its addresses.
+// awaitReady waits until the simulator serves, and reads its addresses.
 func (o *oracle) awaitReady(ctx context.Context, logPath, readyPath string) error {
 	ctx, cancel := context.WithTimeout(ctx, oracleStartLimit)
 	defer cancel()
@@ -132,7 +131,7 @@ func (o *oracle) awaitReady(ctx context.Context, logPath, readyPath string) erro
 	return nil
 }
 
-// stop lets the simulator end by itself, then ends its guard and what is left of the group.
+// stop sends SIGTERM to the simulator, and then makes the guard kill the rest of the group.
 func (o *oracle) stop() error {
 	if o.program.Process != nil {
 		_ = o.program.Process.Signal(syscall.SIGTERM) // it may have ended already
@@ -141,33 +140,33 @@ func (o *oracle) stop() error {
 		case <-time.After(oracleStopLimit):
 		}
 	}
-	if err := o.leash.Close(); err != nil {
+	if err := o.guardInput.Close(); err != nil {
 		return fmt.Errorf("end the simulator's guard: %w", err)
 	}
-	_ = o.guard.Wait() // it kills itself with its group
+	_ = o.guard.Wait() // the guard kills itself with its group
 	<-o.exited
 	return nil
 }
 
-// OracleURL is the pod's address.
+// OracleURL returns the pod's address.
 func (s *Stage) OracleURL() string { return s.oracle.url }
 
-// DomainURL is the address of the pod's identity domain.
+// DomainURL returns the address of the pod's identity domain.
 func (s *Stage) DomainURL() string { return s.oracle.domain }
 
-// Scope is what Oracle's console shows for the pod: that of the tokens with which its REST services are called.
+// Scope returns the scope of tokens for the pod's REST services, as Oracle's console shows it.
 func (s *Stage) Scope() string { return s.oracle.scope }
 
-// OracleStart is the command that started the simulator, and what it printed.
+// OracleStart returns the command that started the simulator, and its output.
 func (s *Stage) OracleStart() (line, said string) { return s.oracle.line, s.oracle.said }
 
-// OracleEnded is closed when the simulator has ended, for whatever reason.
+// OracleEnded returns a channel that is closed when the simulator exits.
 func (s *Stage) OracleEnded() <-chan struct{} { return s.oracle.exited }
 
-// Oracle is the command line that steers the simulator: the words, and the control port if it is not the usual one.
+// Oracle returns a command line that controls the simulator. It adds --control if the control port is not the default.
 func (s *Stage) Oracle(words string) string {
 	line := simulatorName + " " + words
-	if s.oracle.control != usualControl {
+	if s.oracle.control != defaultControl {
 		line += " --control " + strings.TrimPrefix(s.oracle.control, "http://")
 	}
 	return line

@@ -14,7 +14,7 @@ import (
 // EngineName is the plugin's name in Vault's catalog, and where it is mounted.
 const EngineName = "oracle-financials"
 
-// The files in the working directory, none of whose passwords ends with a line break.
+// The files in the working directory. The password files do not end with a line break.
 const (
 	PasswordFile      = "password.txt"
 	WrongPasswordFile = "wrong-password.txt"
@@ -23,7 +23,7 @@ const (
 	CAFile            = "pod-ca.pem"
 )
 
-// The passwords in those files. They open a simulator on this machine and nothing else.
+// The passwords in those files. They are valid only in the local simulator.
 const (
 	Password      = "Summer-Ledger-26"
 	WrongPassword = "Sumer-Ledger-26"  //nolint:gosec // G101: opens nothing at all
@@ -31,9 +31,9 @@ const (
 	ClientSecret  = "Winter-Ledger-26" //nolint:gosec // G101: opens a simulator only
 )
 
-// Stage is a Vault, a simulated pod, and a directory to work in.
+// Stage is a Vault, a simulated pod and a working directory.
 type Stage struct {
-	dir    string // everything is below it
+	dir    string // contains all files
 	work   string
 	bin    string
 	plugin vaultdev.Plugin
@@ -41,12 +41,12 @@ type Stage struct {
 	oracle *oracle
 }
 
-// Open builds the plugin and the simulator, and starts Vault and the simulator. The plugin is not registered yet. The
-// name becomes part of the directory's.
+// Open builds the programs, and starts Vault and the simulator. It does not register the plugin. The name becomes part of the
+// temporary directory's name.
 func Open(ctx context.Context, name string) (*Stage, error) {
 	s := &Stage{}
 	if err := s.open(ctx, name); err != nil {
-		if ctx.Err() != nil { // a command that was killed does not say why
+		if ctx.Err() != nil { // the error of a killed command does not name the cause
 			err = ctx.Err()
 		}
 		return nil, errors.Join(fmt.Errorf("set the stage: %w", err), s.Close())
@@ -75,7 +75,7 @@ func (s *Stage) open(ctx context.Context, name string) error {
 	return err
 }
 
-// Close ends every process and removes every file of the stage.
+// Close stops all processes and removes all files.
 func (s *Stage) Close() error {
 	var errs []error
 	if s.oracle != nil {
@@ -123,19 +123,19 @@ func (s *Stage) Mount(ctx context.Context) error {
 	return vaultdev.Mount(ctx, s.vault.Client(), EngineName, EngineName, s.plugin.Version)
 }
 
-// WorkDir is where the commands run.
+// WorkDir returns the directory in which commands run.
 func (s *Stage) WorkDir() string { return s.work }
 
-// BinDir holds vault and the simulator's program, for a PATH.
+// BinDir returns the directory with vault, the agent and the simulator, for use in a PATH.
 func (s *Stage) BinDir() string { return s.bin }
 
-// VaultAddress is the address of Vault's API.
+// VaultAddress returns the address of Vault's API.
 func (s *Stage) VaultAddress() string { return s.vault.Address() }
 
-// RootToken is the token of the one who may do everything.
+// RootToken returns Vault's root token.
 func (s *Stage) RootToken() string { return s.vault.RootToken() }
 
-// VaultEnded is closed when Vault has ended, for whatever reason.
+// VaultEnded returns a channel that is closed when Vault exits.
 func (s *Stage) VaultEnded() <-chan struct{} { return s.vault.Exited() }
 
 // VaultLog returns the last lines of what Vault and the plugin logged, without the banner of the dev mode.

@@ -18,7 +18,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/scripts/stage"
 )
 
-// childVariable makes the test binary open a stage, print the two addresses, and wait to be killed.
+// childVariable makes the test binary call Open, print the two addresses, and wait to be killed.
 const childVariable = "STAGE_TEST_CHILD"
 
 func TestMain(m *testing.M) {
@@ -34,8 +34,8 @@ func TestMain(m *testing.M) {
 	select {}
 }
 
-// TestTwoAtOnce: whoever comes second finds the simulator's usual ports taken, and steers his own all the same.
-func TestTwoAtOnce(t *testing.T) {
+// The second Stage finds the simulator's default ports taken, and still controls its own simulator.
+func TestTwoStagesRunAtOnce(t *testing.T) {
 	t.Parallel()
 	var urls []string
 	for _, ahead := range []time.Duration{24 * time.Hour, 48 * time.Hour} {
@@ -71,10 +71,10 @@ func TestOpenFails(t *testing.T) {
 	}
 }
 
-// TestKilled: a process that is killed cannot clean up; what it started ends all the same.
-func TestKilled(t *testing.T) {
+// A killed process cannot clean up, but the servers that it started must still end.
+func TestServersEndWithKilledParent(t *testing.T) {
 	t.Parallel()
-	dir, err := os.MkdirTemp("", "stage") // short, because sockets are in it
+	dir, err := os.MkdirTemp("", "stage") // short, because the length of a socket's path is limited
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ const (
 
 // measureAudit compares a mount that has a full audit record with a new one.
 func (b *bench) measureAudit(ctx context.Context) error {
-	s, err := b.newStage(ctx)
+	s, err := b.newTestbed(ctx)
 	if err != nil {
 		return err
 	}
@@ -58,7 +58,7 @@ func (b *bench) measureAudit(ctx context.Context) error {
 }
 
 // restart restarts the plugin at mount, and returns when it has loaded all integrations.
-func (s *stage) restart(ctx context.Context, mount string) error {
+func (s *testbed) restart(ctx context.Context, mount string) error {
 	if _, err := s.Client().Sys().ReloadPluginWithContext(ctx, &api.ReloadPluginInput{Mounts: []string{mount}}); err != nil {
 		return err
 	}
@@ -68,7 +68,7 @@ func (s *stage) restart(ctx context.Context, mount string) error {
 
 // fillAudit spreads rotation events over the retention period. The engine's API cannot backdate events, so it writes them through
 // sys/raw in the layout of rotation/store.
-func (s *stage) fillAudit(ctx context.Context, mount string, count int) error {
+func (s *testbed) fillAudit(ctx context.Context, mount string, count int) error {
 	var info struct{ UUID string }
 	if err := s.read(ctx, "sys/mounts/"+mount, &info); err != nil {
 		return err

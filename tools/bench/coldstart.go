@@ -62,7 +62,7 @@ var retryAdvice = regexp.MustCompile(`rate limit: try again in (\w+)`)
 
 // coldStart records the time until all readers have a token. It returns the numbers of failed reads and of token requests.
 func (b *bench) coldStart(ctx context.Context, readers int) (failed, requests float64, err error) {
-	s, err := b.newStage(ctx)
+	s, err := b.newTestbed(ctx)
 	if err != nil {
 		return 0, 0, err
 	}

@@ -11,7 +11,7 @@ import (
 
 // measureImport compares import and export of 1,000 users with those of 100.
 func (b *bench) measureImport(ctx context.Context) error {
-	s, err := b.newStage(ctx)
+	s, err := b.newTestbed(ctx)
 	if err != nil {
 		return err
 	}
@@ -48,7 +48,7 @@ func (b *bench) measureImport(ctx context.Context) error {
 }
 
 // export exports a mount, and returns an error if the result has fewer events than expected.
-func (b *bench) export(ctx context.Context, s *stage, mount string, events int, u *usage) error {
+func (b *bench) export(ctx context.Context, s *testbed, mount string, events int, u *usage) error {
 	folder := filepath.Join(b.dir, "export")
 	if err := cmp.Or(os.RemoveAll(folder), u.run(b.agentCommand(ctx, s, "export", folder, "--mount", mount, "--from", "2000-01-01"))); err != nil {
 		return err

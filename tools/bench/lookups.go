@@ -30,7 +30,7 @@ const (
 
 // measureLookUps restarts an engine whose integrations have an identity domain, and watches the domain, readers and the agent.
 func (b *bench) measureLookUps(ctx context.Context) error {
-	s, err := b.newStage(ctx)
+	s, err := b.newTestbed(ctx)
 	if err != nil {
 		return err
 	}
@@ -60,7 +60,7 @@ func (b *bench) measureLookUps(ctx context.Context) error {
 	}
 	b.target("Look-ups: notifications", atMost, 0, float64(notifications.Load()))
 
-	// A lock must be notified, or the count above says nothing.
+	// A lock must cause a notification; otherwise the count above proves nothing.
 	before := notifications.Load()
 	if err := cmp.Or(sim.Pod().Lock(userName(0)), s.write(ctx, engineName+"/check/"+integrationName(0), nil)); err != nil {
 		return err
@@ -69,7 +69,7 @@ func (b *bench) measureLookUps(ctx context.Context) error {
 }
 
 // fillDomain writes verified integrations with the simulator's domain as their directory. Those that timed reads use also have a signer.
-func (s *stage) fillDomain(ctx context.Context, sim *oraclesim.Server, size int) error {
+func (s *testbed) fillDomain(ctx context.Context, sim *oraclesim.Server, size int) error {
 	ca, domain := string(sim.CACertPEM()), sim.Pod().Domain
 	var key struct{ Alias, Certificate string }
 	if err := cmp.Or(
@@ -106,7 +106,7 @@ func (s *stage) fillDomain(ctx context.Context, sim *oraclesim.Server, size int)
 }
 
 // startNotifier starts an agent that sends warnings and worse to a webhook.
-func (b *bench) startNotifier(ctx context.Context, s *stage, webhook string) (*process, error) {
+func (b *bench) startNotifier(ctx context.Context, s *testbed, webhook string) (*process, error) {
 	return program{"the agent", func(ctx context.Context, address string) (*exec.Cmd, error) {
 		path, secret := filepath.Join(b.dir, "notifier.yaml"), filepath.Join(b.dir, "webhook-secret")
 		config := fmt.Appendf(nil, "vault:\n  address: %s\nmounts: [%s]\ninterval: 5s\nlisten: %s\nstate_dir: %s\n"+
@@ -119,7 +119,7 @@ func (b *bench) startNotifier(ctx context.Context, s *stage, webhook string) (*p
 }
 
 // watchStart reloads the plugin, and times reads until every account has been looked up, and for newTokens rounds after that.
-func (b *bench) watchStart(ctx context.Context, s *stage, sim *oraclesim.Server, size int) error {
+func (b *bench) watchStart(ctx context.Context, s *testbed, sim *oraclesim.Server, size int) error {
 	sim.Pod().ResetLogs()
 	began := time.Now()
 	if _, err := s.Client().Sys().ReloadPluginWithContext(ctx, &api.ReloadPluginInput{Mounts: []string{engineName}}); err != nil {

@@ -22,7 +22,7 @@ func (b *bench) measureMemory(ctx context.Context, f fleet, plugin int) error {
 	agent, err := program{"the agent", func(ctx context.Context, address string) (*exec.Cmd, error) {
 		path := filepath.Join(b.dir, "agent.yaml")
 		config := fmt.Appendf(nil, "vault:\n  address: %s\nmounts: [%s]\ninterval: 5s\nlisten: %s\n", f.Address(), engineName, address)
-		cmd := b.agentCommand(ctx, f.stage, "run", "--config", path)
+		cmd := b.agentCommand(ctx, f.testbed, "run", "--config", path)
 		cmd.Stderr = io.Discard
 		return cmd, os.WriteFile(path, config, 0o600)
 	}}.start(ctx)

@@ -14,7 +14,7 @@ func (b *bench) measureProxy(ctx context.Context) error {
 		return err
 	}
 	defer server.Close()
-	s, err := b.newStage(ctx)
+	s, err := b.newTestbed(ctx)
 	if err != nil {
 		return err
 	}

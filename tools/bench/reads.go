@@ -20,7 +20,7 @@ const (
 
 // measureReads compares reads of passwords and tokens with the empty plugin, first idle and then during checks.
 func (b *bench) measureReads(ctx context.Context) error {
-	s, err := b.newStage(ctx)
+	s, err := b.newTestbed(ctx)
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (b *bench) measureReads(ctx context.Context) error {
 }
 
 // compareReads calls report with the results for each kind of credential and each number of clients.
-func (b *bench) compareReads(ctx context.Context, s *stage, report func(kind string, clients int, engine, empty series)) error {
+func (b *bench) compareReads(ctx context.Context, s *testbed, report func(kind string, clients int, engine, empty series)) error {
 	for _, prefix := range []string{engineName + "/creds/", "tokens/token/"} {
 		kind := path.Base(prefix)
 		for _, clients := range []int{1, 16} {
@@ -75,7 +75,7 @@ func readLabel(kind string, clients int) string {
 }
 
 // measureKV compares the latency of a password with Vault's built-in KV engine.
-func (b *bench) measureKV(ctx context.Context, s *stage) error {
+func (b *bench) measureKV(ctx context.Context, s *testbed) error {
 	for n := range readNames {
 		write := func() error {
 			return s.write(ctx, "kv/data/"+integrationName(n), map[string]any{"data": s.integration(n)})
@@ -92,7 +92,7 @@ func (b *bench) measureKV(ctx context.Context, s *stage) error {
 }
 
 // startChecks requests checks at an even pace until stop is called. stop waits for the running checks.
-func (s *stage) startChecks(ctx context.Context) (stop func() error) {
+func (s *testbed) startChecks(ctx context.Context) (stop func() error) {
 	var group errgroup.Group
 	var stopped atomic.Bool
 	group.SetLimit(checksPerSecond) // a slow machine gets fewer checks instead of a backlog

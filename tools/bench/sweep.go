@@ -10,7 +10,7 @@ import (
 
 // A fleet is a Vault with one full mount, and the max_concurrent_checks with which it is swept.
 type fleet struct {
-	*stage
+	*testbed
 	size, workers int
 }
 
@@ -20,7 +20,7 @@ func (b *bench) fillFleets(ctx context.Context) (err error) {
 		return nil
 	}
 	for _, f := range []fleet{{size: 10_000, workers: 64}, {size: 1000, workers: 16}} {
-		if f.stage, err = b.newStage(ctx); err != nil {
+		if f.testbed, err = b.newTestbed(ctx); err != nil {
 			return err
 		}
 		b.fleets = append(b.fleets, f)

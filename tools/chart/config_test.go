@@ -13,12 +13,12 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// contractKeys is the top of the agent's configuration as docs and code know it; receivers have keys of their own.
+// contractKeys are the documented top-level keys of the agent's configuration. Receivers have their own keys.
 var contractKeys = []string{
 	"interval", "listen", "log_format", "log_level", "mounts", "receivers", "state_dir", "vault", "web_config_file",
 }
 
-// agentConfig is the configuration that the chart would give the agent.
+// agentConfig returns the agent's configuration as the chart renders it.
 func agentConfig(t *testing.T, with string) map[string]any {
 	t.Helper()
 	configMap := decode(t, rendered(t, with)["configmap.yaml"]).(*core.ConfigMap)
@@ -38,7 +38,7 @@ func agentSchema(t *testing.T) *jsonschema.Schema {
 	return schema
 }
 
-func TestTheAgentTakesTheConfigurationItGets(t *testing.T) {
+func TestRenderedConfigMatchesAgentSchema(t *testing.T) {
 	schema := agentSchema(t)
 	for _, file := range valueFiles(t) {
 		t.Run(filepath.Base(file), func(t *testing.T) {
@@ -55,9 +55,9 @@ func TestTheAgentTakesTheConfigurationItGets(t *testing.T) {
 	}
 }
 
-// The chart's schema must know neither less nor more of the agent's configuration than the agent: but for what the chart
-// says itself, the keys are the same. A proxy is no part of it: that stands beside the program which needs it.
-func TestTheValuesKnowEveryKeyOfTheAgentsConfiguration(t *testing.T) {
+// The chart's schema has the same keys as the agent's, except those that the chart sets itself. It omits proxies, because a proxy
+// runs beside its application.
+func TestValuesSchemaHasEveryAgentKey(t *testing.T) {
 	agents := schemaAt(t, deploy+"/agent/config.schema.json")
 	charts := schemaAt(t, chartDir+"/values.schema.json", "properties", "config")
 	for _, section := range []struct {
@@ -85,7 +85,7 @@ func TestTheValuesKnowEveryKeyOfTheAgentsConfiguration(t *testing.T) {
 	})
 }
 
-// Every file and folder that the configuration names is in a volume of the container, and the configuration itself too.
+// The configuration file, and every path that it names, is in a volume of the container.
 func TestEveryPathOfTheConfigurationIsMounted(t *testing.T) {
 	for _, file := range valueFiles(t) {
 		named := paths(agentConfig(t, read(t, file)))

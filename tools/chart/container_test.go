@@ -14,7 +14,7 @@ import (
 
 const module = "vault-plugin-secrets-oracle-financials"
 
-// stages reads the Containerfile as a builder does.
+// stages parses the Containerfile with BuildKit.
 func stages(t *testing.T) []instructions.Stage {
 	t.Helper()
 	parsed, err := parser.Parse(strings.NewReader(read(t, deploy+"/container/Containerfile")))
@@ -34,7 +34,7 @@ func stages(t *testing.T) []instructions.Stage {
 	return stages
 }
 
-// commands gives those of one kind, in their order.
+// commands returns a stage's commands of one type, in their order.
 func commands[T any](stage instructions.Stage) []T {
 	var found []T
 	for _, command := range stage.Commands {
@@ -45,7 +45,7 @@ func commands[T any](stage instructions.Stage) []T {
 	return found
 }
 
-// only gives the one command of its kind.
+// only returns a stage's single command of one type.
 func only[T any](t *testing.T, stage instructions.Stage) T {
 	t.Helper()
 	found := commands[T](stage)
@@ -55,7 +55,7 @@ func only[T any](t *testing.T, stage instructions.Stage) T {
 	return found[0]
 }
 
-func TestTheImageHoldsNothingButTheAgent(t *testing.T) {
+func TestImageContainsOnlyAgent(t *testing.T) {
 	image := stages(t)[1]
 	if image.BaseName != "scratch" {
 		t.Errorf("the image is made on %s", image.BaseName)
@@ -78,8 +78,8 @@ func TestTheImageHoldsNothingButTheAgent(t *testing.T) {
 	}
 }
 
-// The chart writes the same number into the pod, and the volume's owner is taken from it.
-func TestTheImageRunsAsTheUserOfTheChart(t *testing.T) {
+// The chart puts the same user ID into the pod, and the volume's owner comes from it.
+func TestImageUserMatchesChart(t *testing.T) {
 	pod := deployment(t, "").Spec.Template.Spec
 	want := fmt.Sprintf("%d:%d", *pod.SecurityContext.RunAsUser, *pod.SecurityContext.RunAsGroup)
 	image := stages(t)[1]
@@ -93,8 +93,8 @@ func TestTheImageRunsAsTheUserOfTheChart(t *testing.T) {
 	}
 }
 
-// Without a configuration file the image must serve where it says, and keep its state where a volume is put.
-func TestTheImageListensAndKeepsItsStateAsTheChartSays(t *testing.T) {
+// Without a configuration file, the image must listen on its exposed port and keep its state where the volume is mounted.
+func TestImagePortAndStateDirMatchChart(t *testing.T) {
 	image := stages(t)[1]
 	got := map[string]string{}
 	for _, pair := range only[*instructions.EnvCommand](t, image).Env {
@@ -111,7 +111,7 @@ func TestTheImageListensAndKeepsItsStateAsTheChartSays(t *testing.T) {
 	}
 }
 
-func TestTheProgramIsBuiltStaticAndReproducible(t *testing.T) {
+func TestImageBuildIsStaticAndReproducible(t *testing.T) {
 	var script string
 	for _, command := range commands[*instructions.RunCommand](stages(t)[0]) {
 		script += strings.Join(command.CmdLine, " ") + "\n"
@@ -123,8 +123,8 @@ func TestTheProgramIsBuiltStaticAndReproducible(t *testing.T) {
 	}
 }
 
-// The builder is given folders by name, so that a change of a document does not build everything anew.
-func TestTheBuilderIsGivenAllThatTheAgentIsMadeOf(t *testing.T) {
+// The Containerfile copies directories by name, so that a change of a document does not cause a rebuild.
+func TestImageBuildCopiesEveryAgentPackage(t *testing.T) {
 	var given []string
 	for _, command := range commands[*instructions.CopyCommand](stages(t)[0]) {
 		given = append(given, command.SourcePaths...)
@@ -149,7 +149,7 @@ func TestTheBuilderIsGivenAllThatTheAgentIsMadeOf(t *testing.T) {
 	}
 }
 
-// stateDir is where the chart puts the volume.
+// stateDir returns the path at which the chart mounts the volume.
 func stateDir(t *testing.T) string {
 	t.Helper()
 	mounts := deployment(t, "").Spec.Template.Spec.Containers[0].VolumeMounts

@@ -13,8 +13,8 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A chart can only ship what lies in it, so it has copies of the alerts and the dashboards.
-func TestTheChartShipsTheAlertsAndDashboardsOfThisVersion(t *testing.T) {
+// A chart can ship only its own files, so it has copies of the alerts and the dashboards.
+func TestChartHasCurrentAlertsAndDashboards(t *testing.T) {
 	originals := map[string]string{deploy + "/prometheus/rules.yaml": chartDir + "/files/rules.yaml"}
 	dashboards, err := filepath.Glob(deploy + "/grafana/*.json")
 	if err != nil || len(dashboards) == 0 {
@@ -40,8 +40,8 @@ func TestTheChartShipsTheAlertsAndDashboardsOfThisVersion(t *testing.T) {
 	}
 }
 
-// Prometheus' templates look like Helm's, so that a careless template would eat them.
-func TestTheAlertsReachTheClusterWordForWord(t *testing.T) {
+// Prometheus' templates look like Helm's, so a careless template would expand them.
+func TestAlertsAreRenderedUnchanged(t *testing.T) {
 	got := decodeInto(t, rendered(t, "prometheusRule: {enabled: true}")["prometheusrule.yaml"], &monitoring.PrometheusRule{})
 	var want monitoring.PrometheusRuleSpec
 	if err := yaml.UnmarshalStrict([]byte(read(t, deploy+"/prometheus/rules.yaml")), &want); err != nil {
@@ -55,7 +55,7 @@ func TestTheAlertsReachTheClusterWordForWord(t *testing.T) {
 	}
 }
 
-func TestTheRunbookIsWhereTheValuesSay(t *testing.T) {
+func TestRunbookURLIsConfigurable(t *testing.T) {
 	text := rendered(t, "prometheusRule: {enabled: true, runbookURL: https://wiki.example.com/runbook/}")["prometheusrule.yaml"]
 	rule := decodeInto(t, text, &monitoring.PrometheusRule{})
 	for _, group := range rule.Spec.Groups {
@@ -68,7 +68,7 @@ func TestTheRunbookIsWhereTheValuesSay(t *testing.T) {
 	}
 }
 
-func TestTheDashboardReachesTheClusterWordForWord(t *testing.T) {
+func TestDashboardIsRenderedUnchanged(t *testing.T) {
 	object := decode(t, rendered(t, "dashboard: {enabled: true}")["dashboard.yaml"])
 	for name, text := range object.(*core.ConfigMap).Data {
 		var got, want any

@@ -1,3 +1,3 @@
-// Package chart holds what the Helm chart in deploy/helm promises. It has tests only, in a module of its own, so that
-// Helm's and Kubernetes' libraries can't change the versions of what we ship.
+// Package chart has only the tests of the Helm chart in deploy/helm. It is a separate module, so that the libraries of Helm and
+// Kubernetes cannot change the product's dependencies.
 package chart

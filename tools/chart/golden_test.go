@@ -12,9 +12,8 @@ import (
 
 var update = flag.Bool("update", false, "write what is rendered to testdata/golden, and the chart's copies of the rules and the dashboard")
 
-// What is installed for each of testdata/values is in testdata/golden, so that a change of a template is read as a change
-// of what reaches the cluster.
-func TestEveryInstallationIsRenderedAsItWas(t *testing.T) {
+// testdata/golden has the manifests for each file of testdata/values, so that a review shows how a changed template affects the cluster.
+func TestManifestsMatchGoldenFiles(t *testing.T) {
 	for _, file := range valueFiles(t) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".yaml"), func(t *testing.T) {
 			got := manifest(t, read(t, file))
@@ -31,8 +30,7 @@ func TestEveryInstallationIsRenderedAsItWas(t *testing.T) {
 	}
 }
 
-// manifest is everything that is installed, and what Helm then says, in one text. The long copies are left out: other
-// tests hold them.
+// manifest returns all manifests and Helm's notes as one text. It omits the alerts and the dashboard, which other tests compare.
 func manifest(t *testing.T, with string) string {
 	t.Helper()
 	files := rendered(t, with)

@@ -24,10 +24,10 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// What an API server would say of each object: a field that it does not know is refused, what is left out gets its
-// default, and the rest is judged by Kubernetes' own validation. An object of a kind that is not in the list of faults is
-// not accepted at all, and so no Role, ClusterRole or binding is ever installed.
-func TestKubernetesAcceptsWhatIsInstalled(t *testing.T) {
+// Each object is checked as an API server would check it: unknown fields are refused, defaults are filled in, and Kubernetes' own
+// validation runs. The function faults refuses kinds that it does not list, so the chart can never install a Role, ClusterRole or
+// binding.
+func TestKubernetesAcceptsManifests(t *testing.T) {
 	for _, file := range valueFiles(t) {
 		for name, text := range rendered(t, read(t, file)) {
 			if name == "NOTES.txt" {
@@ -65,7 +65,7 @@ func decode(t *testing.T, text string) runtime.Object {
 		}
 		object = decoded
 	}
-	// Helm says the namespace when it installs.
+	// Helm sets the namespace when it installs.
 	accessor, err := meta.Accessor(object)
 	if err != nil {
 		t.Fatal(err)
@@ -82,7 +82,7 @@ func decodeInto[T any](t *testing.T, text string, object *T) *T {
 	return object
 }
 
-// faults is what Kubernetes has against an object.
+// faults returns Kubernetes' validation errors for an object.
 func faults(t *testing.T, object runtime.Object) field.ErrorList {
 	t.Helper()
 	switch o := object.(type) {
@@ -101,7 +101,7 @@ func faults(t *testing.T, object runtime.Object) field.ErrorList {
 	case *networking.NetworkPolicy:
 		return networkvalidation.ValidateNetworkPolicy(o, networkvalidation.NetworkPolicyValidationOptions{})
 	case *monitoring.ServiceMonitor, *monitoring.PrometheusRule:
-		return nil // their validation is in the operator; strict parsing, and for the rules promtool, must do
+		return nil // only the operator can validate these; here they get strict parsing, and the rules also promtool
 	}
 	t.Fatalf("the chart installs a %T, which it never did: say here how it is judged", object)
 	return nil

@@ -14,9 +14,8 @@ import (
 
 const everything = "testdata/values/everything.yaml"
 
-// The Service finds the daemon's pod and not a sweep's, which has no port; the ServiceMonitor finds the Service, and no
-// other of the release.
-func TestTheScrapeFindsTheDaemonAndNothingElse(t *testing.T) {
+// The Service selects the daemon's pod but not a sweep's, which has no port. The ServiceMonitor selects that Service.
+func TestServiceMonitorScrapesOnlyDaemon(t *testing.T) {
 	files := rendered(t, read(t, everything))
 	pods := templates(t, read(t, everything))
 	service := decode(t, files["service.yaml"]).(*core.Service)
@@ -46,7 +45,7 @@ func TestTheScrapeFindsTheDaemonAndNothingElse(t *testing.T) {
 }
 
 // The port is written in several places.
-func TestTheAgentListensWhereItIsLookedFor(t *testing.T) {
+func TestPortIsConsistent(t *testing.T) {
 	if listen := agentConfig(t, "")["listen"]; listen != ":9720" {
 		t.Errorf("the agent listens on %v, which the pod's other parts don't reach", listen)
 	}
@@ -59,7 +58,7 @@ func TestTheAgentListensWhereItIsLookedFor(t *testing.T) {
 	}
 }
 
-func TestTheNetworkPolicyHoldsForBothPods(t *testing.T) {
+func TestNetworkPolicySelectsBothPods(t *testing.T) {
 	policy := decode(t, rendered(t, read(t, everything))["networkpolicy.yaml"]).(*networking.NetworkPolicy)
 	selector, err := metav1.LabelSelectorAsSelector(&policy.Spec.PodSelector)
 	if err != nil {
@@ -72,9 +71,9 @@ func TestTheNetworkPolicyHoldsForBothPods(t *testing.T) {
 	}
 }
 
-// Without a starting deadline, a hundred missed starts end a CronJob for good; with another zone, or two at once, it runs
-// when nobody expects it.
-func TestSweepsStartWhenAPersonExpects(t *testing.T) {
+// Without a starting deadline, a CronJob stops for good after a hundred missed starts. With another time zone, or with concurrent
+// runs, it would run at unexpected times.
+func TestCronJobScheduleIsPredictable(t *testing.T) {
 	spec := decode(t, rendered(t, "cronJob: {enabled: true}")["cronjob.yaml"]).(*batch.CronJob).Spec
 	if spec.StartingDeadlineSeconds == nil || *spec.StartingDeadlineSeconds < 10 {
 		t.Error("no starting deadline")
@@ -90,8 +89,8 @@ func TestSweepsStartWhenAPersonExpects(t *testing.T) {
 	}
 }
 
-// What the agent shows Vault is made for Vault, and is of no use for anything else.
-func TestTheTokenForVaultIsMadeForVault(t *testing.T) {
+// The agent's service account token has Vault as its audience, so it is useless elsewhere.
+func TestVaultTokenHasVaultAudience(t *testing.T) {
 	for _, method := range []string{"kubernetes", "jwt", "approle"} {
 		with := "vaultToken: {audience: vault-1}\nconfig: {vault: {auth: {method: " + method + ", role: r, secret_id_file: /s}}}"
 		audience := ""
@@ -106,8 +105,8 @@ func TestTheTokenForVaultIsMadeForVault(t *testing.T) {
 	}
 }
 
-// What is bound to a Vault role is this account in this namespace, and only the notes tell the operator its name.
-func TestTheNotesNameTheAccountThatThePodsHave(t *testing.T) {
+// The Vault role is bound to this service account and namespace, and the operator learns their names only from the notes.
+func TestNotesNameServiceAccount(t *testing.T) {
 	for _, with := range []string{"", "fullnameOverride: x", "serviceAccount: {name: mine}", "serviceAccount: {create: false, name: theirs}"} {
 		want := "bound_service_account_names=" + deployment(t, with).Spec.Template.Spec.ServiceAccountName + " "
 		if notes := rendered(t, with)["NOTES.txt"]; !strings.Contains(notes, want) || !strings.Contains(notes, "bound_service_account_namespaces=monitoring ") {

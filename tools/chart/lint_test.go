@@ -9,7 +9,7 @@ import (
 	"helm.sh/helm/v3/pkg/lint/support"
 )
 
-// What `helm lint` says, warnings included. That there is no icon it says as information, and that is so.
+// `helm lint` must find no error and no warning. The missing icon is only a message at the level info.
 func TestHelmLintFindsNothing(t *testing.T) {
 	for _, version := range []string{"v1.27.0", chartutil.DefaultCapabilities.KubeVersion.Version} {
 		kubeVersion, err := chartutil.ParseKubeVersion(version)

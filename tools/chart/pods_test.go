@@ -19,7 +19,7 @@ import (
 	"k8s.io/pod-security-admission/policy"
 )
 
-// templates gives the pods that values lead to, by the template's file name.
+// templates returns the pod templates for the given values, by file name.
 func templates(t *testing.T, with string) map[string]core.PodTemplateSpec {
 	t.Helper()
 	found := map[string]core.PodTemplateSpec{}
@@ -54,7 +54,7 @@ func deployment(t *testing.T, with string) *apps.Deployment {
 	return decode(t, rendered(t, with)["deployment.yaml"]).(*apps.Deployment)
 }
 
-// A namespace may enforce the strictest Pod Security Standard; this is the code that would enforce it.
+// A namespace may enforce the strictest Pod Security Standard. The test uses the code that enforces it.
 func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
 	evaluator, err := policy.NewEvaluator(policy.DefaultChecks(), nil)
 	if err != nil {
@@ -77,7 +77,7 @@ func TestPodsFitTheRestrictedPodSecurityStandard(t *testing.T) {
 }
 
 // OpenShift refuses a pod that names a user outside of its namespace's range.
-func TestThePodsUserHasNoNumberWhereTheClusterChoosesIt(t *testing.T) {
+func TestUserIDIsOmittedOnOpenShift(t *testing.T) {
 	openShift := chartutil.DefaultCapabilities.Copy()
 	openShift.APIVersions = append(openShift.APIVersions, "security.openshift.io/v1")
 	for _, row := range []struct {
@@ -109,8 +109,8 @@ func TestThePodsUserHasNoNumberWhereTheClusterChoosesIt(t *testing.T) {
 	}
 }
 
-// What the standard does not ask for, and we promise.
-func TestPodsCanWriteNowhereAndSpeakToNoCluster(t *testing.T) {
+// The chart promises these restrictions in addition to the standard.
+func TestPodsAreReadOnlyAndHaveNoClusterToken(t *testing.T) {
 	for _, file := range valueFiles(t) {
 		for name, pod := range pods(t, read(t, file)) {
 			if readOnly := pod.Containers[0].SecurityContext.ReadOnlyRootFilesystem; readOnly == nil || !*readOnly {
@@ -128,7 +128,7 @@ func TestPodsCanWriteNowhereAndSpeakToNoCluster(t *testing.T) {
 	}
 }
 
-func TestThereIsOneDaemonAtATime(t *testing.T) {
+func TestOnlyOneDaemonRuns(t *testing.T) {
 	for _, file := range valueFiles(t) {
 		if rendered(t, read(t, file))["deployment.yaml"] == "" {
 			continue
@@ -163,7 +163,7 @@ func TestProbesAskForHealthAndReadiness(t *testing.T) {
 	}
 }
 
-func TestAPodIsReplacedWhenItsConfigurationChanges(t *testing.T) {
+func TestConfigChangeReplacesPod(t *testing.T) {
 	checksum := func(with string) string {
 		return deployment(t, with).Spec.Template.Annotations["checksum/config"]
 	}
@@ -179,7 +179,7 @@ func TestAPodIsReplacedWhenItsConfigurationChanges(t *testing.T) {
 	}
 }
 
-func TestTheStateHasAFolderThatOutlivesThePodUnlessSaidOtherwise(t *testing.T) {
+func TestStateIsPersistentByDefault(t *testing.T) {
 	for with, want := range map[string]string{
 		"":                                   "fusion-oracle-financials-agent",
 		"persistence: {existingClaim: mine}": "mine",
@@ -201,7 +201,7 @@ func TestTheStateHasAFolderThatOutlivesThePodUnlessSaidOtherwise(t *testing.T) {
 	}
 }
 
-// The commands of the agent that a chart has a use for, with the file that the ConfigMap becomes.
+// The pods run the commands run and sweep, with the file from the ConfigMap.
 func TestPodsStartTheDaemonAndASweep(t *testing.T) {
 	for name, command := range map[string]string{"deployment.yaml": "run", "cronjob.yaml": "sweep"} {
 		want := []string{command, "--config=/etc/oracle-financials-agent/config/config.yaml"}
@@ -211,8 +211,8 @@ func TestPodsStartTheDaemonAndASweep(t *testing.T) {
 	}
 }
 
-// A sweep's pod that the Deployment took for one of its own would be counted as the daemon.
-func TestTheDeploymentTakesNoSweepForItsDaemon(t *testing.T) {
+// If the Deployment selected a sweep's pod, it would count that pod as the daemon.
+func TestDeploymentDoesNotSelectSweepPods(t *testing.T) {
 	selector, err := metav1.LabelSelectorAsSelector(deployment(t, "").Spec.Selector)
 	if err != nil {
 		t.Fatal(err)

@@ -13,8 +13,8 @@ var (
 	valuesToAdd  = regexp.MustCompile("(?s)add to the values.*?```yaml\n(.*?)```")
 )
 
-// What the page on installing has people copy is what the agent and the chart take.
-func TestTheReadmesFilesAreTaken(t *testing.T) {
+// The agent and the chart accept the files that deploy/README.md tells operators to copy.
+func TestReadmeConfigurationsAreValid(t *testing.T) {
 	page := read(t, deploy+"/README.md")
 	files := map[string]string{}
 	for _, match := range hereDocument.FindAllStringSubmatch(page, -1) {

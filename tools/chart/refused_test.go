@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// Each file of testdata/refused is one mistake; its first line is what Helm must say of it, before anything is installed.
+// Each file of testdata/refused has one mistake. Its first line is the error that Helm must report before it installs anything.
 func TestBadValuesAreRefusedWithAMessage(t *testing.T) {
 	files, err := filepath.Glob("testdata/refused/*.yaml")
 	if err != nil || len(files) == 0 {

@@ -15,7 +15,7 @@ import (
 	"helm.sh/helm/v3/pkg/engine"
 )
 
-// deploy is where the chart and what it is made from are.
+// deploy is the directory with the chart and the files that it copies.
 const deploy = "../../deploy"
 
 const chartDir = deploy + "/helm/oracle-financials-agent"
@@ -29,7 +29,7 @@ func loadChart(t *testing.T) *chart.Chart {
 	return loaded
 }
 
-// values parses what a person would write into a file for --values.
+// values parses the contents of a file for --values.
 func values(t *testing.T, text string) map[string]any {
 	t.Helper()
 	parsed, err := chartutil.ReadValues([]byte(text))
@@ -39,7 +39,7 @@ func values(t *testing.T, text string) map[string]any {
 	return parsed
 }
 
-// valueFiles lists testdata/values: installations that a person might want.
+// valueFiles returns the files of testdata/values, each of which is a typical installation.
 func valueFiles(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("testdata/values/*.yaml")
@@ -58,14 +58,14 @@ func read(t *testing.T, file string) string {
 	return string(text)
 }
 
-// render does what `helm template fusion <chart> --namespace monitoring --values <values>` does, the check against the
-// schema included.
+// render does the same as `helm template fusion <chart> --namespace monitoring --values <values>`, including the check against
+// the schema.
 func render(t *testing.T, with map[string]any) (map[string]string, error) {
 	t.Helper()
 	return renderOn(t, with, chartutil.DefaultCapabilities)
 }
 
-// renderOn does it for a cluster of its own kind.
+// renderOn is like render, for a cluster with other capabilities.
 func renderOn(t *testing.T, with map[string]any, cluster *chartutil.Capabilities) (map[string]string, error) {
 	t.Helper()
 	loaded := loadChart(t)
@@ -77,7 +77,7 @@ func renderOn(t *testing.T, with map[string]any, cluster *chartutil.Capabilities
 	return engine.Render(loaded, all)
 }
 
-// rendered gives what a template became, by the template's file name; an empty one is left out.
+// rendered returns the output of each template by its file name, and omits empty ones.
 func rendered(t *testing.T, text string) map[string]string {
 	t.Helper()
 	files, err := render(t, values(t, text))

@@ -12,7 +12,7 @@ import (
 
 const sidecarFile = deploy + "/kubernetes/proxy-sidecar.yaml"
 
-// The example is what an API server takes, the agent takes its configuration, and only the pod itself reaches the proxy.
+// An API server accepts the example, the agent accepts its configuration, and only the pod itself can reach the proxy.
 func TestKubernetesAcceptsTheProxyBesideAnApplication(t *testing.T) {
 	var kinds []string
 	for _, text := range strings.Split(read(t, sidecarFile), "\n---\n") {

@@ -1,2 +1,2 @@
-// Package openapi has no code, only tests: they hold docs/openapi.json to the OpenAPI standard.
+// Package openapi has only tests. They validate docs/openapi.json against the OpenAPI standard.
 package openapi

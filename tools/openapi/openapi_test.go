@@ -27,7 +27,7 @@ func TestDocumentIsValid(t *testing.T) {
 	}
 }
 
-// A generated client names its functions by operation and its types by schema: none may be missing or left over.
+// A generated client names its functions after operations and its types after schemas, so none may be missing or unused.
 func TestEveryOperationCanBeGenerated(t *testing.T) {
 	document := load(t)
 	used, ids := map[string]bool{}, map[string]string{}
@@ -63,7 +63,7 @@ func TestEveryOperationCanBeGenerated(t *testing.T) {
 	}
 }
 
-// Faults that the validator has to find, so that its silence says something.
+// The validator must find these faults; otherwise a passed validation would prove nothing.
 func TestValidatorFindsFaults(t *testing.T) {
 	for name, spoil := range map[string]func(*openapi3.T){
 		"a parameter of a path that is not declared": func(d *openapi3.T) { d.Paths.Value("/creds/{name}").Parameters = nil },

@@ -14,11 +14,11 @@ import (
 // entry is a file of an archive.
 type entry struct {
 	name string
-	from string // the file that it is
+	from string // path of the file on disk
 	mode os.FileMode
 }
 
-// pack writes an archive that depends on nothing but its entries and the time: no owner, no time of a file, one order.
+// pack writes an archive that depends only on its entries and the given time. It has no owners and no file times, and a fixed order.
 func pack(path string, entries []entry, at time.Time) (err error) {
 	file, err := os.Create(path)
 	if err != nil {
@@ -36,7 +36,7 @@ func pack(path string, entries []entry, at time.Time) (err error) {
 }
 
 func packTar(to io.Writer, entries []entry, at time.Time) error {
-	compressed := gzip.NewWriter(to) // the best compression takes three times as long, for a hundredth less
+	compressed := gzip.NewWriter(to) // the best compression takes three times as long and saves only one percent
 	archive := tar.NewWriter(compressed)
 	for _, e := range entries {
 		text, err := os.ReadFile(e.from)

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// compile builds the programs of a target from a source tree into a folder. The cache is a folder, or empty for the user's.
+// compile builds a target's programs from a source tree into a directory. If cache is empty, it uses the user's build cache.
 func compile(ctx context.Context, source, into, cache string, t target, b build) error {
 	args := []string{"build", "-trimpath", "-buildvcs=false", "-ldflags", b.flags(), "-o", into + string(filepath.Separator)}
 	for _, program := range programs() {
@@ -18,7 +18,7 @@ func compile(ctx context.Context, source, into, cache string, t target, b build)
 	}
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = source
-	// What a builder has set for other work must not be in a release.
+	// The builder's own Go settings must not affect a release.
 	cmd.Env = append(without(os.Environ(), "GOFLAGS", "GOEXPERIMENT", "GOAMD64", "GOARM64"),
 		"CGO_ENABLED=0", "GOWORK=off", "GOOS="+t.os, "GOARCH="+t.arch)
 	if cache != "" {
@@ -45,7 +45,7 @@ func without(environment []string, names ...string) []string {
 	return kept
 }
 
-// copySource copies what Git knows of a source tree, as it is in the folder, to another place.
+// copySource copies the files that Git tracks, with their uncommitted changes, to another directory.
 func copySource(ctx context.Context, source, to string) error {
 	list := exec.CommandContext(ctx, "git", "ls-files", "-z")
 	list.Dir = source
@@ -69,7 +69,7 @@ func copySource(ctx context.Context, source, to string) error {
 	return nil
 }
 
-// differences are the files that are not the same in two folders.
+// differences returns the files whose contents differ between two directories.
 func differences(one, other string, files []string) ([]string, error) {
 	var unlike []string
 	for _, file := range files {

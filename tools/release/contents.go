@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 )
 
-// pages are what an archive has of the source: what whoever installs the programs reads and copies.
+// pages returns the files and directories of the source tree that an archive includes, for those who install the programs.
 func pages() []string { return []string{"LICENSE", "README.md", "CHANGELOG.md", "docs", "deploy"} }
 
-// pack makes the archive of each target, with the pages of a source tree, in a folder.
+// pack writes the archive of each target into a directory, with the pages from source.
 func (r release) pack(source, into string) (archives []entry, err error) {
 	for _, t := range r.targets {
 		files, err := r.contents(t, source)
@@ -29,8 +29,8 @@ func (r release) pack(source, into string) (archives []entry, err error) {
 	return archives, nil
 }
 
-// contents are the files of a target's archive. The programs lie in bin, where make build puts them, so that what the pages
-// say of bin is true in an unpacked archive, too.
+// contents returns the files of a target's archive. The programs are in bin, as after make build, so that the pages' commands
+// also work in an unpacked archive.
 func (r release) contents(t target, source string) ([]entry, error) {
 	var files []entry
 	for _, program := range programs() {
@@ -66,7 +66,7 @@ func (r release) contents(t target, source string) ([]entry, error) {
 	return append(files, list), err
 }
 
-// note is a file that is only in the archive.
+// note creates a file that exists only in the archive.
 func (r release) note(name, text string) (entry, error) {
 	return entry{name, filepath.Join(r.scratch, name), 0o644}, write(r.scratch, name, text)
 }

@@ -12,18 +12,17 @@ import (
 	"github.com/google/licenseclassifier/v2/assets"
 )
 
-// sure is from which likeness on a text is a licence: what projects change is the year, the name and the line breaks.
-const sure = 0.85
+// minConfidence is the similarity above which a text counts as a known licence. Projects change the year, the name and line breaks.
+const minConfidence = 0.85
 
-// licenceFile is what projects call the file that says under which terms they are given.
+// licenceFile matches the usual names of licence files.
 var licenceFile = regexp.MustCompile(`(?i)^(licen[cs]e|copying|notice|copyright)([.-].*)?$`)
 
-// compatible are the licences that may be built into a program that is given away under ours. Whoever adds one has read it.
+// compatible lists the licences that allow distribution in a program under this project's licence. Read a licence before you add it.
 var compatible = []string{"Apache-2.0", "BSD-2-Clause", "BSD-2-Clause-FreeBSD", "BSD-2-Clause-Views", "BSD-3-Clause", "ISC", "MIT", "MPL-2.0", "MPL-2.0-no-copyleft-exception", "Unlicense", "0BSD", "CC0-1.0"}
 
-// licensed says of each module under which licence it is given, with the files that say so. One that has none, or none of
-// those that may be built in, is an error: it is found here, and not by somebody's lawyer.
-func licensed(all []dependency) ([]dependency, error) {
+// withLicences returns the modules with their licences and licence files. It returns an error if a module has no compatible licence.
+func withLicences(all []dependency) ([]dependency, error) {
 	known, err := assets.DefaultClassifier()
 	if err != nil {
 		return nil, fmt.Errorf("load the licences that are known: %w", err)
@@ -53,7 +52,7 @@ func (d *dependency) classify(known *classifier.Classifier) error {
 		}
 		d.Texts = append(d.Texts, path)
 		for _, match := range known.Match(text).Matches {
-			if match.MatchType == "License" && match.Confidence >= sure && !slices.Contains(d.Licence, match.Name) {
+			if match.MatchType == "License" && match.Confidence >= minConfidence && !slices.Contains(d.Licence, match.Name) {
 				d.Licence = append(d.Licence, match.Name)
 			}
 		}
@@ -65,7 +64,7 @@ func (d *dependency) classify(known *classifier.Classifier) error {
 	return nil
 }
 
-// notices is every licence's text with the modules that are given under it, as their terms want it to go with the programs.
+// notices returns the licence texts of all modules, which their terms require to be distributed with the programs.
 func notices(all []dependency) (string, error) {
 	var text strings.Builder
 	fmt.Fprintf(&text, "What is built into these programs, and under which terms. %d modules.\n", len(all))

@@ -22,7 +22,7 @@ func main() {
 	}
 }
 
-// semantic is what Vault's catalog takes for a version.
+// semantic matches the versions that Vault's catalog accepts.
 var semantic = regexp.MustCompile(`^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$`)
 
 func run(ctx context.Context, args []string) error {
@@ -41,7 +41,7 @@ func run(ctx context.Context, args []string) error {
 	if err := flags.Parse(args); err != nil {
 		return err
 	}
-	if once && b.time == "" { // Git may know nothing of this source
+	if once && b.time == "" { // the source may not be a Git checkout
 		b.time = time.Now().Format(time.RFC3339)
 	}
 	at, err := time.Parse(time.RFC3339, b.time)
@@ -79,18 +79,18 @@ func run(ctx context.Context, args []string) error {
 	return r.make(ctx)
 }
 
-// release is one that is being made.
+// release holds the settings and directories of one run.
 type release struct {
 	build
 	at      time.Time
 	source  string
 	out     string
 	scratch string
-	cache   string // of the second build; empty: the user's
+	cache   string // build cache of the second build; empty for the user's
 	targets []target
 }
 
-// make builds everything twice and leaves in the folder what is published.
+// make builds everything twice, and leaves the files to publish in r.out.
 func (r release) make(ctx context.Context) error {
 	if err := errors.Join(os.RemoveAll(r.out), os.MkdirAll(r.out, 0o755)); err != nil { //nolint:gosec // G301: it is published
 		return fmt.Errorf("empty the folder: %w", err)
@@ -107,7 +107,7 @@ func (r release) make(ctx context.Context) error {
 	if err := r.describe(ctx); err != nil {
 		return err
 	}
-	// The pages are those of the copy: Git knows them all, and somebody's notes are not among them.
+	// Take the pages from the copy, which has only tracked files and so no private notes.
 	archives, err := r.pack(again, r.out)
 	if err != nil {
 		return err
@@ -115,7 +115,7 @@ func (r release) make(ctx context.Context) error {
 	return r.sum(archives)
 }
 
-// makeOnce builds everything once and leaves only the archives. What a release has besides is for comparing and signing.
+// makeOnce builds everything once and keeps only the archives. The other files of a release are only for comparing and signing.
 func (r release) makeOnce(ctx context.Context) error {
 	into := r.out
 	r.out = filepath.Join(r.scratch, "out")
@@ -137,7 +137,7 @@ func (r release) makeOnce(ctx context.Context) error {
 	return err
 }
 
-// buildTwice builds a target here, and again from another folder, with a cache that only this release has filled.
+// buildTwice builds a target from the source tree, then from a copy with this release's own cache, and compares the programs.
 func (r release) buildTwice(ctx context.Context, again string, t target) error {
 	first, second := filepath.Join(r.out, t.String()), filepath.Join(r.scratch, t.String())
 	if err := compile(ctx, r.source, first, "", t, r.build); err != nil {
@@ -161,7 +161,7 @@ func (r release) buildTwice(ctx context.Context, again string, t target) error {
 	return nil
 }
 
-// names of what is made besides the archives.
+// Names of the files besides the archives.
 const (
 	sbomFile    = "sbom.cdx.json"
 	noticesFile = "THIRD_PARTY_LICENSES.txt"
@@ -169,7 +169,7 @@ const (
 	programSums = "PROGRAM_SHA256SUMS"
 )
 
-// built are the programs, by their names in the folder.
+// built returns the programs of all targets, named by their paths in r.out.
 func (r release) built() []entry {
 	var all []entry
 	for _, t := range r.targets {
@@ -181,21 +181,21 @@ func (r release) built() []entry {
 	return all
 }
 
-// terms are the files that describe writes.
+// terms returns the files that describe writes.
 func (r release) terms() []entry {
 	return []entry{{sbomFile, filepath.Join(r.out, sbomFile), 0o644}, {noticesFile, filepath.Join(r.out, noticesFile), 0o644}}
 }
 
-// describe writes what is built in, and under which terms.
+// describe writes the SBOM and the licence texts.
 func (r release) describe(ctx context.Context) error {
 	all, goVersion, err := builtIn(r.built())
 	if err != nil {
 		return err
 	}
-	if all, err = located(ctx, r.source, all); err != nil {
+	if all, err = withDirs(ctx, r.source, all); err != nil {
 		return err
 	}
-	if all, err = licensed(all); err != nil {
+	if all, err = withLicences(all); err != nil {
 		return err
 	}
 	text, err := notices(all)

@@ -18,12 +18,12 @@ type dependency struct {
 	Path    string
 	Version string
 	Sum     string   // as in go.sum
-	Dir     string   // where its source is
+	Dir     string   // directory of its source
 	Licence []string // SPDX identifiers
-	Texts   []string // the files that say so
+	Texts   []string // paths of its licence files
 }
 
-// builtIn reads out of programs what is built into them, each module once, and which Go built them.
+// builtIn returns the modules in the programs' build information, each once, and the Go version that built them.
 func builtIn(files []entry) (all []dependency, goVersion string, err error) {
 	for _, file := range files {
 		info, err := buildinfo.ReadFile(file.from)
@@ -45,8 +45,8 @@ func builtIn(files []entry) (all []dependency, goVersion string, err error) {
 	return all, goVersion, nil
 }
 
-// located finds the source of each module in the module cache.
-func located(ctx context.Context, source string, all []dependency) ([]dependency, error) {
+// withDirs returns the modules with their directories in the module cache.
+func withDirs(ctx context.Context, source string, all []dependency) ([]dependency, error) {
 	args := []string{"mod", "download", "-json"}
 	for _, d := range all {
 		args = append(args, d.Path+"@"+d.Version)

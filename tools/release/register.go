@@ -8,15 +8,15 @@ import (
 	"text/template"
 )
 
-// registerFile says how the plugin of an archive is made known to Vault.
+// registerFile explains how to register the archive's plugin with Vault.
 const registerFile = "REGISTER.md"
 
-// registerPage has commands that are typed as they are: Vault itself says where its plugins lie.
+// registerPage has commands that work unchanged, because they ask Vault for its plugin directory.
 //
 //go:embed register.md.tmpl
 var registerPage string
 
-// register is the page for the plugin of a target.
+// register returns the registration page for a target's plugin.
 func (r release) register(t target) (entry, error) {
 	digest, err := sum(filepath.Join(r.out, t.String(), t.file(plugin)))
 	if err != nil {

@@ -19,9 +19,9 @@ import (
 	"time"
 )
 
-// TestAReleaseOfThisPlatform makes a whole release of one platform, in which every program is built twice, from two folders,
-// and looks at it as whoever downloads it does.
-func TestAReleaseOfThisPlatform(t *testing.T) {
+// The test makes a complete release for this platform, which builds every program twice, and inspects it as a user would after
+// the download.
+func TestReleaseOfThisPlatform(t *testing.T) {
 	t.Parallel()
 	here := target{runtime.GOOS, runtime.GOARCH}
 	out := t.TempDir()
@@ -29,7 +29,7 @@ func TestAReleaseOfThisPlatform(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Run("the programs say which version they are", func(t *testing.T) {
+	t.Run("the programs report the version", func(t *testing.T) {
 		t.Parallel()
 		for program, args := range map[string][]string{plugin: {"-version"}, agent: {"version"}} {
 			said, err := exec.CommandContext(t.Context(), filepath.Join(out, here.String(), here.file(program)), args...).Output()
@@ -49,7 +49,7 @@ func TestAReleaseOfThisPlatform(t *testing.T) {
 			}
 		}
 	})
-	t.Run("the archive holds what whoever installs it needs", func(t *testing.T) {
+	t.Run("the archive has the files for an installation", func(t *testing.T) {
 		t.Parallel()
 		files := unpacked(t, filepath.Join(out, here.archive("v9.8.7")))
 		for _, name := range []string{
@@ -68,7 +68,7 @@ func TestAReleaseOfThisPlatform(t *testing.T) {
 		t.Parallel()
 		wantNoDeadLink(t, unpacked(t, filepath.Join(out, here.archive("v9.8.7"))))
 	})
-	t.Run("the list of what is built in names every module and its terms", func(t *testing.T) {
+	t.Run("the SBOM lists every module and its licence", func(t *testing.T) {
 		t.Parallel()
 		var bom struct {
 			BomFormat  string `json:"bomFormat"`
@@ -103,7 +103,7 @@ func read(t *testing.T, folder, name string) string {
 	return string(text)
 }
 
-// unpacked is what is in a tar.gz or a zip.
+// unpacked returns the contents of a tar.gz or zip file, by name.
 func unpacked(t *testing.T, path string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -151,8 +151,8 @@ func unpacked(t *testing.T, path string) map[string]string {
 	}
 }
 
-// An archive does not depend on when it was made, nor on the times of its files.
-func TestAnArchiveIsTheSameEachTime(t *testing.T) {
+// An archive depends neither on when it was made nor on the times of its files.
+func TestArchiveIsReproducible(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 11, 20, 11, 0, 0, 0, time.UTC)
 	for _, name := range []string{"a.tar.gz", "a.zip"} {
@@ -181,7 +181,7 @@ func TestAnArchiveIsTheSameEachTime(t *testing.T) {
 	}
 }
 
-func TestADependencyWithoutTermsIsRefused(t *testing.T) {
+func TestDependencyWithoutLicenceIsRefused(t *testing.T) {
 	t.Parallel()
 	for name, text := range map[string]string{"none": "", "no licence": "All rights reserved. Do as you are told."} {
 		dir := t.TempDir()
@@ -190,7 +190,7 @@ func TestADependencyWithoutTermsIsRefused(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		if _, err := licensed([]dependency{{Path: "example.com/m", Version: "v1.0.0", Dir: dir}}); err == nil || !strings.Contains(err.Error(), "example.com/m v1.0.0") {
+		if _, err := withLicences([]dependency{{Path: "example.com/m", Version: "v1.0.0", Dir: dir}}); err == nil || !strings.Contains(err.Error(), "example.com/m v1.0.0") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -211,7 +211,7 @@ func TestDifferencesAreNamed(t *testing.T) {
 	}
 }
 
-func TestArgumentsThatAreWrongAreSaid(t *testing.T) {
+func TestBadArgumentsAreRejected(t *testing.T) {
 	t.Parallel()
 	good := []string{"-version", "v1.0.0", "-time", "2026-11-20T12:00:00Z", "-out", "/nowhere"}
 	for _, wrong := range [][]string{{"-version", "1.0.0"}, {"-version", "main"}, {"-time", "today"}, {"-out", ""}, {"more"}} {

@@ -10,8 +10,7 @@ import (
 	cyclonedx "github.com/CycloneDX/cyclonedx-go"
 )
 
-// sbom lists what is built into the programs of a release, as CycloneDX 1.6 in JSON. It has no random serial number, so that
-// it is the same each time.
+// sbom writes the modules of a release as CycloneDX 1.6 in JSON. It omits the random serial number, so that the output is reproducible.
 func sbom(to io.Writer, b build, goVersion string, all []dependency) error {
 	main := "pkg:golang/" + module + "@" + b.version
 	bom := cyclonedx.NewBOM()

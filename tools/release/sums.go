@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// sum is a file's SHA-256 in hex.
+// sum returns a file's SHA-256 in hexadecimal.
 func sum(path string) (string, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -19,7 +19,7 @@ func sum(path string) (string, error) {
 	return hex.EncodeToString(digest[:]), nil
 }
 
-// sums is the text that sha256sum --check reads, of files in their order by name.
+// sums returns the input for sha256sum --check, sorted by file name.
 func sums(files []entry) (string, error) {
 	var text strings.Builder
 	for _, file := range slices.SortedFunc(slices.Values(files), func(a, b entry) int { return strings.Compare(a.name, b.name) }) {

@@ -2,10 +2,10 @@ package main
 
 import "strings"
 
-// module is what is released.
+// module is the path of the released module.
 const module = "vault-plugin-secrets-oracle-financials"
 
-// plugin and agent are the programs that are released, agent and the simulator beside.
+// The released programs.
 const (
 	plugin    = module
 	agent     = "oracle-financials-agent"
@@ -24,7 +24,7 @@ func targets() []target {
 
 func (t target) String() string { return t.os + "_" + t.arch }
 
-// file is a program's file name.
+// file returns a program's file name.
 func (t target) file(program string) string {
 	if t.os == "windows" {
 		return program + ".exe"
@@ -32,12 +32,12 @@ func (t target) file(program string) string {
 	return program
 }
 
-// folder is what an archive unpacks into, and its own name without the ending.
+// folder returns the directory into which an archive unpacks, which is also its name without the extension.
 func (t target) folder(version string) string {
 	return module + "_" + strings.TrimPrefix(version, "v") + "_" + t.String()
 }
 
-// archive is the name of the archive: a zip where people are used to that.
+// archive returns the archive's file name: a zip for Windows, and a tar.gz otherwise.
 func (t target) archive(version string) string {
 	if t.os == "windows" {
 		return t.folder(version) + ".zip"
@@ -45,14 +45,14 @@ func (t target) archive(version string) string {
 	return t.folder(version) + ".tar.gz"
 }
 
-// build is which source is built, as the programs say it of themselves.
+// build identifies the source, as the programs report it.
 type build struct {
 	version string // semantic, with a v
 	commit  string
-	time    string // of the commit, RFC 3339
+	time    string // time of the commit, in RFC 3339
 }
 
-// flags are for the linker.
+// flags returns the linker flags.
 func (b build) flags() string {
 	said := []string{"version=" + b.version, "commit=" + b.commit, "buildTime=" + b.time}
 	all := []string{"-s", "-w", "-buildid="}

@@ -1,4 +1,4 @@
-// Asks over one connection that is kept, and posts after 100 Continue. The arguments are the server's address, the user name, the
+// Reuses one connection for all requests, and posts after 100 Continue. The arguments are the server's address, the user name, the
 // password, and a mark for the queries.
 import http from "node:http";
 

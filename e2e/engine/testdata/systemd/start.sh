@@ -1,7 +1,7 @@
-# Starts systemd as the first process of namespaces of its own, and ends when it ends: sh start.sh WORK
+# Runs systemd as the first process of new namespaces, until it exits: sh start.sh WORK
 #
-# Its system is made of this machine's /usr and nothing else, so that no service of the machine is started a second time. It sees the
-# folder WORK as /work, runs /work/check.sh as a service, and stops. The network is this machine's. Mounts end with the namespaces.
+# Its file system has only this machine's /usr, so that none of the machine's services starts a second time. It sees the directory
+# WORK as /work, runs /work/check.sh as a service, and stops. It shares this machine's network. The mounts end with the namespaces.
 set -eu
 work=$1
 root=$work/root

@@ -1,5 +1,4 @@
-// Command echoplugin is the smallest secrets engine: it answers one path with its process id, and
-// commits a data race on another.
+// Command echoplugin is a minimal secrets engine. One path returns its process ID, and another causes a data race.
 package main
 
 import (

@@ -15,13 +15,13 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// busyCluster returns an active node whose raft index grows with every request for it, and a standby that has applied the index
-// that applied returns.
+// busyCluster returns a fake cluster of two nodes. The active node's raft index grows with every request for it. The standby
+// reports the index that applied returns.
 func busyCluster(t *testing.T, applied func(last uint64) uint64) *Cluster {
 	t.Helper()
 	var last atomic.Uint64
 	last.Store(100)
-	c := &Cluster{wires: newWires()}
+	c := &Cluster{relays: newRelays()}
 	for _, active := range []bool{true, false} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			switch r.URL.Path {
@@ -52,7 +52,7 @@ func busyCluster(t *testing.T, applied func(last uint64) uint64) *Cluster {
 	return c
 }
 
-func TestClusterIsWholeDuringConstantWrites(t *testing.T) {
+func TestClusterIsHealthyDuringConstantWrites(t *testing.T) {
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -62,8 +62,8 @@ func TestClusterIsWholeDuringConstantWrites(t *testing.T) {
 		}
 		return last - 3
 	})
-	if active, err := c.AwaitWhole(ctx); err != nil || active != c.nodes[0] {
-		t.Fatalf("AwaitWhole did not return the active node: %v", err)
+	if active, err := c.AwaitHealthy(ctx); err != nil || active != c.nodes[0] {
+		t.Fatalf("AwaitHealthy did not return the active node: %v", err)
 	}
 }
 
@@ -77,7 +77,7 @@ func TestFailedWaitDescribesTheNodes(t *testing.T) {
 		}
 		return 7
 	})
-	_, err := c.AwaitWhole(ctx)
+	_, err := c.AwaitHealthy(ctx)
 	for _, want := range []string{"node2: active=false", "applied=7", "2 vault.(*Core).preSeal", "leadership lost"} {
 		if !strings.Contains(fmt.Sprint(err), want) {
 			t.Errorf("the error lacks %q: %v", want, err)

@@ -17,8 +17,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// canaries are what is sent by mistake: a password, one of digits only, one where a field's name belongs, and one in the
-// query of a read.
+// canaries are secrets that a user sends by mistake: a password, a numeric password, a password as a field name, and a password
+// in the query of a read.
 type canaries struct {
 	text        string
 	number      int64
@@ -26,7 +26,7 @@ type canaries struct {
 }
 
 func newCanaries() canaries {
-	// Fifteen digits, which a float64 holds too, so that no rounding hides them.
+	// A float64 holds fifteen digits exactly, so rounding cannot hide the number.
 	n, err := rand.Int(rand.Reader, big.NewInt(9e14))
 	if err != nil {
 		panic(err)
@@ -34,13 +34,13 @@ func newCanaries() canaries {
 	return canaries{text: e2etest.NewPassword(), number: 1e14 + n.Int64(), name: "name" + rand.Text(), query: "query" + rand.Text()}
 }
 
-// numberForms are how the number could be printed.
+// numberForms returns the ways in which the number could be printed.
 func (c canaries) numberForms() []string {
 	digits := strconv.FormatInt(c.number, 10)
 	return []string{digits, strings.TrimRight(digits[:1]+"."+digits[1:], "0")}
 }
 
-// shapes are the forms in which a slip of the hand arrives.
+// shapes returns the JSON values in which a canary could arrive.
 func (c canaries) shapes() []any {
 	return []any{
 		c.text,
@@ -56,29 +56,28 @@ func (c canaries) shapes() []any {
 	}
 }
 
-// slip is one request with a canary in it, and the status that it should be answered with; anyRefusal stands for all of
-// 4xx.
-type slip struct {
+// mistake is a request with a canary, and its expected status. The value anyRefusal matches every 4xx status.
+type mistake struct {
 	send func() e2etest.Answer
 	want int
 }
 
 const anyRefusal = 0
 
-func (s slip) wanted(status int) bool {
+func (s mistake) wanted(status int) bool {
 	return status == s.want || s.want == anyRefusal && status >= 400 && status < 500
 }
 
-// aliases are the connector's own names of fields.
+// aliases are the connector's field names, without their prefix.
 var aliases = []string{"server-url", "username", "password", "timeout", "retry-attempts"}
 
-// slips are all the requests with a canary in them.
-func (c canaries) slips(pod *oraclesim.Server, m e2etest.Mount) []slip {
-	return slices.Concat(c.integrationSlips(pod, m), c.settingSlips(m), c.actionSlips(m))
+// mistakes returns all requests with a canary.
+func (c canaries) mistakes(pod *oraclesim.Server, m e2etest.Mount) []mistake {
+	return slices.Concat(c.integrationMistakes(pod, m), c.settingMistakes(m), c.actionMistakes(m))
 }
 
-// integrationSlips put each shape into each field, on create, update and patch.
-func (c canaries) integrationSlips(pod *oraclesim.Server, m e2etest.Mount) []slip {
+// integrationMistakes returns requests that put each shape into each field of an integration, on create, update and patch.
+func (c canaries) integrationMistakes(pod *oraclesim.Server, m e2etest.Mount) []mistake {
 	names := []string{
 		"server_url", "username", "password", "timeout", "retry_attempts", "modules", "probes", "policy", "password_set_time",
 		"ca_cert", "paused_until", "pause_reason", "verify_connection", "cas", "password_set", "password_set_source",
@@ -87,18 +86,18 @@ func (c canaries) integrationSlips(pod *oraclesim.Server, m e2etest.Mount) []sli
 	for _, alias := range aliases {
 		names = append(names, "oracle-financials-"+alias)
 	}
-	var all []slip
+	var all []mistake
 	add := func(sent e2etest.Fields) {
 		create := e2etest.Integration(pod, "API_NEW", e2etest.NewPassword())
 		for name := range sent {
-			// An alias stands in for the field itself.
+			// An alias replaces the field itself.
 			delete(create, strings.ReplaceAll(strings.TrimPrefix(name, "oracle-financials-"), "-", "_"))
 		}
 		maps.Copy(create, sent)
 		all = append(all,
-			slip{func() e2etest.Answer { return m.Write("integrations/new", create) }, http.StatusBadRequest},
-			slip{func() e2etest.Answer { return m.Write("integrations/gl", sent) }, http.StatusBadRequest},
-			slip{func() e2etest.Answer { return m.Patch("integrations/gl", sent) }, http.StatusBadRequest},
+			mistake{func() e2etest.Answer { return m.Write("integrations/new", create) }, http.StatusBadRequest},
+			mistake{func() e2etest.Answer { return m.Write("integrations/gl", sent) }, http.StatusBadRequest},
+			mistake{func() e2etest.Answer { return m.Patch("integrations/gl", sent) }, http.StatusBadRequest},
 		)
 	}
 	for _, name := range names {
@@ -124,62 +123,62 @@ func (c canaries) integrationSlips(pod *oraclesim.Server, m e2etest.Mount) []sli
 	return all
 }
 
-// settingSlips do the same to policies and to the mount's settings.
-func (c canaries) settingSlips(m e2etest.Mount) []slip {
+// settingMistakes returns such requests for policies and the mount's configuration.
+func (c canaries) settingMistakes(m e2etest.Mount) []mistake {
 	policy := []string{
 		"check_period", "check_schedule", "password_max_age", "expiry_warning", "failure_threshold", "login_failure_budget",
 		"operator_login_budget", "operator_login_window", "hold_period", "password",
 	}
-	var all []slip
+	var all []mistake
 	for _, shape := range c.shapes() {
 		for _, name := range policy {
 			sent := e2etest.Fields{name: shape}
 			all = append(all,
-				slip{func() e2etest.Answer { return m.Write("policies/new", sent) }, http.StatusBadRequest},
-				slip{func() e2etest.Answer { return m.Write("policies/default", sent) }, http.StatusBadRequest},
-				slip{func() e2etest.Answer { return m.Patch("policies/default", sent) }, http.StatusBadRequest},
+				mistake{func() e2etest.Answer { return m.Write("policies/new", sent) }, http.StatusBadRequest},
+				mistake{func() e2etest.Answer { return m.Write("policies/default", sent) }, http.StatusBadRequest},
+				mistake{func() e2etest.Answer { return m.Patch("policies/default", sent) }, http.StatusBadRequest},
 			)
 		}
 		for _, name := range []string{"max_concurrent_checks", "max_concurrent_checks_per_host", "disable_automated_sweep", "password"} {
-			all = append(all, slip{func() e2etest.Answer { return m.Write("config", e2etest.Fields{name: shape}) }, http.StatusBadRequest})
+			all = append(all, mistake{func() e2etest.Answer { return m.Write("config", e2etest.Fields{name: shape}) }, http.StatusBadRequest})
 		}
 	}
-	// A bare word is a host name, so it would be taken; what cannot be one is refused.
+	// A single word is a valid host name and would be stored, so send only values that cannot be one.
 	for _, hosts := range []any{
 		"https://" + c.text, c.text + " " + c.text, c.text + "/", []any{[]any{c.text}}, map[string]any{"a": c.text}, c.number, map[string]any{c.name: "x"},
 	} {
-		all = append(all, slip{func() e2etest.Answer { return m.Write("config", e2etest.Fields{"allowed_hosts": hosts}) }, http.StatusBadRequest})
+		all = append(all, mistake{func() e2etest.Answer { return m.Write("config", e2etest.Fields{"allowed_hosts": hosts}) }, http.StatusBadRequest})
 	}
 	for _, path := range []string{"policies/new", "policies/default", "config"} {
-		all = append(all, slip{func() e2etest.Answer { return m.Write(path, e2etest.Fields{c.name: c.text}) }, http.StatusBadRequest})
+		all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{c.name: c.text}) }, http.StatusBadRequest})
 	}
 	return all
 }
 
-// actionSlips do the same to the paths that act, and to those that take no write at all.
-func (c canaries) actionSlips(m e2etest.Mount) []slip {
-	var all []slip
+// actionMistakes returns such requests for check/ and sweep, and for paths that accept no writes.
+func (c canaries) actionMistakes(m e2etest.Mount) []mistake {
+	var all []mistake
 	for _, shape := range c.shapes() {
 		for path, names := range map[string][]string{"check/gl": {"force", "least_privilege", "password"}, "sweep": {"dry_run", "wait", "password"}} {
 			for _, name := range names {
-				all = append(all, slip{func() e2etest.Answer { return m.Write(path, e2etest.Fields{name: shape}) }, http.StatusBadRequest})
+				all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{name: shape}) }, http.StatusBadRequest})
 			}
 		}
 		for _, path := range []string{"creds/gl", "connector/gl", "status/gl", "report", "info"} {
-			all = append(all, slip{func() e2etest.Answer { return m.Write(path, e2etest.Fields{"password": shape}) }, anyRefusal})
+			all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{"password": shape}) }, anyRefusal})
 		}
 	}
 	for _, path := range []string{"check/gl", "sweep"} {
-		all = append(all, slip{func() e2etest.Answer { return m.Write(path, e2etest.Fields{c.name: c.text}) }, http.StatusBadRequest})
+		all = append(all, mistake{func() e2etest.Answer { return m.Write(path, e2etest.Fields{c.name: c.text}) }, http.StatusBadRequest})
 	}
 	for name, want := range map[string]int{"since": http.StatusBadRequest, "limit": http.StatusBadRequest, "after": http.StatusOK, "password": http.StatusOK} {
 		for _, sent := range []string{c.query, c.query + "-x"} {
-			all = append(all, slip{func() e2etest.Answer { return m.ReadWith("report", map[string][]string{name: {sent}}) }, want})
+			all = append(all, mistake{func() e2etest.Answer { return m.ReadWith("report", map[string][]string{name: {sent}}) }, want})
 		}
 	}
 	return append(all,
-		slip{func() e2etest.Answer { return m.Write("sweep", e2etest.Fields{"limit": c.text}) }, http.StatusBadRequest},
-		slip{func() e2etest.Answer { return m.Write("check/absent", e2etest.Fields{"password": c.text}) }, http.StatusBadRequest},
-		slip{func() e2etest.Answer { return m.Write("absent", e2etest.Fields{"password": c.text}) }, http.StatusNotFound},
+		mistake{func() e2etest.Answer { return m.Write("sweep", e2etest.Fields{"limit": c.text}) }, http.StatusBadRequest},
+		mistake{func() e2etest.Answer { return m.Write("check/absent", e2etest.Fields{"password": c.text}) }, http.StatusBadRequest},
+		mistake{func() e2etest.Answer { return m.Write("absent", e2etest.Fields{"password": c.text}) }, http.StatusNotFound},
 	)
 }

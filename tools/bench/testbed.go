@@ -20,13 +20,13 @@ import (
 // engineName is the engine's name in Vault's catalog and the path of its first mount.
 const engineName = "oracle-financials"
 
-// A stage is a Vault in dev mode with the engine mounted, and the pods that the engine trusts.
-type stage struct {
+// A testbed is a Vault in dev mode with the engine mounted, and the pods that the engine trusts.
+type testbed struct {
 	*vaultdev.Server
 	pods *pods
 }
 
-func (b *bench) newStage(ctx context.Context) (*stage, error) {
+func (b *bench) newTestbed(ctx context.Context) (*testbed, error) {
 	pods, err := startPods(b.dir)
 	if err != nil {
 		return nil, err
@@ -36,7 +36,7 @@ func (b *bench) newStage(ctx context.Context) (*stage, error) {
 		pods.close()
 		return nil, err
 	}
-	s := &stage{server, pods}
+	s := &testbed{server, pods}
 	if err := cmp.Or(s.register(ctx, engineName, b.engine), s.mountEngine(ctx, engineName, engineName)); err != nil {
 		s.close()
 		return nil, err
@@ -44,13 +44,13 @@ func (b *bench) newStage(ctx context.Context) (*stage, error) {
 	return s, nil
 }
 
-func (s *stage) close() {
+func (s *testbed) close() {
 	_ = s.Close()
 	s.pods.close()
 }
 
 // register adds a plugin to Vault's catalog. It uses a hard link, because Vault refuses symbolic ones.
-func (s *stage) register(ctx context.Context, name, binary string) error {
+func (s *testbed) register(ctx context.Context, name, binary string) error {
 	link := filepath.Join(s.PluginDir(), name)
 	if err := os.Link(binary, link); err != nil {
 		return err
@@ -58,25 +58,25 @@ func (s *stage) register(ctx context.Context, name, binary string) error {
 	return vaultdev.RegisterPlugin(ctx, s.Client(), vaultdev.Plugin{Name: name, Binary: link})
 }
 
-func (s *stage) mount(ctx context.Context, path, plugin string) error {
+func (s *testbed) mount(ctx context.Context, path, plugin string) error {
 	return s.Client().Sys().MountWithContext(ctx, path, &api.MountInput{Type: plugin})
 }
 
 // mountEngine mounts an engine that runs checks only on request.
-func (s *stage) mountEngine(ctx context.Context, path, plugin string) error {
+func (s *testbed) mountEngine(ctx context.Context, path, plugin string) error {
 	return cmp.Or(
 		s.mount(ctx, path, plugin),
 		s.write(ctx, path+"/config", map[string]any{"allowed_hosts": "127.0.0.1", "disable_automated_sweep": true}),
 	)
 }
 
-func (s *stage) write(ctx context.Context, path string, data map[string]any) error {
+func (s *testbed) write(ctx context.Context, path string, data map[string]any) error {
 	_, err := s.Client().Logical().WriteWithContext(ctx, path, data)
 	return err
 }
 
 // read decodes the data at path into the struct that out points to.
-func (s *stage) read(ctx context.Context, path string, out any) error {
+func (s *testbed) read(ctx context.Context, path string, out any) error {
 	body, err := s.reader().get(ctx, path)
 	if err != nil {
 		return err
@@ -86,12 +86,12 @@ func (s *stage) read(ctx context.Context, path string, out any) error {
 
 var vaultClient = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, DisableCompression: true}}
 
-func (s *stage) reader() *reader {
+func (s *testbed) reader() *reader {
 	return &reader{client: vaultClient, address: s.Address() + "/v1/", token: s.RootToken()}
 }
 
 // agentCommand returns a command that runs the agent against s.
-func (b *bench) agentCommand(ctx context.Context, s *stage, args ...string) *exec.Cmd {
+func (b *bench) agentCommand(ctx context.Context, s *testbed, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, b.agent, args...)
 	cmd.Env = []string{"HOME=" + b.dir, "VAULT_ADDR=" + s.Address(), "VAULT_TOKEN=" + s.RootToken()}
 	return cmd
@@ -103,19 +103,19 @@ func userName(n int) string        { return fmt.Sprintf("API_USER_%06d", n) }
 func passwordOf(n int) string      { return fmt.Sprintf("Bench-Horse-9-%06d", n) }
 
 // integration returns the fields that store the nth integration without a login.
-func (s *stage) integration(n int) map[string]any {
+func (s *testbed) integration(n int) map[string]any {
 	return map[string]any{"server_url": s.pods.url(n), "username": userName(n), "password": passwordOf(n), "verify_connection": false}
 }
 
 // fillPasswords writes integrations with passwords, spread over all pods.
-func (s *stage) fillPasswords(ctx context.Context, mount string, size int) error {
+func (s *testbed) fillPasswords(ctx context.Context, mount string, size int) error {
 	return forEach(ctx, size, writers, func(ctx context.Context, n int) error {
 		return s.write(ctx, mount+"/integrations/"+integrationName(n), s.integration(n))
 	})
 }
 
 // fillTokens writes a signer, and integrations that have tokens but no passwords.
-func (s *stage) fillTokens(ctx context.Context, mount string, size int) error {
+func (s *testbed) fillTokens(ctx context.Context, mount string, size int) error {
 	return cmp.Or(
 		s.write(ctx, mount+"/signers/fin", map[string]any{
 			"url": s.pods.url(0), "client_id": "app", "scope": "scope", "token_ttl": "1h",

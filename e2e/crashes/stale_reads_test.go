@@ -18,11 +18,11 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// numbered is a credential whose password is the number of its write, so that a reader sees how old it is.
+// numbered is a credential whose password contains the number of its write, so that a reader can tell its age.
 type numbered struct {
 	e2etest.Mount
 	fields  e2etest.Fields
-	written atomic.Int64 // the last write that was answered
+	written atomic.Int64 // number of the last successful write
 	tried   atomic.Int64
 	reads   atomic.Int64
 }
@@ -37,7 +37,7 @@ func newNumbered(t *testing.T, m e2etest.Mount) *numbered {
 
 func numberedPassword(n int64) string { return fmt.Sprintf("Fresh-Horse-%06d", n) }
 
-// next writes the next password at whichever node answers.
+// next writes the next password, and retries until the write succeeds.
 func (n *numbered) next(active *vaultdev.Server) {
 	n.T.Helper()
 	e2etest.Await(n.T, time.Minute, "a write to be answered", func() bool {
@@ -54,8 +54,9 @@ func (n *numbered) next(active *vaultdev.Server) {
 	})
 }
 
-// look reads it at a node, by either path, and complains when it is older than what was written before the read began.
-func (n *numbered) look(ctx context.Context, node *vaultdev.Server) (number int64, answered bool) {
+// read reads the credential at a node, alternating between creds/ and connector/. It fails the test if the password is older than
+// the last write that succeeded before the read.
+func (n *numbered) read(ctx context.Context, node *vaultdev.Server) (number int64, answered bool) {
 	n.T.Helper()
 	before := n.written.Load()
 	path, field := "creds/gl", "password"
@@ -78,41 +79,41 @@ func (n *numbered) look(ctx context.Context, node *vaultdev.Server) (number int6
 	return number, true
 }
 
-// lookEverywhere reads it at every node until each has answered.
-func (n *numbered) lookEverywhere(cluster *vaultdev.Cluster) {
+// readEverywhere reads the credential at every node, and retries until each has answered.
+func (n *numbered) readEverywhere(cluster *vaultdev.Cluster) {
 	n.T.Helper()
 	for _, node := range cluster.Nodes() {
 		e2etest.Await(n.T, time.Minute, "a node to answer", func() bool {
-			_, answered := n.look(n.T.Context(), node)
+			_, answered := n.read(n.T.Context(), node)
 			return answered
 		})
 	}
 }
 
-// The active node serves credentials from memory. No read, at any node, is older than a write that was answered before it:
-// while another one writes, after the plugin died or was reloaded, and after another node became active in any way in which
-// the old one does not go on by itself. (One that was cut off, or stopped, serves old data from Vault's own storage as well.)
-func TestCredentialsAreNeverOld(t *testing.T) {
+// The active node serves credentials from memory. Still, no read at any node may be older than a write that succeeded before it.
+// This is tested during writes, after a kill or reload of the plugin, and after the active node is sealed, killed or steps down.
+// Partitioned and suspended nodes are not tested, because they also serve stale data from Vault's own storage.
+func TestCredentialsAreNeverStale(t *testing.T) {
 	t.Parallel()
 	cluster := e2etest.OwnCluster(t)
 	n := newNumbered(t, e2etest.NewMount(t, cluster.Nodes()[0], ""))
-	active, err := cluster.AwaitWhole(t.Context())
+	active, err := cluster.AwaitHealthy(t.Context())
 	e2etest.MustDo(t, err)
 	n.next(active)
-	n.lookEverywhere(cluster)
+	n.readEverywhere(cluster)
 
 	reading, stop := context.WithCancel(t.Context())
 	var readers sync.WaitGroup
 	for _, node := range cluster.Nodes() {
 		readers.Go(func() {
 			for reading.Err() == nil {
-				if _, answered := n.look(reading, node); !answered {
+				if _, answered := n.read(reading, node); !answered {
 					e2etest.Pause(t, 20*time.Millisecond)
 				}
 			}
 		})
 	}
-	for _, falls := range []func(ctx context.Context, node *vaultdev.Server) error{
+	for _, lose := range []func(ctx context.Context, node *vaultdev.Server) error{
 		func(ctx context.Context, node *vaultdev.Server) error {
 			_, err := node.KillPlugins(ctx)
 			return err
@@ -131,20 +132,20 @@ func TestCredentialsAreNeverOld(t *testing.T) {
 		for range 10 {
 			n.next(active)
 		}
-		e2etest.MustDo(t, falls(t.Context(), active))
-		active, err = cluster.AwaitWhole(t.Context())
+		e2etest.MustDo(t, lose(t.Context(), active))
+		active, err = cluster.AwaitHealthy(t.Context())
 		e2etest.MustDo(t, err)
-		n.lookEverywhere(cluster)
+		n.readEverywhere(cluster)
 		n.next(active)
-		n.lookEverywhere(cluster)
+		n.readEverywhere(cluster)
 	}
 	stop()
 	readers.Wait()
 	t.Logf("%d reads beside %d writes", n.reads.Load(), n.tried.Load())
 }
 
-// A snapshot that is restored takes what was read since with it.
-func TestCredentialsAreThoseOfARestoredSnapshot(t *testing.T) {
+// Restoring a snapshot also discards the credentials that the engine has cached since.
+func TestCredentialsFollowRestoredSnapshot(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartRaft)
 	n := newNumbered(t, e2etest.NewMount(t, server, ""))
@@ -152,14 +153,14 @@ func TestCredentialsAreThoseOfARestoredSnapshot(t *testing.T) {
 	var snapshot bytes.Buffer
 	e2etest.MustDo(t, server.Client().Sys().RaftSnapshotWithContext(t.Context(), &snapshot))
 	n.next(server)
-	if number, _ := n.look(t.Context(), server); number != 2 {
+	if number, _ := n.read(t.Context(), server); number != 2 {
 		t.Fatalf("before, the credential is of write %d", number)
 	}
 	e2etest.MustDo(t, server.Client().Sys().RaftSnapshotRestoreWithContext(t.Context(), &snapshot, false))
 	n.written.Store(1)
 	var number int64
 	e2etest.Await(t, time.Minute, "Vault to answer again", func() (answered bool) {
-		number, answered = n.look(t.Context(), server)
+		number, answered = n.read(t.Context(), server)
 		return answered
 	})
 	if number != 1 {

@@ -16,13 +16,13 @@ const (
 	outputIndent = "    "
 )
 
-// teller writes the story, in colour where that helps.
-type teller struct {
+// printer writes the demo's output, optionally in colour.
+type printer struct {
 	out    io.Writer
 	colour bool
 }
 
-func newTeller(out io.Writer, colour bool) *teller { return &teller{out, colour} }
+func newPrinter(out io.Writer, colour bool) *printer { return &printer{out, colour} }
 
 // The colours, as SGR parameters.
 const (
@@ -32,35 +32,35 @@ const (
 	red  = "31"
 )
 
-func (t *teller) paint(colour, text string) string {
+func (t *printer) paint(colour, text string) string {
 	if !t.colour || text == "" {
 		return text
 	}
 	return "\x1b[" + colour + "m" + text + "\x1b[0m"
 }
 
-func (t *teller) title(text string) { fmt.Fprintf(t.out, "%s\n\n", t.paint(bold, text)) }
+func (t *printer) title(text string) { fmt.Fprintf(t.out, "%s\n\n", t.paint(bold, text)) }
 
-func (t *teller) chapter(number int, title string) {
+func (t *printer) chapter(number int, title string) {
 	heading := fmt.Sprintf("%d. %s", number, title)
 	fmt.Fprintf(t.out, "\n%s\n%s\n\n", t.paint(bold, heading), strings.Repeat("-", len(heading)))
 }
 
-func (t *teller) say(text string) {
+func (t *printer) say(text string) {
 	for _, line := range wrap(text, proseWidth, "") {
 		fmt.Fprintln(t.out, line)
 	}
 	fmt.Fprintln(t.out)
 }
 
-func (t *teller) command(line string) {
+func (t *printer) command(line string) {
 	for _, part := range wrapCommand(line, commandWidth) {
 		fmt.Fprintln(t.out, t.paint(cyan, part))
 	}
 }
 
-// output shows what a command printed: first what it complained about, then the lines that the scene wants shown.
-func (t *teller) output(result stage.Result, s scene) {
+// output prints a command's standard error, and then the lines of its standard output that the step selects.
+func (t *printer) output(result stage.Result, s step) {
 	lines, left := pick(splitLines(result.Stdout), s.show)
 	complaint := splitLines(result.Stderr)
 	if len(complaint) > 0 && len(lines) > 0 {
@@ -69,7 +69,7 @@ func (t *teller) output(result stage.Result, s scene) {
 	for _, line := range append(complaint, lines...) {
 		shown := []string{clip(line, outputWidth)}
 		if !s.clip {
-			shown = wrap(line, outputWidth, hang(line))
+			shown = wrap(line, outputWidth, hangingIndent(line))
 		}
 		for _, part := range shown {
 			fmt.Fprintln(t.out, strings.TrimRight(outputIndent+t.paint(dim, part), " "))
@@ -84,19 +84,19 @@ func (t *teller) output(result stage.Result, s scene) {
 	fmt.Fprintln(t.out)
 }
 
-// lines shows lines as they are, indented.
-func (t *teller) lines(text string) {
+// lines prints text indented and without wrapping.
+func (t *printer) lines(text string) {
 	for line := range strings.Lines(text) {
 		fmt.Fprint(t.out, outputIndent+line)
 	}
 }
 
-func (t *teller) fail(err error) {
+func (t *printer) fail(err error) {
 	fmt.Fprintf(t.out, "%s %v\n", t.paint(red, "The demo failed:"), err)
 }
 
-// ended tells why there is no happy end, when everything is stopped, and returns the exit code.
-func (t *teller) ended(ctx context.Context, err error) int {
+// ended reports an interruption or a failure after the servers have stopped, and returns the exit code.
+func (t *printer) ended(ctx context.Context, err error) int {
 	if ctx.Err() != nil {
 		t.say("Interrupted. " + closing)
 	} else {

@@ -13,20 +13,21 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// story is a trouble that comes and goes.
-type story struct {
-	names []string // of the integrations
-	title string   // of what people are told
-	end   string   // and of its end: who comes late to a pod's trouble is not in its title
+// incident is a problem that starts and is then repaired.
+type incident struct {
+	names []string // the affected integrations
+	title string   // part of the title of the firing message
+	end   string   // the same for the resolved message; a pod's title omits integrations that fail later
 	state string
 	do    func() error
 	undo  func() error
 }
 
-// tellingMount has an integration for each story: one trouble told twice within the quarter of an hour would be kept back.
-func tellingMount(t *testing.T) (e2etest.Mount, []story) {
+// incidentMount returns a mount and its incidents. Each incident has its own integrations, because the agent holds back a second
+// message about the same one within 15 minutes.
+func incidentMount(t *testing.T) (e2etest.Mount, []incident) {
 	t.Helper()
-	m, pod, password := e2etest.Administered(t, oraclesim.Switches{NoAPILockLag: true})
+	m, pod, password := e2etest.NewDirectoryMount(t, oraclesim.Switches{NoAPILockLag: true})
 	m.Write("policies/now", e2etest.Fields{"unlock_delay": 0, "failure_threshold": 1, "check_period": "24h"}).Want(http.StatusNoContent)
 	short := e2etest.Fields{"policy": "now", "retry_attempts": 0}
 	watched := short.With(e2etest.Fields{"directory": "domain"})
@@ -36,12 +37,12 @@ func tellingMount(t *testing.T) (e2etest.Mount, []story) {
 	m.Write("integrations/ap", e2etest.Integration(pod, "API_AP", old).With(watched)).Want(http.StatusOK)
 	other := e2etest.StartPod(t, oraclesim.User{Name: "API_AR", Password: e2etest.NewPassword()}, oraclesim.User{Name: "API_FA", Password: e2etest.NewPassword()})
 	for name, user := range map[string]string{"ar": "API_AR", "fa": "API_FA"} {
-		m.Write("integrations/"+name, e2etest.Integration(other, user, e2etest.SetElsewhere(t, other, user)).With(short)).Want(http.StatusOK)
+		m.Write("integrations/"+name, e2etest.Integration(other, user, e2etest.ChangeInOracle(t, other, user)).With(short)).Want(http.StatusOK)
 	}
 	rotating := e2etest.StartRotatingPod(t, oraclesim.Switches{})
 	m.AddRotating(rotating, "cm", e2etest.ThroughFusion)
 	m.Write("integrations/cm", e2etest.Fields{"timeout": 5, "retry_attempts": 0}).Want(http.StatusOK)
-	return m, []story{
+	return m, []incident{
 		{
 			[]string{"gl"},
 			"gl: locked", "gl: ", "locked",
@@ -53,7 +54,7 @@ func tellingMount(t *testing.T) (e2etest.Mount, []story) {
 			"ap: expired", "ap: ", "expired",
 			func() error { return pod.Pod().Expire("API_AP") },
 			func() error {
-				m.Write("integrations/ap", e2etest.Fields{"password": e2etest.SetElsewhere(t, pod, "API_AP")}).Want(http.StatusOK)
+				m.Write("integrations/ap", e2etest.Fields{"password": e2etest.ChangeInOracle(t, pod, "API_AP")}).Want(http.StatusOK)
 				return nil
 			},
 		},
@@ -83,15 +84,15 @@ func tellingMount(t *testing.T) (e2etest.Mount, []story) {
 	}
 }
 
-// Each trouble reaches the page and every receiver once, and its end as well, whatever becomes of the first attempts; and
-// one that is down keeps nobody else waiting.
-func TestAgentTellsEveryReceiverOnce(t *testing.T) {
+// Each incident and its end reach the status page and every receiver exactly once, even if the first deliveries fail. A failing
+// receiver does not delay the others.
+func TestAgentNotifiesEveryReceiverOnce(t *testing.T) {
 	t.Parallel()
-	m, stories := tellingMount(t)
+	m, incidents := incidentMount(t)
 	a := agentFor(m)
-	l := a.listens()
+	l := a.startReceivers()
 	a.configure(m.Client.Address(), a.appRole(m))
-	a.tells(l)
+	a.addReceivers(l)
 	a.wantExit(0, "validate")
 	a.wantExit(0, "notify", "test")
 	l.wantOnce("arrive here", false)
@@ -102,10 +103,10 @@ func TestAgentTellsEveryReceiverOnce(t *testing.T) {
 	l.fakes["alertmanager"].Fail(receiverfake.Status(http.StatusServiceUnavailable), receiverfake.Drop())
 	a.start()
 	a.awaitMetric("source_up", "", "1")
-	for _, s := range stories {
+	for _, s := range incidents {
 		e2etest.MustDo(t, s.do())
 		for _, name := range s.names {
-			m.CheckInTurn(name).Has(e2etest.Fields{"state": s.state})
+			m.CheckWhenAllowed(name).Has(e2etest.Fields{"state": s.state})
 		}
 		l.await(s.title, false)
 		for _, name := range s.names {
@@ -114,15 +115,15 @@ func TestAgentTellsEveryReceiverOnce(t *testing.T) {
 		}
 		e2etest.MustDo(t, s.undo())
 		for _, name := range s.names {
-			e2etest.Await(t, e2etest.AnswerLimit, "the recovery of "+name, func() bool { return m.CheckInTurn(name).Data["state"] == "ok" })
+			e2etest.Await(t, e2etest.AnswerLimit, "the recovery of "+name, func() bool { return m.CheckWhenAllowed(name).Data["state"] == "ok" })
 		}
 		l.await(s.end, true)
 	}
-	for _, s := range stories {
+	for _, s := range incidents {
 		l.wantOnce(s.title, false)
 		l.wantOnce(s.end, true)
 	}
-	l.wantWell()
+	l.wantValid()
 	l.wantLinks(m.Path)
 	_, metrics := a.get("/metrics")
 	if !strings.Contains(metrics, `oracle_financials_notifications_total{receiver="webhook",result="unstored"} 0`) {
@@ -130,10 +131,10 @@ func TestAgentTellsEveryReceiverOnce(t *testing.T) {
 	}
 }
 
-// wantLinks holds that messages lead to the page.
-func (l *listeners) wantLinks(mount string) {
+// wantLinks checks that a message links to the integration's page.
+func (l *receivers) wantLinks(mount string) {
 	l.t.Helper()
-	if heard := l.heard("webhook", "gl: locked", false); len(heard) == 1 && !strings.Contains(string(heard[0].Body), agentPage+"/integrations/"+mount+"/gl") {
+	if heard := l.messages("webhook", "gl: locked", false); len(heard) == 1 && !strings.Contains(string(heard[0].Body), agentPage+"/integrations/"+mount+"/gl") {
 		l.t.Errorf("no link in %s", heard[0].Body)
 	}
 }

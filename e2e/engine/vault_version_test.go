@@ -10,8 +10,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// needsMinor skips a test on a Vault before 1.minor, which cannot do what the test needs. Nothing else here
-// looks at Vault's version.
+// needsMinor skips the test on a Vault older than 1.minor, which lacks the feature what. No other code here checks Vault's version.
 func needsMinor(t *testing.T, minor int, what string) {
 	t.Helper()
 	version, err := vaultdev.Version(t.Context())

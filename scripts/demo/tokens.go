@@ -8,8 +8,8 @@ const (
 	signerPath       = stage.EngineName + "/signers/fin"
 )
 
-func moving(f facts) chapter {
-	return chapter{title: "Tokens, which Oracle is reported to require by 31 March 2027", scenes: []scene{
+func tokens(f facts) chapter {
+	return chapter{title: "Tokens, which Oracle is reported to require by 31 March 2027", steps: []step{
 		{
 			say: "This chapter uses a third user, for Cash Management.",
 			run: f.oracle("user add CM_USER --access CM=granted --password-file " + stage.PasswordFile), show: []string{"name", "access"},

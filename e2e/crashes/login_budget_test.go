@@ -11,13 +11,13 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// checksOfADeadPassword is how many checks ask for a password that was changed elsewhere, half of them at once.
+// checksOfADeadPassword is the number of checks of a password that was changed in Oracle. Half of them run concurrently.
 const checksOfADeadPassword = 200
 
-func TestManyChecksOfAChangedPasswordSpendOneLogin(t *testing.T) {
+func TestManyChecksOfChangedPasswordSendOneLogin(t *testing.T) {
 	t.Parallel()
-	m, pod, old := e2etest.Verified(t, e2etest.SharedVault(t))
-	right := e2etest.SetElsewhere(t, pod, e2etest.User)
+	m, pod, old := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	right := e2etest.ChangeInOracle(t, pod, e2etest.User)
 	checkMany(m, "gl", checksOfADeadPassword)
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Fatalf("%d checks spent %d failed logins, want exactly one", checksOfADeadPassword, n)
@@ -25,9 +25,9 @@ func TestManyChecksOfAChangedPasswordSpendOneLogin(t *testing.T) {
 	m.Read("status/gl").Want(http.StatusOK).Has(e2etest.Fields{
 		"state": "rejected", "severity": "critical", "confidence": "confirmed", "held": true, "refused_logins": 1, "credential_version": 1,
 	})
-	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"}).Says("no login was sent")
+	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"}).HasMessage("no login was sent")
 	m.Write("sweep", e2etest.Fields{"wait": 5}).Want(http.StatusOK).Has(e2etest.Fields{"checked": 0})
-	// Served in every state: the application may know better.
+	// The password is served in every state, because it may still work for the application.
 	m.Read("creds/gl").Want(http.StatusOK).Has(e2etest.Fields{"password": old})
 
 	m.Write("integrations/gl", e2etest.Fields{"password": right}).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "credential_version": 2})
@@ -38,12 +38,12 @@ func TestManyChecksOfAChangedPasswordSpendOneLogin(t *testing.T) {
 	}
 }
 
-// The same, while the plugin and then Vault itself are killed: what was spent is on the disk.
-func TestKillsDoNotBuyAnotherLogin(t *testing.T) {
+// The failed login is stored, so killing the plugin or Vault does not allow another.
+func TestKillsDoNotResetLoginBudget(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartRaft)
-	m, pod, _ := e2etest.Verified(t, server)
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	m, pod, _ := e2etest.NewVerifiedMount(t, server)
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	checkMany(m, "gl", checksOfADeadPassword/2)
 	e2etest.KillPlugin(t, server)
 	e2etest.FirstAfterKill(t, func() e2etest.Answer { return m.Read("status/gl") }).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"})
@@ -57,22 +57,22 @@ func TestKillsDoNotBuyAnotherLogin(t *testing.T) {
 	}
 }
 
-func TestDeletedAndCreatedTheRefusedPasswordIsKnownAgain(t *testing.T) {
+func TestRefusedPasswordIsRememberedAfterDelete(t *testing.T) {
 	t.Parallel()
-	m, pod, old := e2etest.Verified(t, e2etest.SharedVault(t))
-	e2etest.SetElsewhere(t, pod, e2etest.User)
+	m, pod, old := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
+	e2etest.ChangeInOracle(t, pod, e2etest.User)
 	m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "rejected"})
 	m.Delete("integrations/gl").Want(http.StatusNoContent)
-	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old)).Want(http.StatusBadRequest).Says("Oracle refused this password before")
+	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old)).Want(http.StatusBadRequest).HasMessage("Oracle refused this password before")
 	m.Write("integrations/again", e2etest.Integration(pod, e2etest.User, old).With(e2etest.Fields{"verify_connection": false})).
-		Want(http.StatusOK).Says("Oracle refused this password before")
+		Want(http.StatusOK).HasMessage("Oracle refused this password before")
 	checkMany(m, "again", 10)
 	if n := e2etest.Refusals(pod, e2etest.User); n != 1 {
 		t.Errorf("%d logins were refused, want the first", n)
 	}
 }
 
-// checkMany checks an integration, half of the times one after the other, half at once.
+// checkMany checks an integration n times: half of them in sequence, and half concurrently.
 func checkMany(m e2etest.Mount, name string, n int) {
 	m.T.Helper()
 	path := "check/" + name

@@ -15,16 +15,16 @@ import (
 
 const (
 	leftOut    = "(not shown: it repeats a secret)"
-	maxForeign = 120 // characters of a foreign text
+	maxForeign = 120 // maximum characters of a text from a server
 )
 
-// hidden is what a table must not hold: secrets, in any form in which a server could repeat them, and the names by which
-// the pod and its users could be known. The secrets are squeezed.
-type hidden struct{ secrets, names []string }
+// redactor holds what a table must not show: secrets, in every encoding in which a server could repeat them, and the names that
+// identify the pod and its users. The secrets are stored as normalize returns them.
+type redactor struct{ secrets, names []string }
 
-// hide takes the addresses first, then the credentials.
-func hide(pod, domain string, credentials ...credential) hidden {
-	var h hidden
+// newRedactor returns a redactor for the two addresses and the credentials.
+func newRedactor(pod, domain string, credentials ...credential) redactor {
+	var h redactor
 	for _, address := range []string{pod, domain} {
 		if host := oracle.Host(address); host != "" {
 			name, _, _ := strings.Cut(host, ":")
@@ -37,7 +37,7 @@ func hide(pod, domain string, credentials ...credential) hidden {
 	return h
 }
 
-func (h *hidden) add(c credential) {
+func (h *redactor) add(c credential) {
 	if c.username != "" {
 		h.names = append(h.names, c.username)
 	}
@@ -45,23 +45,23 @@ func (h *hidden) add(c credential) {
 		if text == "" {
 			continue
 		}
-		encoded := url.QueryEscape(text) // as that of an OAuth client is sent
-		h.secrets = append(h.secrets, squeezed(text), squeezed(encoded))
+		encoded := url.QueryEscape(text) // the form in which an OAuth client's secret is sent
+		h.secrets = append(h.secrets, normalize(text), normalize(encoded))
 		for _, plain := range []string{text, c.username + ":" + text, encoded, url.QueryEscape(c.username) + ":" + encoded} {
-			h.secrets = append(h.secrets, squeezed(base64.RawStdEncoding.EncodeToString([]byte(plain))),
-				squeezed(base64.RawURLEncoding.EncodeToString([]byte(plain))))
+			h.secrets = append(h.secrets, normalize(base64.RawStdEncoding.EncodeToString([]byte(plain))),
+				normalize(base64.RawURLEncoding.EncodeToString([]byte(plain))))
 		}
 	}
 }
 
-// scrubbed is a text for the table, or a note in its place when it repeats a secret. Nothing reaches the table without it.
-func (h hidden) scrubbed(text string) string {
+// scrubbed returns text, or a placeholder if text contains a secret. Every text in a table must pass through it.
+func (h redactor) scrubbed(text string) string {
 	unescaped, err := url.PathUnescape(text)
 	if err != nil {
 		unescaped = text
 	}
 	for _, reading := range []string{text, unescaped, html.UnescapeString(text), html.UnescapeString(unescaped)} {
-		bare := squeezed(reading)
+		bare := normalize(reading)
 		if slices.ContainsFunc(h.secrets, func(secret string) bool { return strings.Contains(bare, secret) }) {
 			return leftOut
 		}
@@ -69,8 +69,8 @@ func (h hidden) scrubbed(text string) string {
 	return text
 }
 
-// foreign makes a text of the pod's or the network's fit to be shown: one line, bounded, without names.
-func (h hidden) foreign(text string) string {
+// foreign prepares a text from the pod or the network for display: on one line, shortened, and without names or secrets.
+func (h redactor) foreign(text string) string {
 	text = strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || !unicode.IsPrint(r) }), " ")
 	if text = h.scrubbed(text); text == leftOut {
 		return text
@@ -84,8 +84,8 @@ func (h hidden) foreign(text string) string {
 	return text
 }
 
-// squeezed leaves out what a server may add or change: white space, and the case of letters.
-func squeezed(text string) string {
+// normalize removes the differences that a server may introduce: white space and letter case.
+func normalize(text string) string {
 	return strings.Map(func(r rune) rune {
 		if unicode.IsSpace(r) || !unicode.IsPrint(r) {
 			return -1
@@ -94,21 +94,21 @@ func squeezed(text string) string {
 	}, text)
 }
 
-// shownHeaders are the headers that tell how a server answers, and nothing about who asked: no cookies, no identifiers.
+// shownHeaders returns the headers that describe the server and not the client. It omits cookies and identifiers.
 func shownHeaders() []string {
 	return []string{"Content-Type", "Content-Length", "Www-Authenticate", "Retry-After", "Allow", "Cache-Control", "Server"}
 }
 
-// rateHeader is a header that announces a limit, whoever's convention it follows.
+// rateHeader matches the headers that announce a rate limit, in any common convention.
 var rateHeader = regexp.MustCompile(`(?i)^(retry-after|(x-)?rate-?limit.*|.*throttl.*|.*quota.*)$`)
 
-// headersOf gives the harmless headers of an answer. Of a redirect only whether it stays on the host.
-func (h hidden) headersOf(answer *exchange) []string {
+// headersOf returns the response's headers that are safe to show. For a redirect, it shows only whether the host stays the same.
+func (h redactor) headersOf(answer *exchange) []string {
 	var shown []string
 	for _, name := range slices.Sorted(maps.Keys(answer.header)) {
 		values := answer.header.Values(name)
 		if slices.Contains(shownHeaders(), name) || rateHeader.MatchString(name) {
-			name = strings.Replace(name, "Www-", "WWW-", 1) // as its document writes it
+			name = strings.Replace(name, "Www-", "WWW-", 1) // the standard's spelling
 			shown = append(shown, name+": "+h.foreign(strings.Join(values, ", ")))
 		}
 	}
@@ -118,7 +118,7 @@ func (h hidden) headersOf(answer *exchange) []string {
 	return shown
 }
 
-// whereTo says where a redirect leads.
+// whereTo describes the target of a redirect without naming it.
 func whereTo(answer *exchange) string {
 	target, err := url.Parse(answer.header.Get("Location"))
 	switch {

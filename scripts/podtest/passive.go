@@ -9,33 +9,33 @@ import (
 	"time"
 )
 
-// maxSkew is how far two clocks may be apart before deadlines and dates of the engine mislead.
+// maxSkew is the clock difference above which the engine's deadlines and dates become misleading.
 const maxSkew = time.Minute
 
-// passingChecks look at all the answers of a run and ask nothing.
-func passingChecks() []check {
+// passiveChecks returns the checks that send no request, and only inspect the earlier responses.
+func passiveChecks() []check {
 	return []check{
 		{
 			name: "tls", question: "Which version of TLS does it speak?",
-			assumes: "1.2 or 1.3, with a certificate that is trusted", ask: seen(findTLS),
+			assumes: "1.2 or 1.3, with a certificate that is trusted", ask: ifAnswered(findTLS),
 		},
 		{
 			name: "clock", question: "How far is the clock of its answers from ours?",
-			assumes: "less than a minute", ask: seen(findClock),
+			assumes: "less than a minute", ask: ifAnswered(findClock),
 		},
 		{
 			name: "redirects", question: "Did it answer anything by a redirect?",
-			assumes: "no", ask: seen(findRedirects),
+			assumes: "no", ask: ifAnswered(findRedirects),
 		},
 		{
 			name: "rate-headers", question: "Did it announce a limit, or ask to wait?",
-			assumes: "no", ask: seen(findRateHeaders),
+			assumes: "no", ask: ifAnswered(findRateHeaders),
 		},
 	}
 }
 
-// seen is a check of a run that had an answer.
-func seen(find func(*session) finding) func(context.Context, *session) finding {
+// ifAnswered returns a check function that calls find if the run has had a response.
+func ifAnswered(find func(*session) finding) func(context.Context, *session) finding {
 	return func(_ context.Context, s *session) finding {
 		if len(s.journal) == 0 {
 			return notAsked(notAskedError{s.over})
@@ -44,7 +44,7 @@ func seen(find func(*session) finding) func(context.Context, *session) finding {
 	}
 }
 
-// findTLS has nothing to compare: an older version, or a certificate that is not trusted, would have ended the run.
+// findTLS always agrees, because an older version or an untrusted certificate would have ended the run.
 func findTLS(s *session) finding {
 	first := s.journal[0]
 	return judge(true, tls.VersionName(first.tls.Version)+", "+tls.CipherSuiteName(first.tls.CipherSuite), first)
@@ -71,7 +71,7 @@ func findRedirects(s *session) finding {
 
 func findRateHeaders(s *session) finding {
 	for i, answer := range s.journal {
-		for _, header := range s.hidden.headersOf(answer) {
+		for _, header := range s.redactor.headersOf(answer) {
 			if name, _, _ := strings.Cut(header, ":"); rateHeader.MatchString(name) {
 				return judge(false, fmt.Sprintf("%s, with a %d after %d answers", header, answer.status, i), answer)
 			}

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-// The Vault policies that operators install, for people and programs.
+// The Vault policies in deploy/policies.
 const (
 	ApplicationPolicy = "application"
 	TokenPolicy       = "application-token"
@@ -17,8 +17,8 @@ const (
 	AdminPolicy       = "administrator"
 )
 
-// Shipped is a policy of deploy/policies as it is, but for the names of this mount and integration.
-func (m Mount) Shipped(policy string) string {
+// ShippedPolicy returns a policy from deploy/policies, with the names of this mount and the integration "gl".
+func (m Mount) ShippedPolicy(policy string) string {
 	m.T.Helper()
 	text, err := os.ReadFile(filepath.Join("..", "..", "deploy", "policies", policy+".hcl"))
 	if err != nil {
@@ -27,18 +27,18 @@ func (m Mount) Shipped(policy string) string {
 	return strings.NewReplacer("oracle-financials/", m.Path+"/", "/gl-prod", "/gl").Replace(string(text))
 }
 
-// Person is the mount as somebody with only this policy sees it.
-func (m Mount) Person(policy string) Mount {
+// WithPolicy returns the same mount with a token that has only this shipped policy.
+func (m Mount) WithPolicy(policy string) Mount {
 	m.T.Helper()
-	return m.Holding(m.Token(policy, true))
+	return m.WithToken(m.Token(policy, true))
 }
 
-// Token is one with a shipped policy, and with Vault's default policy unless it is the only one.
+// Token creates a token with a shipped policy. Unless only is true, the token also has Vault's default policy.
 func (m Mount) Token(policy string, only bool) string {
 	m.T.Helper()
 	ctx, sys := m.T.Context(), m.Client.Sys()
 	name := m.Path + "-" + policy
-	if err := sys.PutPolicyWithContext(ctx, name, m.Shipped(policy)); err != nil {
+	if err := sys.PutPolicyWithContext(ctx, name, m.ShippedPolicy(policy)); err != nil {
 		m.T.Fatal(err)
 	}
 	token, err := m.Client.Auth().Token().CreateWithContext(ctx, &api.TokenCreateRequest{Policies: []string{name}, NoDefaultPolicy: only})
@@ -48,8 +48,8 @@ func (m Mount) Token(policy string, only bool) string {
 	return token.Auth.ClientToken
 }
 
-// Holding is the same mount, asked with another token.
-func (m Mount) Holding(token string) Mount {
+// WithToken returns the same mount with another token.
+func (m Mount) WithToken(token string) Mount {
 	m.T.Helper()
 	client, err := m.Client.CloneWithHeaders()
 	if err != nil {

@@ -19,7 +19,7 @@ README.md    what the engine is for, and how to install it
 docs/move-off-passwords.md    how to replace passwords by tokens
 `
 
-// The paths that the story uses most.
+// The paths that the demo uses most.
 const (
 	integrationPath = stage.EngineName + "/integrations/gl-prod"
 	statusPath      = stage.EngineName + "/status/gl-prod"
@@ -27,12 +27,12 @@ const (
 	reportCounts    = "vault read -field=counts -format=json " + stage.EngineName + "/report"
 )
 
-// facts are what the story needs to know of the stage.
+// facts holds the values of the running servers that the commands need.
 type facts struct {
-	url, domain, scope     string // the pod's, its identity domain's, and that of tokens for the pod
+	url, domain, scope     string // the pod's URL, its identity domain's URL, and the scope of its tokens
 	oracleLine, oracleSaid string
 	oracle                 func(words string) string
-	version, command, sha  string // the plugin's
+	version, command, sha  string // of the plugin
 	now                    time.Time
 }
 
@@ -48,21 +48,21 @@ func factsOf(s *stage.Stage, now time.Time) (facts, error) {
 	}, nil
 }
 
-// daysAgo is a time as Vault's command line takes it.
+// daysAgo returns a past time in RFC 3339.
 func (f facts) daysAgo(days int) string {
 	return f.now.UTC().AddDate(0, 0, -days).Format(time.RFC3339)
 }
 
-// story is all chapters but the last, which is the end of the program.
-func story(f facts) []chapter {
+// allChapters returns every chapter except the last, which stops the servers.
+func allChapters(f facts) []chapter {
 	return []chapter{
 		start(f), allowHost(), wrongPassword(f), rightPassword(f), applications(), check(),
-		locked(f), moving(f), expiring(f), expired(f), newPassword(f), rotating(f), telling(),
+		locked(f), tokens(f), expiring(f), expired(f), newPassword(f), rotating(f), monitoring(),
 	}
 }
 
 func start(f facts) chapter {
-	return chapter{title: "Start Vault and Oracle", scenes: []scene{
+	return chapter{title: "Start Vault and Oracle", steps: []step{
 		{
 			say: "A Vault server in dev mode is running on this machine. It stores its data in memory.",
 			run: "vault status", show: []string{"Sealed", "Version", "Storage"}, want: []string{"Sealed false"},
@@ -89,7 +89,7 @@ func start(f facts) chapter {
 }
 
 func allowHost() chapter {
-	return chapter{title: "Allow the Oracle host", scenes: []scene{
+	return chapter{title: "Allow the Oracle host", steps: []step{
 		{
 			say: "The engine sends passwords only to allowed hosts. By default these are the hosts of Oracle's cloud. This pod " +
 				"is on localhost.",
@@ -99,7 +99,7 @@ func allowHost() chapter {
 }
 
 func wrongPassword(f facts) chapter {
-	return chapter{title: "A wrong password is not stored", scenes: []scene{
+	return chapter{title: "A wrong password is not stored", steps: []step{
 		{
 			say: "The password has a typing error. The engine verifies it before it stores anything, and Oracle rejects it. (The " +
 				"file ends without a line break, as printf %s writes it, because the engine rejects passwords with a line break.)",
@@ -118,14 +118,14 @@ func wrongPassword(f facts) chapter {
 	}}
 }
 
-// write is the command that creates the integration with the password of a file.
+// write returns the command that creates the integration with the password in a file.
 func (f facts) write(passwordFile string) string {
 	return "vault write " + integrationPath + " server_url=" + f.url + " username=API_USER password=@" + passwordFile +
 		" ca_cert=@" + stage.CAFile + " modules=GL,AP"
 }
 
 func rightPassword(f facts) chapter {
-	return chapter{title: "The right password is verified, then stored", scenes: []scene{
+	return chapter{title: "The right password is verified, then stored", steps: []step{
 		{
 			say: "This command uses the file with the right password. The engine logs in, reads one row of each module, and stores the " +
 				"password. The command does not give the date on which it was set in Oracle, so the engine assumes today and warns.",
@@ -136,7 +136,7 @@ func rightPassword(f facts) chapter {
 }
 
 func applications() chapter {
-	return chapter{title: "Applications read it", scenes: []scene{
+	return chapter{title: "Applications read it", steps: []step{
 		{
 			say: "An application reads the password and everything else that it needs to call Oracle's REST API.",
 			run: "vault read " + stage.EngineName + "/creds/gl-prod", want: []string{"password " + stage.Password, "username API_USER"},

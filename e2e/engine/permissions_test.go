@@ -13,15 +13,15 @@ import (
 	"github.com/hashicorp/vault/api"
 )
 
-func TestLeastPrivilegeForPeopleAndPrograms(t *testing.T) {
+func TestShippedPoliciesGrantLeastPrivilege(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	m.PasswordPolicy("abcdefghij", 20)
-	application := m.Person(e2etest.ApplicationPolicy)
-	reader := m.Person(e2etest.TokenPolicy)
-	agent := m.Person(e2etest.AgentPolicy)
-	operator := m.Person(e2etest.OperatorPolicy)
-	administrator := m.Person(e2etest.AdminPolicy)
+	application := m.WithPolicy(e2etest.ApplicationPolicy)
+	reader := m.WithPolicy(e2etest.TokenPolicy)
+	agent := m.WithPolicy(e2etest.AgentPolicy)
+	operator := m.WithPolicy(e2etest.OperatorPolicy)
+	administrator := m.WithPolicy(e2etest.AdminPolicy)
 	const ok, no, denied = http.StatusOK, http.StatusNoContent, http.StatusForbidden
 	for who, test := range map[string]struct {
 		by   e2etest.Mount
@@ -35,7 +35,7 @@ func TestLeastPrivilegeForPeopleAndPrograms(t *testing.T) {
 			"rotate directory": denied, "reconcile directory": denied, "read token/gl": denied, "read signers/s": denied,
 		}},
 		"application that reads tokens": {reader, map[string]int{
-			"read token/gl": http.StatusBadRequest, "read token/another": denied, "read creds/gl": denied, "read connector/gl": denied, "read integrations/gl": denied, // it has no signer
+			"read token/gl": http.StatusBadRequest, "read token/another": denied, "read creds/gl": denied, "read connector/gl": denied, "read integrations/gl": denied, // token/gl is 400 because it has no signer
 			"read status/gl": denied, "read report": denied, "read signers/s": denied, "read signers/s/certificate": denied, "check signer": denied,
 			"write integrations/gl": denied, "patch": denied, "check": denied, "sweep": denied,
 		}},
@@ -66,7 +66,7 @@ func TestLeastPrivilegeForPeopleAndPrograms(t *testing.T) {
 			"check signer": http.StatusNotFound, "rotate signer": http.StatusNotFound, "write signers/s": http.StatusBadRequest, "delete signers/s": no,
 		}},
 	} {
-		asked := everyWay(test.by, e2etest.Integration(pod, e2etest.User, password))
+		asked := requestsByName(test.by, e2etest.Integration(pod, e2etest.User, password))
 		for what, want := range test.want {
 			if got := asked[what](); got.Status != want {
 				t.Errorf("%s, %s: status %d, want %d: %s", who, what, got.Status, want, got.Raw)
@@ -76,9 +76,9 @@ func TestLeastPrivilegeForPeopleAndPrograms(t *testing.T) {
 	m.Read("creds/gl").Want(ok).Has(e2etest.Fields{"password": password, "credential_version": 1})
 }
 
-// everyWay is what somebody may try, by a name.
-func everyWay(m e2etest.Mount, written e2etest.Fields) map[string]func() e2etest.Answer {
-	ways := map[string]func() e2etest.Answer{
+// requestsByName returns the requests that the test tries with each Vault policy.
+func requestsByName(m e2etest.Mount, written e2etest.Fields) map[string]func() e2etest.Answer {
+	requests := map[string]func() e2etest.Answer{
 		"list status":           func() e2etest.Answer { return m.List("status") },
 		"write integrations/gl": func() e2etest.Answer { return m.Write("integrations/gl", written) },
 		"create":                func() e2etest.Answer { return m.Write("integrations/another", written) }, // refused: one per user and pod
@@ -92,7 +92,7 @@ func everyWay(m e2etest.Mount, written e2etest.Fields) map[string]func() e2etest
 		"write policies/p":      func() e2etest.Answer { return m.Write("policies/p", e2etest.Fields{"check_period": "2h"}) },
 		"write config":          func() e2etest.Answer { return m.Write("config", e2etest.Fields{"allowed_hosts": "localhost"}) },
 		"release":               func() e2etest.Answer { return m.Write("reconcile/gl", e2etest.Fields{"action": "release"}) },
-		"rotate":                func() e2etest.Answer { return m.Write("rotate/gl", nil) }, // refused: nobody can set its password
+		"rotate":                func() e2etest.Answer { return m.Write("rotate/gl", nil) }, // refused: it has no directory
 		"use_current":           func() e2etest.Answer { return m.Write("reconcile/gl", e2etest.Fields{"action": "use_current"}) },
 		"rotate directory":      func() e2etest.Answer { return m.Write("directories/d/rotate", nil) },
 		"reconcile directory":   func() e2etest.Answer { return m.Write("directories/d/reconcile", e2etest.Fields{"action": "release"}) },
@@ -109,12 +109,12 @@ func everyWay(m e2etest.Mount, written e2etest.Fields) map[string]func() e2etest
 		"rotate signer":           func() e2etest.Answer { return m.Write("signers/s/rotate", nil) },
 	}
 	for _, path := range []string{"creds/gl", "connector/gl", "integrations/gl", "status/gl", "history/gl", "directories/d", "report", "config", "token/gl", "token/another", "signers/s", "signers/s/certificate"} {
-		ways["read "+path] = func() e2etest.Answer { return m.Read(path) }
+		requests["read "+path] = func() e2etest.Answer { return m.Read(path) }
 	}
-	return ways
+	return requests
 }
 
-// system asks a path of Vault itself.
+// system sends a request to one of Vault's own paths.
 func system(m e2etest.Mount, verb, path string) e2etest.Answer {
 	m.T.Helper()
 	return m.Ask(verb, path, func(ctx context.Context, c *api.Logical, _ string) (err error) {
@@ -129,13 +129,13 @@ func system(m e2etest.Mount, verb, path string) e2etest.Answer {
 
 func TestUsageCountsReadsAndReaders(t *testing.T) {
 	t.Parallel()
-	m, _, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, _, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	method := m.Path + "-userpass"
 	if err := m.Client.Sys().EnableAuthWithOptionsWithContext(t.Context(), method, &api.EnableAuthOptions{Type: "userpass"}); err != nil {
 		t.Fatal(err)
 	}
 	policy := m.Path + "-reader"
-	if err := m.Client.Sys().PutPolicyWithContext(t.Context(), policy, m.Shipped(e2etest.ApplicationPolicy)); err != nil {
+	if err := m.Client.Sys().PutPolicyWithContext(t.Context(), policy, m.ShippedPolicy(e2etest.ApplicationPolicy)); err != nil {
 		t.Fatal(err)
 	}
 	for n, name := range []string{"ann", "bob"} {
@@ -147,7 +147,7 @@ func TestUsageCountsReadsAndReaders(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		reader := m.Holding(login.Auth.ClientToken)
+		reader := m.WithToken(login.Auth.ClientToken)
 		for range n + 1 {
 			reader.Read("creds/gl").Want(http.StatusOK)
 		}

@@ -3,7 +3,7 @@ package main
 import "vault-plugin-secrets-oracle-financials/scripts/stage"
 
 func check() chapter {
-	return chapter{title: "Check it", scenes: []scene{
+	return chapter{title: "Check it", steps: []step{
 		{
 			say: "By default the engine checks every password once an hour. This command starts a check now, and includes the " +
 				"modules that were not selected. Receivables is available, which was the administrator's mistake.",
@@ -20,7 +20,7 @@ func check() chapter {
 }
 
 func expiring(f facts) chapter {
-	return chapter{title: "80 days later: the password is about to expire", scenes: []scene{
+	return chapter{title: "80 days later: the password is about to expire", steps: []step{
 		{
 			say: "In Oracle a password usually expires after 90 days. The demo moves the simulator's clock forward by 80 days.",
 			run: f.oracle("clock advance 80d"),
@@ -45,7 +45,7 @@ func expiring(f facts) chapter {
 
 func expired(f facts) chapter {
 	status := []string{"state", "severity", "confidence", "message", "refused_logins", "held"}
-	return chapter{title: "11 more days: Oracle refuses the login", scenes: []scene{
+	return chapter{title: "11 more days: Oracle refuses the login", steps: []step{
 		{say: "Nobody acts, and 11 more days pass. In Oracle the password has now expired.", run: f.oracle("clock advance 11d")},
 		{
 			say: "The demo changes the date in the engine in the same way. The state is still expiring, because the last login " +
@@ -77,7 +77,7 @@ func expired(f facts) chapter {
 }
 
 func newPassword(f facts) chapter {
-	return chapter{title: "An administrator sets a new password", scenes: []scene{
+	return chapter{title: "An administrator sets a new password", steps: []step{
 		{
 			say:  "The administrator sets it in Oracle first, as the message said.",
 			run:  f.oracle("user password API_USER --password-file " + stage.NewPasswordFile),

@@ -24,8 +24,8 @@ func TestReloadKeepsEverything(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			server := e2etest.OwnVault(t, vaultdev.StartDev)
-			m, pod, _ := e2etest.Verified(t, server)
-			kept := e2etest.Remember(t, m)
+			m, pod, _ := e2etest.NewVerifiedMount(t, server)
+			kept := e2etest.TakeSnapshot(t, m)
 			process := e2etest.PluginPIDs(t, server)
 			reload(t, m, what(m))
 			kept.Compare(m)
@@ -40,10 +40,10 @@ func TestReloadKeepsEverything(t *testing.T) {
 	}
 }
 
-func TestReloadInTheMiddleOfASweepIsQuickAndForgetsNoLogin(t *testing.T) {
+func TestReloadDuringSweepIsQuickAndCountsLogin(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
-	m, pod, _ := e2etest.Verified(t, server)
+	m, pod, _ := e2etest.NewVerifiedMount(t, server)
 	m.Write("policies/minute", e2etest.Fields{"check_period": 60}).Want(http.StatusNoContent)
 	m.Write("integrations/gl", e2etest.Fields{"policy": "minute"}).Want(http.StatusOK)
 	e2etest.Inject(t, pod, oraclesim.Fault{Kind: oraclesim.FaultHang})
@@ -55,7 +55,7 @@ func TestReloadInTheMiddleOfASweepIsQuickAndForgetsNoLogin(t *testing.T) {
 		t.Errorf("the reload waited %s for a login that hangs", took)
 	}
 	pod.Pod().ClearFaults()
-	e2etest.AwaitLost(t, m, "gl")
+	e2etest.AwaitLostLogin(t, m, "gl")
 	requests := pod.Pod().Requests()[1:]
 	if len(requests) < 2 || requests[0].HadPassword || !requests[1].HadPassword {
 		t.Errorf("after the reload the pod saw %+v, want a ping without a password and then the login", requests)

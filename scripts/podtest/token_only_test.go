@@ -9,8 +9,8 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
 
-// startAlone serves a pod that is asked without any password: with tokens, and with a client of its domain.
-func startAlone(t *testing.T, switches oraclesim.Switches) pod {
+// startTokenOnly starts a pod for a run that has no password, only tokens and a client of the domain.
+func startTokenOnly(t *testing.T, switches oraclesim.Switches) pod {
 	t.Helper()
 	p := start(t, switches)
 	for _, name := range []string{"PASSWORD", "DIRECTORY_USERNAME", "DIRECTORY_PASSWORD_FILE"} {
@@ -19,14 +19,14 @@ func startAlone(t *testing.T, switches oraclesim.Switches) pod {
 	return p
 }
 
-// TestTokenAlone: a run without a password sends none and leaves open only what a password has to ask, whether or not the
-// pod still takes passwords.
-func TestTokenAlone(t *testing.T) {
+// A run without a password sends none, and leaves only the checks open that need one. It does not matter whether the pod still
+// accepts passwords.
+func TestTokenOnlyRunSendsNoPassword(t *testing.T) {
 	t.Parallel()
 	for _, ended := range []bool{false, true} {
 		t.Run(fmt.Sprintf("password logins ended %t", ended), func(t *testing.T) {
 			t.Parallel()
-			p := startAlone(t, oraclesim.Switches{PasswordLoginsEnded: ended})
+			p := startTokenOnly(t, oraclesim.Switches{PasswordLoginsEnded: ended})
 			got := p.run(t)
 			if got.code != exitAgrees || got.complaints != "" {
 				t.Errorf("exit code %d, complaints %q:\n%s", got.code, got.complaints, got.shown)
@@ -39,12 +39,12 @@ func TestTokenAlone(t *testing.T) {
 				t.Errorf("%d rows name the missing password, want 3:\n%s", n, got.written)
 			}
 			p.wantNoPassword(t)
-			wantHarmless(t, got, user, nobody, clientID, "localhost")
+			wantNoSecrets(t, got, user, nobody, clientID, "localhost")
 		})
 	}
 }
 
-// wantNoPassword goes by what reached the pod and its domain, where only the client has a secret.
+// wantNoPassword checks that no request to the pod or its domain had a password, except for the client's secret.
 func (p pod) wantNoPassword(t *testing.T) {
 	t.Helper()
 	for _, r := range p.sim.Pod().Requests() {
@@ -54,15 +54,15 @@ func (p pod) wantNoPassword(t *testing.T) {
 	}
 }
 
-// TestTokenAloneAsksSCIM: without a token that is there to be refused, the user's own may be, by SCIM.
-func TestTokenAloneAsksSCIM(t *testing.T) {
+// If no expired token is given, the run may risk a refusal of the user's own token by SCIM.
+func TestTokenOnlyRunQueriesSCIM(t *testing.T) {
 	t.Parallel()
 	for _, test := range []struct {
 		refuses bool
 		verdict string
 		code    int
 	}{{false, "yes", exitAgrees}, {true, "open", exitEnded}} {
-		p := startAlone(t, oraclesim.Switches{ScimWithoutPrivilege401: test.refuses})
+		p := startTokenOnly(t, oraclesim.Switches{ScimWithoutPrivilege401: test.refuses})
 		delete(p.env, "ENDED_TOKEN_FILE")
 		if got := p.run(t); got.verdicts()["own-scim"] != test.verdict || got.code != test.code {
 			t.Errorf("SCIM refuses: %t, own-scim is %q, exit code %d\n%s", test.refuses, got.verdicts()["own-scim"], got.code, got.shown)
@@ -70,14 +70,14 @@ func TestTokenAloneAsksSCIM(t *testing.T) {
 	}
 }
 
-// TestTokenAloneBudget: whichever request with the token is refused or not answered, nothing with a credential follows it.
-func TestTokenAloneBudget(t *testing.T) {
+// After any request with the token is refused or unanswered, no further request has a credential.
+func TestTokenOnlyRunStopsAfterRefusal(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []oraclesim.FaultKind{oraclesim.FaultStatus, oraclesim.FaultLostReply} {
-		for skip := 4; skip < 35; skip += 5 { // after the requests without credentials
+		for skip := 4; skip < 35; skip += 5 { // skip the requests without credentials
 			t.Run(fmt.Sprintf("%s after %d", kind, skip), func(t *testing.T) {
 				t.Parallel()
-				p := startAlone(t, oraclesim.Switches{})
+				p := startTokenOnly(t, oraclesim.Switches{})
 				delete(p.env, "ENDED_TOKEN_FILE")
 				fault := oraclesim.Fault{Kind: kind, Skip: skip, Count: 1}
 				if kind == oraclesim.FaultStatus {
@@ -107,8 +107,8 @@ func (p pod) wantNoCredentialAfterRefusal(t *testing.T) {
 	}
 }
 
-// TestTokenAloneSettings: one sentence says what to set, and a token that has ended is not sent.
-func TestTokenAloneSettings(t *testing.T) {
+// A wrong setting gets a one-line error, and an expired token is not sent.
+func TestTokenOnlyRunRejectsBadSettings(t *testing.T) {
 	t.Parallel()
 	ended := "e30." + base64.RawURLEncoding.EncodeToString([]byte(`{"sub":"`+user+`","exp":1700000000}`)) + ".e30"
 	for name, test := range map[string]struct {

@@ -59,7 +59,7 @@ func TestSmokeMountStoresVerifiedPassword(t *testing.T) {
 
 	m.Delete("config").Want(http.StatusNoContent)
 	m.Read("config").Want(http.StatusOK).Has(e2etest.Fields{"allowed_hosts": []string{"*.oraclecloud.com"}})
-	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password)).Want(http.StatusBadRequest).Says("allowed_hosts")
+	m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password)).Want(http.StatusBadRequest).HasMessage("allowed_hosts")
 	if n := len(pod.Pod().Requests()); n > 0 {
 		t.Fatalf("a host that is not allowed got %d requests", n)
 	}
@@ -67,7 +67,7 @@ func TestSmokeMountStoresVerifiedPassword(t *testing.T) {
 	m.Read("config").Want(http.StatusOK).Has(e2etest.Fields{"allowed_hosts": []string{"localhost"}, "max_concurrent_checks": 8, "disable_automated_sweep": false})
 
 	written := m.Write("integrations/gl", e2etest.Integration(pod, e2etest.User, password).With(e2etest.Fields{"modules": "GL,Accounts Payable"})).Want(http.StatusOK)
-	written.Has(e2etest.Fields{"credential_version": 1, "state": "ok"}).Says("password_set_time")
+	written.Has(e2etest.Fields{"credential_version": 1, "state": "ok"}).HasMessage("password_set_time")
 	if n := e2etest.Logins(pod, e2etest.User); n != 2 {
 		t.Errorf("writing two modules asked %d times, want once for each", n)
 	}
@@ -81,14 +81,14 @@ func TestSmokeMountStoresVerifiedPassword(t *testing.T) {
 	m.Read("creds/gl").Want(http.StatusNotFound)
 }
 
-func TestCredsAndConnectorServeTheSameCredential(t *testing.T) {
+func TestCredsAndConnectorServeSameCredential(t *testing.T) {
 	t.Parallel()
-	m, pod, password := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, password := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	creds := m.Read("creds/gl").Want(http.StatusOK)
 	creds.Has(e2etest.Fields{
 		"server_url": pod.URL(), "rest_api_url": pod.URL() + "/fscmRestApi/resources/latest/", "username": e2etest.User,
 		"password": password, "timeout": 30, "retry_attempts": 3, "modules": []string{"GL"}, "credential_version": 1,
-		// No rotation is scheduled, so readers come back in a minute, and the period is the password's maximum age.
+		// No rotation is scheduled, so the ttl is a minute and the period is the password's maximum age.
 		"ttl": 60, "rotation_period": 90 * 24 * 60 * 60,
 	})
 	if set, err := time.Parse(time.RFC3339, creds.Text("last_vault_rotation")); err != nil || time.Since(set).Abs() > time.Minute {
@@ -111,7 +111,7 @@ func TestCredsAndConnectorServeTheSameCredential(t *testing.T) {
 
 func TestCheckStatusListAndReportAgree(t *testing.T) {
 	t.Parallel()
-	m, pod, _ := e2etest.Verified(t, e2etest.SharedVault(t))
+	m, pod, _ := e2etest.NewVerifiedMount(t, e2etest.SharedVault(t))
 	checked := m.Write("check/gl", nil).Want(http.StatusOK).Has(e2etest.Fields{"state": "ok", "severity": "ok", "held": false})
 	if n := e2etest.Logins(pod, e2etest.User); n != 2 {
 		t.Errorf("a write and a check spent %d logins, want 2", n)

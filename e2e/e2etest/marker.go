@@ -9,15 +9,14 @@ import (
 	"strings"
 )
 
-// Mark is in every password of these tests, and new with every run.
-var Mark = "CANARY" + rand.Text()
+// Marker is part of every password in these tests. It is different in each run.
+var Marker = "CANARY" + rand.Text()
 
-// NewPassword is one that nobody has used before.
-func NewPassword() string { return "Pw-" + Mark + "-" + rand.Text() + "-9" }
+// NewPassword returns a unique password that contains Marker.
+func NewPassword() string { return "Pw-" + Marker + "-" + rand.Text() + "-9" }
 
-// Sightings says where a text shows, in clear or in a form that is as good as that. Each is quoted with what stands
-// around it.
-func Sightings(in []byte, text string) []string {
+// Occurrences returns the first occurrence of each plain or encoded form of text, quoted with its surroundings.
+func Occurrences(in []byte, text string) []string {
 	var found []string
 	for _, form := range forms(text) {
 		if at := bytes.Index(in, []byte(form)); at >= 0 {
@@ -28,14 +27,14 @@ func Sightings(in []byte, text string) []string {
 	return found
 }
 
-// forms are how a text could stand in a file: as it is, as bytes in hexadecimal or decimal, and as a part of something
-// in base64, such as the header of user:password.
+// forms returns the encodings in which text could appear in a file: plain, as hexadecimal or decimal bytes, and inside a longer
+// Base64 string such as a Basic header.
 func forms(text string) []string {
 	decimals := strings.Trim(fmt.Sprintf("%d", []byte(text)), "[]")
 	all := []string{text, hex.EncodeToString([]byte(text)), decimals}
 	for shift := range 3 {
-		// Three bytes make four letters: whatever stands before the text, it begins at one of three places. The letters
-		// that its neighbours have a part in are left out.
+		// Base64 encodes three bytes as four letters, so the text can start at three offsets. The letters that also depend on
+		// neighbouring bytes are dropped.
 		whole := base64.StdEncoding.EncodeToString([]byte(strings.Repeat("x", shift) + text))
 		inner := strings.TrimRight(whole, "=")[shift+(shift+1)/2:]
 		all = append(all, inner[:len(inner)-2])

@@ -8,7 +8,7 @@ import (
 	"vault-plugin-secrets-oracle-financials/e2e/e2etest"
 )
 
-func TestSightingsFindsEveryForm(t *testing.T) {
+func TestOccurrencesFindsEveryEncoding(t *testing.T) {
 	t.Parallel()
 	password := e2etest.NewPassword()
 	for name, text := range map[string]string{
@@ -19,11 +19,11 @@ func TestSightingsFindsEveryForm(t *testing.T) {
 		"basic 1": base64.StdEncoding.EncodeToString([]byte("user0:" + password)),
 		"basic 2": base64.URLEncoding.EncodeToString([]byte("user:" + password)),
 	} {
-		if len(e2etest.Sightings([]byte(text), e2etest.Mark)) == 0 {
+		if len(e2etest.Occurrences([]byte(text), e2etest.Marker)) == 0 {
 			t.Errorf("%s: the mark was not found in %q", name, text)
 		}
 	}
-	if found := e2etest.Sightings([]byte("hmac-sha256:1234"), e2etest.Mark); len(found) > 0 {
+	if found := e2etest.Occurrences([]byte("hmac-sha256:1234"), e2etest.Marker); len(found) > 0 {
 		t.Errorf("the mark was found where it is not: %q", found)
 	}
 }

@@ -14,17 +14,16 @@ import (
 	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// TestUnmountSilencesARunningSweep compares two mounts of one process that are alike: the same names, so the same times,
-// and a check in every calendar minute. One is unmounted while its sweep runs. When the other has made each of its
-// checks once more, the first would have made them too.
-func TestUnmountSilencesARunningSweep(t *testing.T) {
+// The test compares two mounts in one process. They have the same integration names, and so the same check times, once in every
+// minute. One is unmounted during its sweep. When the other has checked each integration again, the first would have done so too.
+func TestUnmountStopsRunningSweep(t *testing.T) {
 	t.Parallel()
 	server := e2etest.OwnVault(t, vaultdev.StartDev)
 	silenced, witness := newSweeping(t, server, "-silenced"), newSweeping(t, server, "-witness")
 	if pids := e2etest.PluginPIDs(t, server); len(pids) != 1 {
 		t.Fatalf("the mounts run in the processes %v, want one", pids)
 	}
-	// Each answer takes a while and one goes out at a time, so that the sweep is in its middle when it is ended.
+	// Responses are slow and checks run one at a time, so that the unmount falls into the middle of the sweep.
 	e2etest.Inject(t, silenced.pod, oraclesim.Fault{Kind: oraclesim.FaultSlow, Delay: time.Second})
 	e2etest.Await(t, e2etest.DueLimit, "the sweep to begin", func() bool { return silenced.checked() > 0 })
 	if err := silenced.Client.Sys().UnmountWithContext(t.Context(), silenced.Path); err != nil {
@@ -46,13 +45,13 @@ func TestUnmountSilencesARunningSweep(t *testing.T) {
 	if n := silenced.checked(); n != begun {
 		t.Errorf("after it was unmounted, the engine sent %d further requests", n-begun)
 	}
-	// A sweep that only fails is not silent. The one login that was under way may have had nowhere to be stored.
+	// The sweep must have stopped, not merely fail. One error is allowed, because the running login may have had no storage left.
 	if faults := engineErrors(t, server); len(faults) > 1 {
 		t.Errorf("the engine logged, after it was unmounted:\n%s", bytes.Join(faults, []byte("\n")))
 	}
 }
 
-// engineErrors are the errors that the plugin's processes logged; Vault logs its own under other names.
+// engineErrors returns the errors that the plugin has logged. Vault logs its own under other names.
 func engineErrors(t *testing.T, server *vaultdev.Server) (faults [][]byte) {
 	t.Helper()
 	for line := range bytes.Lines(e2etest.ReadAll(t, server.LogPath())) {
@@ -63,7 +62,7 @@ func engineErrors(t *testing.T, server *vaultdev.Server) (faults [][]byte) {
 	return faults
 }
 
-// sweepSize is how many integrations one of these mounts has.
+// sweepSize is the number of integrations in each mount.
 const sweepSize = 6
 
 // sweeping is a mount whose integrations are checked once in every calendar minute, one at a time.
@@ -83,7 +82,7 @@ func newSweeping(t *testing.T, server *vaultdev.Server, suffix string) sweeping 
 		if err := pod.Pod().AddUser(oraclesim.User{Name: name, Password: password}); err != nil {
 			t.Fatal(err)
 		}
-		// Without a login, so that every request the pod sees is the sweep's.
+		// Skip the verification, so that every request at the pod comes from the sweep.
 		m.Write("integrations/"+name, e2etest.Integration(pod, name, password).With(e2etest.Fields{
 			"policy": "minute", "verify_connection": false,
 		})).Want(http.StatusOK)

@@ -1,8 +1,8 @@
 package main
 
-func telling() chapter {
+func monitoring() chapter {
 	const agent = "oracle-financials-agent "
-	return chapter{title: "The agent monitors the integrations", scenes: []scene{
+	return chapter{title: "The agent monitors the integrations", steps: []step{
 		{
 			say: "Vault itself sends no notifications about these states. A separate program does, the agent. Its Vault policy allows it to " +
 				"read every state and to start checks, but not to read or choose passwords.",

@@ -10,49 +10,49 @@ import (
 	"sync"
 )
 
-// wires carry what the nodes of a cluster say to each other. Each node tells the others the address of its wire as
-// its own. All come from the loopback address, so that only the kernel knows which node has opened a connection.
-type wires struct {
+// relays forward the connections between the nodes of a cluster. Each node advertises its relay's address as its own. All
+// connections come from the loopback address, so only the kernel knows which node has opened one.
+type relays struct {
 	ctx context.Context
 	end context.CancelFunc
 
 	mu        sync.Mutex
-	ends      []*wire
+	ends      []*relay
 	connected map[*connection]bool
-	off       *Server // the node that is cut off; nil: none
+	off       *Server // the node that is cut off, or nil
 	closed    bool
 	carriers  sync.WaitGroup
 }
 
-// wire leads to one node.
-type wire struct {
+// relay forwards connections to one node.
+type relay struct {
 	node     *Server
 	target   string
 	listener net.Listener
 }
 
-// connection is one that a wire carries.
+// connection is one forwarded connection.
 type connection struct {
-	from *Server // nil: not known
+	from *Server // nil if unknown
 	to   *Server
 	near net.Conn
 	far  net.Conn
 }
 
-func newWires() *wires {
-	w := &wires{connected: map[*connection]bool{}}
+func newRelays() *relays {
+	w := &relays{connected: map[*connection]bool{}}
 	w.ctx, w.end = context.WithCancel(context.Background())
 	return w
 }
 
-// open lays a wire to where a node listens for the others, and gives the wire's own address.
-func (w *wires) open(ctx context.Context, node *Server, target string) (address string, err error) {
+// open starts a relay to a node's cluster address, and returns the relay's address.
+func (w *relays) open(ctx context.Context, node *Server, target string) (address string, err error) {
 	var config net.ListenConfig
 	listener, err := config.Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
-		return "", fmt.Errorf("lay a wire: %w", err)
+		return "", fmt.Errorf("start a relay: %w", err)
 	}
-	end := &wire{node: node, target: target, listener: listener}
+	end := &relay{node: node, target: target, listener: listener}
 	w.mu.Lock()
 	w.ends = append(w.ends, end)
 	w.mu.Unlock()
@@ -60,7 +60,7 @@ func (w *wires) open(ctx context.Context, node *Server, target string) (address 
 	return listener.Addr().String(), nil
 }
 
-func (w *wires) accept(end *wire) {
+func (w *relays) accept(end *relay) {
 	for {
 		near, err := end.listener.Accept()
 		if err != nil {
@@ -70,14 +70,14 @@ func (w *wires) accept(end *wire) {
 	}
 }
 
-// carry passes on what comes in, in both directions, until one side or a cut ends it.
-func (w *wires) carry(end *wire, near net.Conn) {
+// carry copies data in both directions, until one side or a partition closes the connection.
+func (w *relays) carry(end *relay, near net.Conn) {
 	defer near.Close() //nolint:errcheck // the other side knows already
 	from := w.opener(near)
 	var dialer net.Dialer
 	far, err := dialer.DialContext(w.ctx, "tcp", end.target)
 	if err != nil {
-		return // as if the node were not there, and it is not
+		return // the node is down, so the caller sees a closed connection
 	}
 	defer far.Close() //nolint:errcheck // the other side knows already
 	c := &connection{from: from, to: end.node, near: near, far: far}
@@ -95,8 +95,8 @@ func (w *wires) carry(end *wire, near net.Conn) {
 	back.Wait()
 }
 
-// opener is the node that opened a connection.
-func (w *wires) opener(near net.Conn) *Server {
+// opener returns the node that opened a connection, or nil.
+func (w *relays) opener(near net.Conn) *Server {
 	w.mu.Lock()
 	var nodes []*Server
 	for _, end := range w.ends {
@@ -112,8 +112,8 @@ func (w *wires) opener(near net.Conn) *Server {
 	return nil
 }
 
-// admit says whether a connection may be, and remembers it.
-func (w *wires) admit(c *connection) bool {
+// admit registers a connection and reports whether it is allowed.
+func (w *relays) admit(c *connection) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.closed || w.severs(c) {
@@ -123,19 +123,19 @@ func (w *wires) admit(c *connection) bool {
 	return true
 }
 
-func (w *wires) forget(c *connection) {
+func (w *relays) forget(c *connection) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.connected, c)
 }
 
-// severs says whether the cut goes through a connection: one of its ends is cut off, and not the other. One of an
-// unknown opener is: raft opens another.
-func (w *wires) severs(c *connection) bool {
+// severs reports whether a connection crosses the partition. A connection from an unknown node counts as crossing, because raft
+// then opens another.
+func (w *relays) severs(c *connection) bool {
 	return w.off != nil && (c.from == nil || (c.from == w.off) != (c.to == w.off))
 }
 
-func (w *wires) cut(node *Server) error {
+func (w *relays) cut(node *Server) error {
 	if runtime.GOOS != "linux" {
 		return errors.New("cut a node off: which node opened a connection is only known on Linux")
 	}
@@ -150,20 +150,20 @@ func (w *wires) cut(node *Server) error {
 	return nil
 }
 
-func (w *wires) mend() {
+func (w *relays) reconnect() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.off = nil
 }
 
-func (w *wires) isCut(node *Server) bool {
+func (w *relays) isCut(node *Server) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.off == node
 }
 
-// close ends everything and waits for it.
-func (w *wires) close() {
+// close closes all listeners and connections, and waits for their goroutines.
+func (w *relays) close() {
 	w.end()
 	w.mu.Lock()
 	w.closed = true
@@ -177,7 +177,7 @@ func (w *wires) close() {
 	w.carriers.Wait()
 }
 
-// sever ends a connection; its carrier notices.
+// sever closes both sides of a connection, which makes carry return.
 func (c *connection) sever() {
 	_ = c.near.Close()
 	_ = c.far.Close()
