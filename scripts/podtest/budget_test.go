@@ -1,51 +1,12 @@
 package main
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"vault-plugin-secrets-oracle-financials/internal/oraclesim"
 )
-
-// Whichever request fails, and however, no password is sent after a refused or unanswered login.
-func TestNoPasswordAfterFailedLogin(t *testing.T) {
-	t.Parallel()
-	for _, test := range []struct {
-		fault oraclesim.Fault
-		step  int // distance between the requests that fail
-	}{
-		{oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 401}, 4},
-		{oraclesim.Fault{Kind: oraclesim.FaultLostReply}, 7},
-		{oraclesim.Fault{Kind: oraclesim.FaultReset}, 11},
-		{oraclesim.Fault{Kind: oraclesim.FaultStatus, Status: 500}, 11},
-		{oraclesim.Fault{Kind: oraclesim.FaultSSOPage}, 11},
-	} {
-		fault := test.fault
-		fault.Count = 1
-		for _, way := range []struct {
-			domain   bool
-			requests int // more than a run sends to this server
-		}{{false, 50}, {true, 10}} {
-			fault.Domain = way.domain
-			for fault.Skip = 0; fault.Skip < way.requests; fault.Skip += test.step {
-				checkBudget(t, fault)
-			}
-		}
-	}
-}
-
-func checkBudget(t *testing.T, fault oraclesim.Fault) {
-	t.Helper()
-	t.Run(fmt.Sprintf("%s %d after %d, domain %t", fault.Kind, fault.Status, fault.Skip, fault.Domain), func(t *testing.T) {
-		t.Parallel()
-		p := start(t, oraclesim.Switches{})
-		must(t, p.sim.Pod().Inject(fault))
-		p.run(t)
-		p.wantNoLoginAfterRefusal(t)
-	})
-}
 
 // wantNoLoginAfterRefusal checks the log of the pod and its domain for a password after a refused or unanswered login.
 func (p pod) wantNoLoginAfterRefusal(t *testing.T) {

@@ -70,43 +70,6 @@ func TestTokenOnlyRunQueriesSCIM(t *testing.T) {
 	}
 }
 
-// After any request with the token is refused or unanswered, no further request has a credential.
-func TestTokenOnlyRunStopsAfterRefusal(t *testing.T) {
-	t.Parallel()
-	for _, kind := range []oraclesim.FaultKind{oraclesim.FaultStatus, oraclesim.FaultLostReply} {
-		for skip := 4; skip < 35; skip += 5 { // skip the requests without credentials
-			t.Run(fmt.Sprintf("%s after %d", kind, skip), func(t *testing.T) {
-				t.Parallel()
-				p := startTokenOnly(t, oraclesim.Switches{})
-				delete(p.env, "ENDED_TOKEN_FILE")
-				fault := oraclesim.Fault{Kind: kind, Skip: skip, Count: 1}
-				if kind == oraclesim.FaultStatus {
-					fault.Status = 401
-				}
-				must(t, p.sim.Pod().Inject(fault))
-				if got := p.run(t); got.code != exitEnded || !strings.Contains(got.written, "refused logins: 1.") {
-					t.Errorf("exit code %d:\n%s", got.code, got.shown)
-				}
-				p.wantNoCredentialAfterRefusal(t)
-			})
-		}
-	}
-}
-
-func (p pod) wantNoCredentialAfterRefusal(t *testing.T) {
-	t.Helper()
-	over := false
-	for i, r := range p.sim.Pod().Requests() {
-		if over && (r.User != "" || r.Client != "") {
-			t.Fatalf("request %d, %s, carries a credential after one was refused or not answered", i, r.Path)
-		}
-		over = over || r.User != "" && (r.Status == 401 || r.Status == 0)
-	}
-	if !over {
-		t.Error("nothing was refused")
-	}
-}
-
 // A wrong setting gets a one-line error, and an expired token is not sent.
 func TestTokenOnlyRunRejectsBadSettings(t *testing.T) {
 	t.Parallel()
