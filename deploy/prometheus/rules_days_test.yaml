@@ -1,10 +1,10 @@
-# The unit test of rules.yaml that takes days: promtool test rules rules_days_test.yaml
-# It is apart from the others because it is evaluated every five minutes, and they every one.
+# The unit test of rules.yaml that spans days: promtool test rules rules_days_test.yaml
+# It has its own file, because it is evaluated every five minutes instead of every minute.
 rule_files:
   - rules.yaml
 evaluation_interval: 5m
 tests:
-  - name: "a token of days is told a day before, once it has stood still for three"
+  - name: "a long-lived token alerts a day before it expires, if it was not renewed for three days"
     interval: 5m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'

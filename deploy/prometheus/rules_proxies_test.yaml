@@ -3,7 +3,7 @@ rule_files:
   - rules.yaml
 evaluation_interval: 1m
 tests:
-  - name: "a proxy that answers with errors is told after a while, for each integration, until Oracle answers again"
+  - name: "proxy errors alert after a delay, for each integration, until Oracle answers again"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -56,7 +56,7 @@ tests:
         alertname: OracleFinancialsProxyFailing
         exp_alerts: []
 
-  - name: "what another alert says of the credential, the signer or the mount is not said again"
+  - name: "an alert of the credential, the signer or the mount suppresses that of the proxy"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'

@@ -1,13 +1,13 @@
 # Unit tests of rules.yaml: promtool test rules rules_test.yaml
 #
-# Each alert fires in one case, with its labels and texts, and in others does not: before its "for" is over, when the
-# trouble has passed, and when another alert tells it already. What fires besides is counted, too, so that no trouble is
-# told twice. Values are written as promtool reads them: 0x4 1x10 is five times 0 and then eleven times 1, a minute apart.
+# Each alert fires in one case, with its labels and texts, and does not fire in others: before its "for" has passed, after the
+# repair, and when another alert covers the problem. The other firing alerts are counted too, so that no problem
+# alerts twice. Values use promtool's notation: 0x4 1x10 is five times 0 and then eleven times 1, a minute apart.
 rule_files:
   - rules.yaml
 evaluation_interval: 1m
 tests:
-  - name: "unresolved is told at once, once, and until it is over"
+  - name: "unresolved fires one alert at once, until it is repaired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -66,7 +66,7 @@ tests:
           - labels: 'ALERTS{alertname="OracleFinancialsRotationUnresolved",alertstate="firing",job="agent",mount="oracle-financials",name="gl-prod",severity="critical"}'
             value: 1
 
-  - name: "locked is told at once, once, and until it is over"
+  - name: "locked fires one alert at once, until it is repaired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -125,7 +125,7 @@ tests:
           - labels: 'ALERTS{alertname="OracleFinancialsAccountLocked",alertstate="firing",job="agent",mount="oracle-financials",name="gl-prod",severity="critical"}'
             value: 1
 
-  - name: "disabled is told at once, once, and until it is over"
+  - name: "disabled fires one alert at once, until it is repaired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -184,7 +184,7 @@ tests:
           - labels: 'ALERTS{alertname="OracleFinancialsAccountDisabled",alertstate="firing",job="agent",mount="oracle-financials",name="gl-prod",severity="critical"}'
             value: 1
 
-  - name: "must_change is told at once, once, and until it is over"
+  - name: "must_change fires one alert at once, until it is repaired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -243,7 +243,7 @@ tests:
           - labels: 'ALERTS{alertname="OracleFinancialsPasswordMustChange",alertstate="firing",job="agent",mount="oracle-financials",name="gl-prod",severity="critical"}'
             value: 1
 
-  - name: "rejected is told at once, once, and until it is over"
+  - name: "rejected fires one alert at once, until it is repaired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -302,7 +302,7 @@ tests:
           - labels: 'ALERTS{alertname="OracleFinancialsLoginRejected",alertstate="firing",job="agent",mount="oracle-financials",name="gl-prod",severity="critical"}'
             value: 1
 
-  - name: "an agent that moved, or a second one, tells the same thing once"
+  - name: "a moved or second agent causes no duplicate alert"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -343,7 +343,7 @@ tests:
           - labels: '{alertname="OracleFinancialsAccountLocked",name="gl-prod"}'
             value: 1
 
-  - name: "two Vaults with the same names are two troubles"
+  - name: "two Vaults with the same names get separate alerts"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -377,7 +377,7 @@ tests:
               description: "The directory reports that the account of gl-prod is locked, so its applications cannot log in. Unlock it in Fusion, and find the client whose logins failed. The engine then continues by itself. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsAccountLocked.md
 
-  - name: "a password that expires is warned of until three days before, and then is critical, without a gap or a double"
+  - name: "an expiring password is a warning, and critical in its last three days, without a gap or an overlap"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -444,7 +444,7 @@ tests:
           - labels: '{}'
             value: 1
 
-  - name: "what was about to expire has expired, first while it still logs in and then refused: one alert throughout, without a gap or a double"
+  - name: "an expired password has one alert throughout, while it still logs in and after it is refused"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -517,7 +517,7 @@ tests:
           - labels: '{}'
             value: 1
 
-  - name: "a directory says expired where no date is known, or before the date"
+  - name: "a directory reports expired without a known date, or before that date"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -557,7 +557,7 @@ tests:
         alertname: OracleFinancialsPasswordExpiresSoon
         exp_alerts: []
 
-  - name: "another state hides expiring, and the date is told all the same"
+  - name: "the expiry date alerts even if another state hides expiring"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -874,7 +874,7 @@ tests:
           - labels: '{}'
             value: 2
 
-  - name: "a module that failed once is asked again before anybody is told"
+  - name: "a module that failed once does not alert before the next check"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -906,7 +906,7 @@ tests:
           - labels: '{alertname="OracleFinancialsModulesLimited",name="gl-prod"}'
             value: 1
 
-  - name: "a password that nobody verifies is told after six hours, or at once as held"
+  - name: "an unverified password alerts after six hours, or at once if it is held"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -944,7 +944,7 @@ tests:
           - labels: '{alertname="OracleFinancialsLoginsHeld",name="ap-prod"}'
             value: 1
 
-  - name: "a hold is told where nothing else tells why"
+  - name: "a hold alerts only if no other alert explains it"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1089,7 +1089,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSourceDown",mount="gone"}'
             value: 1
 
-  - name: "a rotation is overdue, unless what keeps it from beginning is told"
+  - name: "an overdue rotation alerts, unless its cause has an alert"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1211,7 +1211,7 @@ tests:
               description: "The rotation of gl-prod was due 1h 49m 0s ago and has not run. Start with: vault read oracle-financials/status/gl-prod"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsRotationOverdue.md
 
-  - name: "a sweep may lag for a moment, and a lag that was read long ago is none"
+  - name: "a short or stale lag of the sweep does not alert"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1252,7 +1252,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSourceDown",mount="gone"}'
             value: 1
 
-  - name: "a mount that cannot be read is told after five minutes, unless another agent reads it"
+  - name: "an unreadable mount alerts after five minutes, unless another agent reads it"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1290,7 +1290,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSourceDown",mount="oracle-financials"}'
             value: 1
 
-  - name: "an agent that is gone is told after five minutes, and is then all that is told"
+  - name: "a missing agent alerts after five minutes, and nothing else does"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1322,7 +1322,7 @@ tests:
           - labels: '{alertname="OracleFinancialsAgentDown"}'
             value: 1
 
-  - name: "an agent that starts again is none that is gone"
+  - name: "a restarted agent does not count as missing"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1339,7 +1339,7 @@ tests:
         eval_time: 20m
         exp_samples: []
 
-  - name: "a token that is renewed in time is none that ends, and one that is not is"
+  - name: "a token alerts only if it is not renewed in time"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1390,7 +1390,7 @@ tests:
         alertname: OracleFinancialsVaultTokenExpiring
         exp_alerts: []
 
-  - name: "a configuration that was refused is told until one is taken"
+  - name: "a refused configuration alerts until one is accepted"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1436,7 +1436,7 @@ tests:
               description: "The last reload of the agent's configuration failed, so the agent still uses the previous one. With the new configuration it cannot restart. Start with: oracle-financials-agent validate --config /etc/oracle-financials-agent/agent.yaml"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsConfigReloadFailed.md
 
-  - name: "what works and wants a hand is told by its reason, once, and until it is over"
+  - name: "a warning in the state ok fires one alert for its reason, until it is repaired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1519,7 +1519,7 @@ tests:
           - labels: '{alertname="OracleFinancialsForeignFailedLogins",name="ar-prod"}'
             value: 1
 
-  - name: "trouble of a directory is told, and that one is asleep with its pod not twice"
+  - name: "a failing directory alerts, but not a second time if its pod is down"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1652,7 +1652,7 @@ tests:
               description: "The directory refused rejects the engine's login or its requests, does not answer, or has an unfinished rotation of its own password. The engine cannot rotate the passwords of its integrations, and it notices a locked or expired account only when a login fails. Start with: vault read oracle-financials/directories/refused"
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsDirectoryTrouble.md
 
-  - name: "a receiver that takes nothing is told for as long as that lasts, and from the first scrape on"
+  - name: "a failing receiver alerts from the first scrape until it recovers"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1725,7 +1725,7 @@ tests:
           - labels: '{alertname="OracleFinancialsNotificationsFailing",alertstate="firing",job="agent",receiver="pager",severity="warning"}'
             value: 174
 
-  - name: "a folder that cannot be written to is told from the first scrape on, and until it can be"
+  - name: "an unwritable state directory alerts from the first scrape until it is writable"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -1774,7 +1774,7 @@ tests:
               description: "This alert always fires and needs no action. Send it to a dead man's switch, which alerts people when it stops arriving."
               runbook_url: https://example.com/oracle-financials/runbook/OracleFinancialsWatchdog.md
 
-  - name: "all is well, and nobody is told anything"
+  - name: "a healthy mount causes no alert"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'

@@ -50,7 +50,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSignerRefused",signer="fin"}'
             value: 1
 
-  - name: "a signer whose identity domain does not answer is told as a warning"
+  - name: "a signer whose identity domain does not answer is a warning"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -87,7 +87,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSignerUnreachable",signer="fin"}'
             value: 1
 
-  - name: "a certificate is told from the day on by which the next one should be trusted, and when it has ended that is graver"
+  - name: "a certificate alerts once its renewal is overdue, and more severely once it has expired"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -157,7 +157,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSignerRefused",signer="fin"}'
             value: 1
 
-  - name: "a token that one user does not get is told of that user, and not as a refused password"
+  - name: "a token denied to one user alerts for that user, and not as a refused password"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -212,7 +212,7 @@ tests:
           - labels: '{alertname="OracleFinancialsTokenRefused",name="ap-prod"}'
             value: 1
 
-  - name: "a token that does not work beside a password is a warning, unless the signer says why"
+  - name: "a token that does not work beside a password is a warning, unless the signer's alert explains it"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -254,7 +254,7 @@ tests:
           - labels: '{alertname="OracleFinancialsSignerRefused",signer="fin"}'
             value: 1
 
-  - name: "passwords that are still read are counted for a mount, from 60 days before the end of passwords on"
+  - name: "passwords that are still read are counted for a mount, starting 60 days before password logins end"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'
@@ -297,7 +297,7 @@ tests:
           - labels: '{alertname="OracleFinancialsPasswordStillRead"}'
             value: 1
 
-  - name: "that Oracle takes no passwords any more is one warning for a mount, and no refused login"
+  - name: "the end of password logins is one warning for a mount, and not a refused login"
     interval: 1m
     input_series:
       - series: 'oracle_financials_build_info{version="v1",commit="c",job="agent",instance="agent:9720"}'

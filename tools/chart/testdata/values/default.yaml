@@ -1,2 +1,2 @@
-# What somebody gets who sets nothing.
+# The default values.
 {}

@@ -1,4 +1,4 @@
-# All that can be switched on, at once.
+# Every option turned on.
 fullnameOverride: credentials
 image:
   repository: registry.example.com/oracle-financials-agent

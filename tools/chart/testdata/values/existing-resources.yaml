@@ -1,4 +1,4 @@
-# The operator brings what the chart would make: account and folder. The port asks for a password.
+# An existing service account and volume claim. The port requires a password.
 config:
   vault:
     auth:
