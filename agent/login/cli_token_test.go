@@ -1,7 +1,6 @@
 package login_test
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -37,23 +36,29 @@ func helper(t *testing.T, script string) (program string) {
 }
 
 func TestTheTokenIsTheOneThatTheVaultCommandWouldUse(t *testing.T) {
-	const left, kept, given = "hvs.of-vault-login", "hvs.of-the-helper", "hvs.of-the-environment"
-	for name, c := range map[string]struct {
-		set  func(t *testing.T)
-		want string
-	}{
-		"what vault login left":           {func(t *testing.T) { home(t, left) }, left},
-		"it, and a Vault Agent":           {func(t *testing.T) { home(t, left); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, left},
-		"a token helper":                  {func(t *testing.T) { helper(t, `[ "$*" = get ] && echo `+kept) }, kept},
-		"a token helper, and VAULT_TOKEN": {func(t *testing.T) { helper(t, "exit 1"); t.Setenv("VAULT_TOKEN", given) }, given},
-		"none, and a Vault Agent":         {func(t *testing.T) { home(t, ""); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, ""},
-		"none, and a Vault Proxy":         {func(t *testing.T) { home(t, ""); t.Setenv("VAULT_ADDR", "http://proxy.test") }, ""},
-		"a helper without one":            {func(t *testing.T) { helper(t, "exit 0") }, ""},
-	} {
+	testTokenSources(t, map[string]tokenSource{
+		"what vault login left":   {func(t *testing.T) { home(t, loginToken) }, loginToken},
+		"it, and a Vault Agent":   {func(t *testing.T) { home(t, loginToken); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, loginToken},
+		"none, and a Vault Agent": {func(t *testing.T) { home(t, ""); t.Setenv("VAULT_AGENT_ADDR", "http://agent.test") }, ""},
+		"none, and a Vault Proxy": {func(t *testing.T) { home(t, ""); t.Setenv("VAULT_ADDR", "http://proxy.test") }, ""},
+	})
+}
+
+const loginToken, helperToken, envToken = "hvs.of-vault-login", "hvs.of-the-helper", "hvs.of-the-environment"
+
+// A tokenSource is an environment and the token that the agent must use in it.
+type tokenSource struct {
+	set  func(t *testing.T)
+	want string
+}
+
+func testTokenSources(t *testing.T, cases map[string]tokenSource) {
+	t.Helper()
+	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			c.set(t)
 			v := newVault()
-			for _, token := range []string{left, kept, given, ""} { // "": whoever stands before Vault adds his own
+			for _, token := range []string{loginToken, helperToken, envToken, ""} { // "": whoever stands before Vault adds his own
 				v.give(token, time.Hour, true)
 			}
 			session := byEnvironment(t, v)
@@ -97,20 +102,26 @@ func TestATokenThatAVaultAgentAddsIsNotRenewed(t *testing.T) {
 }
 
 func TestWithoutATokenItSaysWhatToDo(t *testing.T) {
-	for name, c := range map[string]struct {
-		set  func(t *testing.T)
-		says []string
-	}{
-		"none at all":         {func(t *testing.T) { home(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
-		"no home directory":   {func(t *testing.T) { home(t, ""); t.Setenv("HOME", "") }, []string{"there is no token: set VAULT_TOKEN"}},
-		"a helper that fails": {func(t *testing.T) { helper(t, "echo canary >&2; echo canary; exit 3") }, []string{"/helper failed (exit status 3): run it with the argument get"}},
-		"a helper without":    {func(t *testing.T) { helper(t, "exit 0") }, []string{"/helper has no token: run vault login"}},
+	testMissingTokens(t, map[string]missingToken{
+		"none at all":       {func(t *testing.T) { home(t, "") }, []string{"there is no token: set VAULT_TOKEN, run vault login", "use_auto_auth_token"}},
+		"no home directory": {func(t *testing.T) { home(t, ""); t.Setenv("HOME", "") }, []string{"there is no token: set VAULT_TOKEN"}},
 		"a configuration of something else": {
 			func(t *testing.T) { home(t, ""); fill(t, os.Getenv("VAULT_CONFIG_PATH"), "canary") },
 			[]string{"there is no token", "the agent cannot look for a token helper"},
 		},
 		"Vault is sealed": {func(t *testing.T) { home(t, "") }, []string{"Vault is sealed"}},
-	} {
+	})
+}
+
+// A missingToken is an environment without a token, and the words that the error must contain.
+type missingToken struct {
+	set  func(t *testing.T)
+	says []string
+}
+
+func testMissingTokens(t *testing.T, cases map[string]missingToken) {
+	t.Helper()
+	for name, c := range cases {
 		t.Run(name, func(t *testing.T) {
 			c.set(t)
 			v := newVault()
@@ -126,28 +137,4 @@ func TestWithoutATokenItSaysWhatToDo(t *testing.T) {
 			}
 		})
 	}
-}
-
-// A token helper has no file that could be watched: it is asked again when its token has ended.
-func TestATokenHelperIsAskedAgain(t *testing.T) {
-	kept := file(t, "first")
-	helper(t, "cat "+kept)
-	v := newVault()
-	v.give("first", time.Hour, true)
-	session := byEnvironment(t, v)
-	ctx, cancel := context.WithCancel(t.Context())
-	ended := make(chan struct{})
-	go func() {
-		session.Run(ctx)
-		close(ended)
-	}()
-	defer func() {
-		cancel()
-		<-ended
-	}()
-	await(t, "the first token", func() bool { return agent(t, session) == nil })
-	v.give("second", time.Hour, true)
-	fill(t, kept, "second")
-	v.set(func(v *vault) { delete(v.tokens, "first") })
-	await(t, "the second token", func() bool { return agent(t, session) == nil })
 }

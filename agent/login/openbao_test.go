@@ -17,8 +17,7 @@ import (
 )
 
 func TestEachServerGetsOnlyItsOwnToken(t *testing.T) {
-	const bao = "BAO_ADDR=$bao BAO_CACERT=$ca "
-	for name, c := range map[string]struct{ env, address, want, wantErr string }{
+	for name, c := range map[string]serverCase{
 		"OpenBao":               {env: bao + "BAO_TOKEN=b BAO_NAMESPACE=ns BAO_CLIENT_TIMEOUT=90 VAULT_PORT=1", want: "bao:b:ns"},
 		"OpenBao's agent":       {env: "BAO_ADDR=$vault BAO_AGENT_ADDR=$bao BAO_SKIP_VERIFY=1 BAO_TOKEN=b", want: "bao:b:"},
 		"both":                  {env: bao + "BAO_TOKEN=b BAO_NAMESPACE=ns VAULT_ADDR=$vault VAULT_TOKEN=v", want: "vault:v:"},
@@ -30,45 +29,51 @@ func TestEachServerGetsOnlyItsOwnToken(t *testing.T) {
 		"no token":              {env: bao, want: "bao::", wantErr: "BAO_"},
 		"bao login":             {env: bao + "HOME=$files", want: "bao:stored:"},
 		"token path":            {env: bao + "BAO_TOKEN_PATH=$files/.vault-token", want: "bao:stored:"},
-		"token helper":          {env: bao + "HOME=$files BAO_CONFIG_PATH=~/.vault", want: "bao:helped:"},
 		"invalid configuration": {env: bao + "HOME=$files BAO_CONFIG_PATH=$files/helper", wantErr: "bao token lookup"},
 		"invalid flag":          {env: bao + "BAO_SKIP_VERIFY=perhaps", wantErr: "BAO_SKIP_VERIFY"},
 		"untrusted certificate": {env: "BAO_ADDR=$bao BAO_TOKEN=b", wantErr: "not trusted"},
 	} {
-		t.Run(name, func(t *testing.T) {
-			var mu sync.Mutex
-			got := ""
-			record := func(server string) http.HandlerFunc {
-				return func(w http.ResponseWriter, r *http.Request) {
-					mu.Lock()
-					defer mu.Unlock()
-					token := r.Header.Get("X-Vault-Token")
-					got += server + ":" + token + ":" + r.Header.Get("X-Vault-Namespace")
-					if token == "" {
-						http.Error(w, `{"errors":["permission denied"]}`, http.StatusForbidden)
-						return
-					}
-					fmt.Fprint(w, `{"data":{"ttl":60}}`)
-				}
-			}
-			openBao, _ := tlsVault(t, record("bao"))
-			vault := httptest.NewServer(record("vault"))
-			defer vault.Close()
-			files := filepath.Dir(helper(t, "echo helped"))
-			fill(t, filepath.Join(files, ".vault-token"), "stored")
-			expand := strings.NewReplacer("$bao", openBao.Address, "$ca", openBao.CACert, "$vault", vault.URL, "$files", files).Replace
-			setEnvironment(t, expand(c.env))
+		t.Run(name, c.run)
+	}
+}
 
-			session, err := login.New(config.Vault{Address: expand(c.address), Auth: config.Auth{Method: config.MethodToken}}, hclog.NewNullLogger())
-			if err == nil {
-				err = session.Login(t.Context())
-			}
+const bao = "BAO_ADDR=$bao BAO_CACERT=$ca "
+
+// A serverCase is an environment and a configured address, with the requests (as server:token:namespace) and the error that they cause.
+type serverCase struct{ env, address, want, wantErr string }
+
+func (c serverCase) run(t *testing.T) {
+	var mu sync.Mutex
+	got := ""
+	record := func(server string) http.HandlerFunc {
+		return func(w http.ResponseWriter, r *http.Request) {
 			mu.Lock()
 			defer mu.Unlock()
-			if got != c.want || (err == nil) != (c.wantErr == "") || err != nil && !strings.Contains(err.Error(), c.wantErr) {
-				t.Errorf("got requests %q and error %v, want %q and %q", got, err, c.want, c.wantErr)
+			token := r.Header.Get("X-Vault-Token")
+			got += server + ":" + token + ":" + r.Header.Get("X-Vault-Namespace")
+			if token == "" {
+				http.Error(w, `{"errors":["permission denied"]}`, http.StatusForbidden)
+				return
 			}
-		})
+			fmt.Fprint(w, `{"data":{"ttl":60}}`)
+		}
+	}
+	openBao, _ := tlsVault(t, record("bao"))
+	vault := httptest.NewServer(record("vault"))
+	defer vault.Close()
+	files := filepath.Dir(helper(t, "echo helped"))
+	fill(t, filepath.Join(files, ".vault-token"), "stored")
+	expand := strings.NewReplacer("$bao", openBao.Address, "$ca", openBao.CACert, "$vault", vault.URL, "$files", files).Replace
+	setEnvironment(t, expand(c.env))
+
+	session, err := login.New(config.Vault{Address: expand(c.address), Auth: config.Auth{Method: config.MethodToken}}, hclog.NewNullLogger())
+	if err == nil {
+		err = session.Login(t.Context())
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	if got != c.want || (err == nil) != (c.wantErr == "") || err != nil && !strings.Contains(err.Error(), c.wantErr) {
+		t.Errorf("got requests %q and error %v, want %q and %q", got, err, c.want, c.wantErr)
 	}
 }
 
