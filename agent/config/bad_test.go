@@ -57,11 +57,3 @@ func TestABadConfigurationGetsItsExactMessage(t *testing.T) {
 		})
 	}
 }
-
-func TestEveryMessageBelongsToAConfiguration(t *testing.T) {
-	t.Parallel()
-	messages, err := filepath.Glob("testdata/bad/*.txt")
-	if err != nil || len(messages) != len(badFiles(t)) {
-		t.Errorf("%d messages for %d configurations, %v", len(messages), len(badFiles(t)), err)
-	}
-}

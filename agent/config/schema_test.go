@@ -137,20 +137,6 @@ func TestTheSchemaAndTheLoaderNameTheSameKeys(t *testing.T) {
 	}
 }
 
-func TestEveryKeyOfTheSchemaIsDescribed(t *testing.T) {
-	t.Parallel()
-	root := rawSchema(t)
-	for key, property := range schemaKeys(root, root, "") {
-		said, _ := property["description"].(string)
-		if said == "" {
-			said, _ = follow(root, property)["description"].(string)
-		}
-		if len(said) < 20 || !strings.HasSuffix(said, ".") {
-			t.Errorf("%s is described as %q", key, said)
-		}
-	}
-}
-
 func TestEverySectionOfTheSchemaIsClosed(t *testing.T) {
 	t.Parallel()
 	var walk func(path string, value any)

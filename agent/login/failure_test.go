@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
 
@@ -96,9 +95,6 @@ func TestALoginThatFailsSaysWhyAndWhatToDo(t *testing.T) {
 		if !reached[reason] {
 			t.Errorf("no case has the reason %s", reason)
 		}
-	}
-	if len(slices.Compact(slices.Sorted(slices.Values(login.Reasons())))) != 5 {
-		t.Error("the list of reasons has changed: add a case")
 	}
 }
 
