@@ -9,7 +9,6 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/vault/api"
 
@@ -20,9 +19,9 @@ import (
 type servers struct {
 	vault, oracle *httptest.Server
 	client        *client.Client
+	tokens        signer
 
 	mu      sync.Mutex
-	number  int      // of the token
 	minTTLs []string // as they were asked
 	got     []string // Authorization and body
 	// What the next requests meet; false: the usual answer.
@@ -36,6 +35,7 @@ func startServers(t *testing.T) *servers {
 	t.Cleanup(s.vault.Close)
 	s.oracle = httptest.NewTLSServer(http.HandlerFunc(s.serveOracle))
 	t.Cleanup(s.oracle.Close)
+	s.tokens.other = map[string]any{"server_url": s.oracle.URL}
 	vault, err := api.NewClient(&api.Config{Address: s.vault.URL})
 	if err != nil {
 		t.Fatal(err)
@@ -49,23 +49,16 @@ func startServers(t *testing.T) *servers {
 func (s *servers) serveVault(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	minTTL := r.URL.Query().Get("min_ttl")
-	s.minTTLs = append(s.minTTLs, minTTL)
+	s.minTTLs = append(s.minTTLs, r.URL.Query().Get("min_ttl"))
 	if s.vaultFault != nil && s.vaultFault(w) {
 		return
 	}
-	if r.URL.Path != "/v1/"+tokenPlace {
-		http.NotFound(w, r)
+	secret, err := s.tokens.ReadWithDataWithContext(r.Context(), strings.TrimPrefix(r.URL.Path, "/v1/"), r.URL.Query())
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusNotFound)
 		return
 	}
-	if s.number == 0 || minTTL == "3600" {
-		s.number++
-	}
-	_ = json.NewEncoder(w).Encode(map[string]any{"data": map[string]any{
-		"token": token(s.number), "token_type": "Bearer", "expires_time": time.Now().Add(tokenLife).UTC().Format(time.RFC3339), "ttl": 600,
-		"rotation_period": 900, "username": "API", "server_url": s.oracle.URL, "rest_api_url": s.oracle.URL + "/fscmRestApi/resources/latest/",
-		"timeout": 30, "retry_attempts": 3, "modules": []string{"GL"},
-	}})
+	_ = json.NewEncoder(w).Encode(secret)
 }
 
 func (s *servers) serveOracle(w http.ResponseWriter, r *http.Request) {

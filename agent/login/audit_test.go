@@ -1,53 +1,63 @@
+//go:build e2e
+
 package login_test
 
 import (
-	"net/http"
-	"net/http/httptest"
+	"errors"
+	"net"
 	"strings"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
-	"time"
+
+	"github.com/hashicorp/vault/api"
 
 	"vault-plugin-secrets-oracle-financials/agent/config"
 	"vault-plugin-secrets-oracle-financials/agent/login"
+	"vault-plugin-secrets-oracle-financials/internal/vaultdev"
 )
 
-// An unauditedVault answers every request with 500 while failing is set.
-type unauditedVault struct {
-	*vault
-	failing atomic.Bool
-}
-
-func (v *unauditedVault) RoundTrip(r *http.Request) (*http.Response, error) {
-	if !v.failing.Load() {
-		return v.vault.RoundTrip(r)
+// startUnaudited starts a real Vault with AppRole, whose only audit device writes to a socket that has been closed.
+func startUnaudited(t *testing.T) *api.Client {
+	t.Helper()
+	server, err := vaultdev.StartDev(t.Context(), vaultdev.Options{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
 	}
-	recorder := httptest.NewRecorder()
-	said(http.StatusInternalServerError, "internal error")(recorder, r)
-	response := recorder.Result()
-	response.Request = r
-	return response, nil
+	t.Cleanup(func() { _ = server.Close() })
+	client := server.Client()
+	client.SetMaxRetries(0)
+	device, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(
+		client.Sys().EnableAuthWithOptionsWithContext(t.Context(), "approle", &api.EnableAuthOptions{Type: "approle"}),
+		client.Sys().EnableAuditWithOptionsWithContext(t.Context(), "only", &api.EnableAuditOptions{
+			Type: "socket", Options: map[string]string{"address": device.Addr().String()},
+		}),
+		device.Close(),
+	); err != nil {
+		t.Fatal(err)
+	}
+	return client
 }
 
-func TestRenewalResumesAfterFailedAuditDevice(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		v, log := &unauditedVault{vault: newVault()}, &journal{}
-		session, err := login.NewOver(config.Vault{Address: "http://vault.test", Auth: approle(t, "secret-id-1")}, log.logger(), v)
+func TestFailedAuditDeviceIsNamed(t *testing.T) {
+	client := startUnaudited(t)
+	for _, auth := range []config.Auth{approle(t, "secret-id-1"), {Method: config.MethodTokenFile, TokenFile: file(t, client.Token())}} {
+		session, err := login.New(config.Vault{Address: client.Address(), Auth: auth}, (&journal{}).logger())
 		if err != nil {
 			t.Fatal(err)
 		}
-		running(t, session, func() {
-			time.Sleep(29 * time.Minute)
-			v.failing.Store(true)
-			time.Sleep(25 * time.Minute)
-			v.failing.Store(false)
-			if failed := turns(t, session, 2*time.Hour); failed != 0 {
-				t.Errorf("%d requests failed", failed)
-			}
-		})
-		if v.count("/login") != 1 || !strings.Contains(log.String(), "audit device") {
-			t.Errorf("%d logins, want one, and a log that names the audit device:\n%s", v.count("/login"), log)
+		var failure *login.Failure
+		err = session.Login(t.Context())
+		if !errors.As(err, &failure) || failure.Reason != login.Unreachable || !strings.Contains(failure.Text, "audit device") {
+			t.Errorf("login with %s: got %v, want an outage that names the audit device", auth.Method, err)
 		}
-	})
+	}
+	if _, err := client.Auth().Token().RenewSelfWithContext(t.Context(), 0); !login.MayBeUnaudited(err) {
+		t.Errorf("renewal: %v is not recognized", err)
+	}
+	if _, err := client.Logical().ReadWithContext(t.Context(), "cubbyhole/any"); !login.MayBeUnaudited(err) {
+		t.Errorf("read: %v is not recognized", err)
+	}
 }

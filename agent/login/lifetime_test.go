@@ -80,3 +80,22 @@ func TestATokenThatARenewalFindsGoneIsReplaced(t *testing.T) {
 		}
 	})
 }
+
+func TestRenewalResumesAfterFailedAuditDevice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		v := newVault()
+		session, log := open(t, v, approle(t, "secret-id-1"))
+		running(t, session, func() {
+			time.Sleep(29 * time.Minute)
+			v.set(func(v *vault) { v.unaudited = true })
+			time.Sleep(25 * time.Minute)
+			v.set(func(v *vault) { v.unaudited = false })
+			if failed := turns(t, session, 2*time.Hour); failed != 0 {
+				t.Errorf("%d requests failed", failed)
+			}
+		})
+		if v.count("/login") != 1 || !strings.Contains(log.String(), "audit device") {
+			t.Errorf("%d logins, want one, and a log that names the audit device:\n%s", v.count("/login"), log)
+		}
+	})
+}

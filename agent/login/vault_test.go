@@ -29,16 +29,17 @@ type lease struct {
 
 // vault is a Vault without a network, for time that passes in a moment. It knows what a session asks of one.
 type vault struct {
-	mu       sync.Mutex
-	down     bool   // nothing listens
-	silent   bool   // it takes the request, and never answers
-	sealed   bool   // it says so
-	refuses  string // what a login is told, when that is no
-	denies   bool   // every path of the engine
-	blind    bool   // the tokens of logins to come may not look at themselves
-	batch    bool   // they cannot be renewed
-	echo     bool   // errors repeat all that was sent
-	ttl, max time.Duration
+	mu        sync.Mutex
+	down      bool   // nothing listens
+	silent    bool   // it takes the request, and never answers
+	sealed    bool   // it says so
+	unaudited bool   // no audit device works, so every request gets a 500
+	refuses   string // what a login is told, when that is no
+	denies    bool   // every path of the engine
+	blind     bool   // the tokens of logins to come may not look at themselves
+	batch     bool   // they cannot be renewed
+	echo      bool   // errors repeat all that was sent
+	ttl, max  time.Duration
 
 	secretID  string
 	lockout   lockout
@@ -145,6 +146,8 @@ func (v *vault) RoundTrip(r *http.Request) (*http.Response, error) {
 		return nil, r.Context().Err()
 	case v.sealed:
 		return v.answer(r, came, 503, "Vault is sealed"), nil
+	case v.unaudited:
+		return v.answer(r, came, 500, "internal error"), nil
 	}
 	return v.route(r, came), nil
 }
